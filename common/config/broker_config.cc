@@ -52,6 +52,17 @@ const SettingsSchema& BrokerSettings() {
             IntegerSetting("log.sync.threads", 4, 1, 64,
                            "Number of threads that open logs at startup and sync them to disk. "
                            "With several threads, a slow sync does not delay the others."),
+            MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
+                                "How often the broker looks for logs to compact."),
+            IntegerSetting("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
+                           "Memory in bytes for the keys of the log that is being compacted. A key "
+                           "needs its own size and about 20 bytes. A log with more new keys is "
+                           "compacted in several passes."),
+            IntegerSetting("log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
+                           "Limit for the reads and writes of compaction together. 0: no limit."),
+            IntegerSetting("offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
+                           "How long a consumer group without members keeps its committed "
+                           "offsets."),
         });
     schema->SetRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "
@@ -78,6 +89,12 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.tail_bytes = static_cast<size_t>(settings.Integer("log.tail.bytes"));
   config.free_bytes_min = static_cast<uint64_t>(settings.Integer("log.dir.free.bytes.min"));
   config.sync_threads = static_cast<int>(settings.Integer("log.sync.threads"));
+  config.compaction_check_interval = settings.Milliseconds("log.cleaner.backoff.ms");
+  config.compaction_key_bytes =
+      static_cast<size_t>(settings.Integer("log.cleaner.dedupe.buffer.size"));
+  config.compaction_bytes_per_second =
+      static_cast<uint64_t>(settings.Integer("log.cleaner.io.max.bytes.per.second"));
+  config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
   if (auto status = CheckAdvertised(config.listener, config.advertised_listener); !status.ok())
     return status;
   return config;

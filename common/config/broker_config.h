@@ -40,6 +40,14 @@ struct BrokerConfig {
   // The memory, in bytes, in which the broker keeps the most recently appended records.
   size_t tail_bytes = size_t{32} << 20;
   int sync_threads = 4;
+  // How often the broker looks for logs to compact.
+  Duration compaction_check_interval = Duration::Seconds(15);
+  // The memory, in bytes, for the keys of the log that is being compacted.
+  size_t compaction_key_bytes = size_t{128} << 20;
+  // The limit for the reads and writes of compaction together. 0: no limit.
+  uint64_t compaction_bytes_per_second = 0;
+  // How long a group without members keeps its committed offsets.
+  Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
 };
 
 // Converts the settings into typed fields. `settings` must have the schema BrokerSettings() and a

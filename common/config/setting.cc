@@ -31,6 +31,13 @@ std::optional<int64_t> ParseInteger(std::string_view text) {
   return value;
 }
 
+std::optional<double> ParseRatio(std::string_view text) {
+  double value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return value >= 0 && value <= 1 ? std::optional(value) : std::nullopt;
+}
+
 absl::StatusOr<std::string> CheckInteger(const SettingDefinition& definition,
                                          std::string_view text) {
   const auto value = ParseInteger(text);
@@ -62,6 +69,8 @@ std::string AllowedValues(const SettingDefinition& definition) {
   switch (definition.type) {
     case SettingType::kInteger:
       return absl::StrCat("an integer from ", definition.min, " to ", definition.max, unit);
+    case SettingType::kRatio:
+      return "a number from 0 to 1";
     case SettingType::kBoolean:
       return "true or false";
     case SettingType::kText:
@@ -88,6 +97,9 @@ absl::StatusOr<std::string> CheckSetting(const SettingDefinition& definition,
   switch (definition.type) {
     case SettingType::kInteger:
       return CheckInteger(definition, text);
+    case SettingType::kRatio:
+      if (const auto ratio = ParseRatio(text)) return absl::StrCat(*ratio);
+      return BadValue(definition, text);
     case SettingType::kBoolean:
       if (text == "true" || text == "false") return value;
       return BadValue(definition, text);
@@ -186,6 +198,12 @@ std::optional<std::string> Settings::Text(std::string_view key) const {
   const SettingDefinition* definition = schema_->Find(key);
   CHECK(definition != nullptr) << "no " << schema_->scope() << " setting is called " << key;
   return definition->default_value;
+}
+
+double Settings::Ratio(std::string_view key) const {
+  const auto ratio = ParseRatio(Text(key).value_or(""));
+  CHECK(ratio.has_value()) << key << " has no ratio as its value";
+  return *ratio;
 }
 
 int64_t Settings::Integer(std::string_view key) const {

@@ -17,6 +17,8 @@ namespace conclave {
 
 enum class SettingType {
   kInteger,
+  // A decimal number from 0 to 1.
+  kRatio,
   kBoolean,
   kText,
   // The path of a file or directory. In a configuration file, a relative path starts at the
@@ -111,6 +113,7 @@ class Settings {
   // Returns nullopt if the setting has no value and no default.
   std::optional<std::string> Text(std::string_view key) const;
   int64_t Integer(std::string_view key) const;
+  double Ratio(std::string_view key) const;
   Duration Milliseconds(std::string_view key) const;
   bool Boolean(std::string_view key) const;
   std::optional<Endpoint> EndpointOf(std::string_view key) const;

@@ -76,11 +76,33 @@ SettingDefinition FlushPolicy() {
 }
 
 SettingDefinition CleanupPolicy() {
-  const char* const why = "compaction comes in a later release; leave cleanup.policy at delete";
-  return Choice("cleanup.policy", "delete",
-                {{"compact", why}, {"compact,delete", why}, {"delete,compact", why}},
-                "How old records are removed. delete: segments are deleted according to the "
-                "retention settings.");
+  SettingDefinition definition =
+      Choice("cleanup.policy", "delete", {},
+             "How old records are removed. delete: segments are deleted according to the retention "
+             "settings. compact: only the latest record of each key stays, and every record needs "
+             "a key. compact,delete: both.");
+  definition.choices = {"delete", "compact", "compact,delete", "delete,compact"};
+  return definition;
+}
+
+SettingDefinition MinCleanableDirtyRatio() {
+  SettingDefinition definition;
+  definition.key = "min.cleanable.dirty.ratio";
+  definition.type = SettingType::kRatio;
+  definition.default_value = "0.5";
+  definition.documentation =
+      "A log is compacted when at least this share of its bytes has never been compacted. The "
+      "newest segment is not counted and not compacted.";
+  return definition;
+}
+
+SettingDefinition TimestampType() {
+  SettingDefinition definition =
+      Choice("message.timestamp.type", "CreateTime", {},
+             "Which timestamp a record gets. CreateTime: the one that its producer has set. "
+             "LogAppendTime: the time at which the leader appends it.");
+  definition.choices.push_back("LogAppendTime");
+  return definition;
 }
 
 SettingDefinition CompressionType() {
@@ -118,7 +140,19 @@ std::vector<SettingDefinition> Definitions() {
               "How far a record's timestamp may be ahead of the broker's clock. -1: no limit."),
       Integer("message.timestamp.before.max.ms", "ms", -1, -1, kMaxSpanMs,
               "How far a record's timestamp may be behind the broker's clock. -1: no limit."),
+      TimestampType(),
       CleanupPolicy(),
+      MinCleanableDirtyRatio(),
+      Integer("min.compaction.lag.ms", "ms", 0, 0, INT64_MAX,
+              "Compaction does not remove records that are younger than this. This setting has "
+              "priority over max.compaction.lag.ms."),
+      Integer("max.compaction.lag.ms", "ms", INT64_MAX, 1, INT64_MAX,
+              "When a record that was never compacted has this age, the log starts a new segment "
+              "and is compacted, whatever min.cleanable.dirty.ratio says. The default means no "
+              "limit."),
+      Integer("delete.retention.ms", "ms", 24 * kHourMs, 0, INT64_MAX,
+              "How long a tombstone stays after compaction has removed the older records of its "
+              "key. A consumer that is further behind may miss the deletion."),
       UncleanLeaderElection(),
       CompressionType(),
   };
@@ -146,6 +180,20 @@ std::optional<int64_t> UnlessNegative(int64_t value) {
 
 std::optional<Duration> SpanUnlessNegative(int64_t ms) {
   return ms < 0 ? std::nullopt : std::optional<Duration>(Duration::Milliseconds(ms));
+}
+
+CompactionConfig CompactionOf(const Settings& settings) {
+  const auto span = [&settings](const char* key) {
+    return Duration::Milliseconds(std::min(settings.Integer(key), kMaxSpanMs));
+  };
+  CompactionConfig config;
+  config.min_dirty_ratio = settings.Ratio("min.cleanable.dirty.ratio");
+  config.min_lag = span("min.compaction.lag.ms");
+  if (settings.Integer("max.compaction.lag.ms") < kMaxSpanMs) {
+    config.max_lag = span("max.compaction.lag.ms");
+  }
+  config.delete_retention = span("delete.retention.ms");
+  return config;
 }
 
 }  // namespace
@@ -193,8 +241,13 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
   config.segment_bytes = settings.Integer("segment.bytes");
   config.segment_age = settings.Milliseconds("segment.ms");
   config.index_interval_bytes = settings.Integer("index.interval.bytes");
-  config.retention_age = SpanUnlessNegative(settings.Integer("retention.ms"));
-  config.retention_bytes = UnlessNegative(settings.Integer("retention.bytes"));
+  const std::string policy = *settings.Text("cleanup.policy");
+  if (policy != "compact") {
+    config.retention_age = SpanUnlessNegative(settings.Integer("retention.ms"));
+    config.retention_bytes = UnlessNegative(settings.Integer("retention.bytes"));
+  }
+  if (policy != "delete") config.compaction = CompactionOf(settings);
+  config.log_append_time = settings.Text("message.timestamp.type") == "LogAppendTime";
   config.max_message_bytes = settings.Integer("max.message.bytes");
   config.timestamp_after_max =
       SpanUnlessNegative(settings.Integer("message.timestamp.after.max.ms"));

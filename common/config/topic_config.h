@@ -23,6 +23,18 @@ inline constexpr char kFlushPolicy[] = "flush.policy";
 // All settings that a topic can have.
 const SettingsSchema& TopicSettings();
 
+// The settings of a topic whose cleanup.policy contains `compact`.
+struct CompactionConfig {
+  // A log is compacted when at least this share of its bytes has never been compacted.
+  double min_dirty_ratio = 0.5;
+  // Records stay untouched until they have this age.
+  Duration min_lag;
+  // A log is compacted when a new record has this age, whatever the ratio is. Absent: no limit.
+  std::optional<Duration> max_lag;
+  // How long a tombstone stays after compaction has removed the older records of its key.
+  Duration delete_retention;
+};
+
 // The settings of a topic that are in effect, with typed values.
 struct TopicConfig {
   // Never greater than the number of replicas of the topic.
@@ -34,6 +46,11 @@ struct TopicConfig {
   std::optional<Duration> retention_age;
   // The size in bytes above which a log loses its oldest records. Absent: no limit.
   std::optional<int64_t> retention_bytes;
+  // Absent if the topic is not compacted. If cleanup.policy does not contain `delete`, the two
+  // limits above are absent.
+  std::optional<CompactionConfig> compaction;
+  // True if the leader replaces the timestamps of producers by its own time (KIP-32).
+  bool log_append_time = false;
   int64_t max_message_bytes = 0;
   // How far a record's timestamp may be ahead of the broker's clock. Absent: no limit.
   std::optional<Duration> timestamp_after_max;

@@ -43,7 +43,7 @@ TEST(TopicConfigTest, UnsupportedValuesAreRefusedWithAReason) {
     return std::string(status.message());
   };
   EXPECT_NE(message("flush.policy", "memory").find("replicated"), std::string::npos);
-  EXPECT_NE(message("cleanup.policy", "compact").find("later release"), std::string::npos);
+  EXPECT_NE(message("min.cleanable.dirty.ratio", "nan").find("from 0 to 1"), std::string::npos);
   EXPECT_NE(message("compression.type", "zstd").find("at the producer"), std::string::npos);
   EXPECT_NE(message("min.insync.replica", "1").find("min.insync.replicas"), std::string::npos);
   EXPECT_NE(message("retention.ms", "soon").find("(ms)"), std::string::npos);
