@@ -38,6 +38,13 @@ class BatchScanner {
   // always OUT_OF_RESOURCES.
   absl::StatusOr<std::optional<ScannedBatch>> Next();
 
+  // Returns the bytes of the batch that Next() has just returned. Requires Depth::kWhole. The bytes
+  // are valid until the next call of Next().
+  std::string_view BytesOf(const ScannedBatch& batch) const {
+    return std::string_view(window_).substr(batch.position - window_at_,
+                                            static_cast<size_t>(batch.header.size_bytes()));
+  }
+
   // The position after the last batch that was returned.
   uint64_t position() const { return position_; }
   // Why the scanner stopped before the end of the range: the next batch is invalid or incomplete,

@@ -15,6 +15,7 @@
 #include "broker/log/log_damage.h"
 #include "broker/log/producer_json.h"
 #include "broker/log/sealed_json.h"
+#include "broker/log/segment_swap.h"
 #include "common/error/error.h"
 
 namespace conclave {
@@ -81,6 +82,10 @@ class Loader {
   absl::Status Unreadable(const char* file, const absl::Status& status) const;
   absl::StatusOr<std::optional<Offset>> ReadAnnouncement(const char* file);
   absl::Status ReadAnnouncements();
+  // Reads the file `compaction`, and finishes or undoes a compaction that a crash has interrupted.
+  absl::Status RecoverCompaction();
+  // Corrects the state of compaction if its file is damaged, or if the log has lost records.
+  absl::Status RepairCompactionState();
   // Sets the log start to the stored one. Checks that the first segment does not begin after it.
   absl::Status CheckStart();
   absl::Status BeginAt(Offset start);
@@ -122,6 +127,7 @@ class Loader {
   LoadedLog log_;
   uint64_t bytes_total_ = 0;
   uint64_t bytes_before_ = 0;
+  bool is_compaction_file_damaged_ = false;
 };
 
 // Returns the error for a small file that cannot be read. The log cannot be opened without this
@@ -157,6 +163,43 @@ absl::Status Loader::ReadAnnouncements() {
   const auto truncated = ReadAnnouncement(kTruncatedToFile);
   if (!truncated.ok()) return truncated.status();
   if (*truncated) recovery_point_ = std::min(recovery_point_, **truncated);
+  return absl::OkStatus();
+}
+
+absl::Status Loader::RecoverCompaction() {
+  auto state = ReadCompactionState(fs_, directory_);
+  if (absl::IsNotFound(state.status())) return absl::OkStatus();
+  if (state.ok()) {
+    log_.compaction = *std::move(state);
+  } else if (ErrorCodeOf(state.status()) == v1::STORAGE_ERROR) {
+    LOG(WARNING) << "the state of compaction is rebuilt from the log: " << Describe(state.status());
+    is_compaction_file_damaged_ = true;
+  } else {
+    return state.status();
+  }
+  // Only synced records are compacted, so invalid bytes among them are damage.
+  if (!gives_up()) recovery_point_ = std::max(recovery_point_, log_.compaction.end);
+  if (absl::Status status = FinishSwaps(fs_, directory_); !status.ok()) return status;
+  return DiscardSwaps(fs_, directory_);
+}
+
+absl::Status Loader::RepairCompactionState() {
+  CompactionState& state = log_.compaction;
+  if (state.end > log_.segments.back()->next_offset()) {
+    state.end = state.clean_end = Offset();
+    state.tombstones.clear();
+    return StoreCompactionState(fs_, directory_, state);
+  }
+  if (!is_compaction_file_damaged_) return absl::OkStatus();
+  // Every record that is missing from a batch may have been a tombstone.
+  const auto add = [&state](const BatchHeader& header) {
+    if (header.count > header.last_offset_delta) return;
+    state.tombstones_removed_below = header.next_offset();
+  };
+  for (const auto& segment : log_.segments) {
+    absl::Status status = segment->VisitHeaders(segment->base_offset(), add);
+    if (!status.ok()) return status;
+  }
   return absl::OkStatus();
 }
 
@@ -422,6 +465,7 @@ absl::Status Loader::LoadDerived() {
 absl::StatusOr<LoadedLog> Loader::Load() {
   if (absl::Status status = CreateDirectories(fs_, directory_); !status.ok()) return status;
   if (absl::Status status = ReadAnnouncements(); !status.ok()) return status;
+  if (absl::Status status = RecoverCompaction(); !status.ok()) return status;
   auto bases = SegmentBases(fs_, directory_);
   if (!bases.ok()) return bases.status();
   bases_ = *std::move(bases);
@@ -452,6 +496,7 @@ absl::StatusOr<LoadedLog> Loader::Load() {
     if (absl::Status status = OpenAll(); !status.ok()) return status;
   }
   if (absl::Status status = LoadDerived(); !status.ok()) return status;
+  if (absl::Status status = RepairCompactionState(); !status.ok()) return status;
   log_.durable = options_.clean_stop && log_.bytes_cut == 0 ? log_.segments.back()->next_offset()
                                                             : recovery_point_;
   return std::move(log_);
@@ -486,6 +531,9 @@ absl::StatusOr<std::unique_ptr<Segment>> ApplyReset(FileSystem& fs, const std::s
   for (auto it = bases->rbegin(); it != bases->rend(); ++it) {
     if (absl::Status status = RemoveSegmentFiles(fs, directory, *it); !status.ok()) return status;
   }
+  if (absl::Status status = DiscardSwaps(fs, directory); !status.ok()) return status;
+  const absl::Status forgotten = fs.RemoveFile(JoinPath(directory, kCompactionFile));
+  if (!forgotten.ok() && !absl::IsNotFound(forgotten)) return forgotten;
   // The stored leader epochs and producers belong to the deleted batches.
   DerivedState derived(fs, directory);
   if (absl::Status status = derived.Reset(offset, producers); !status.ok()) return status;

@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/log/compaction_state.h"
 #include "broker/log/derived_state.h"
 #include "broker/log/producer_state.h"
 #include "broker/log/segment.h"
@@ -63,6 +64,7 @@ struct LoadedLog {
   // The segments of the log, at least one. Each begins at the end of the previous one.
   std::vector<std::unique_ptr<Segment>> segments;
   std::unique_ptr<DerivedState> derived;
+  CompactionState compaction;
   // The log start offset. It lies in the first segment, unless the deletion of segments was
   // interrupted.
   Offset start;

@@ -9,6 +9,7 @@
 #include "broker/journal/kept_records.h"
 #include "broker/log/known_damage.h"
 #include "broker/log/log_loader.h"
+#include "broker/log/segment_swap.h"
 #include "common/error/error.h"
 
 namespace conclave {
@@ -16,6 +17,14 @@ namespace {
 
 // March 1973. A smaller number is probably a timestamp in seconds, or not a timestamp at all.
 constexpr int64_t kMinPlausibleMs = 100'000'000'000;
+
+// Returns `timestamp_ms` if it is plausible, and otherwise the time of the last write to `segment`.
+WallTime PlausibleTime(std::optional<int64_t> timestamp_ms, const Segment& segment, WallTime now) {
+  if (timestamp_ms && *timestamp_ms <= now.unix_millis() && *timestamp_ms >= kMinPlausibleMs) {
+    return WallTime::FromUnixMillis(*timestamp_ms);
+  }
+  return segment.LastWritten().value_or(now);
+}
 
 }  // namespace
 
@@ -63,6 +72,7 @@ absl::Status PartitionLog::Load(const OpenOptions& options) {
   if (!loaded.ok()) return loaded.status();
   segments_ = std::move(loaded->segments);
   derived_ = std::move(loaded->derived);
+  compaction_ = std::move(loaded->compaction);
   log_start_ = loaded->start;
   bytes_cut_ = loaded->bytes_cut;
   durability_.Opened(loaded->durable, segments_);
@@ -190,6 +200,7 @@ absl::Status PartitionLog::CheckWritable() {
     const Reset reset = *unfinished_reset_;
     return ResetTo(reset.to, reset.producers);
   }
+  if (absl::Status status = FinishReplacement(); !status.ok()) return status;
   return unfinished_cut_ ? TruncateTo(*unfinished_cut_) : absl::OkStatus();
 }
 
@@ -249,6 +260,9 @@ absl::StatusOr<AppendResult> PartitionLog::AppendAsLeader(const Buffer& batch,
   if (classification.kind == Classification::Kind::kDuplicate) {
     return AppendResult{classification.duplicate_of, classification.duplicate_last + 1, true};
   }
+  // An unclean election can make a replica the leader while it copies a compacted log. No tombstone
+  // is missing among the records that it appends from now on.
+  if (absl::Status status = ExpectRemovedTombstones(Offset()); !status.ok()) return status;
   BatchHeader placed = header;
   placed.base_offset = log_end();
   placed.leader_epoch = epoch;
@@ -322,6 +336,7 @@ absl::StatusOr<LogRead> PartitionLog::Read(Offset from, size_t max_bytes, Offset
         absl::StrCat("offset ", from.value(), " is outside of the log, which contains offsets ",
                      log_start().value(), " to ", log_end().value()));
   }
+  if (absl::Status status = CheckReadable(from); !status.ok()) return status;
   limit = std::min(limit, log_end());
   if (auto tail = tail_.Read(from, max_bytes, limit)) {
     return LogRead{std::move(tail->batches), tail->next_offset};
@@ -348,6 +363,7 @@ absl::StatusOr<LogRead> PartitionLog::Read(Offset from, size_t max_bytes, Offset
 
 absl::StatusOr<std::optional<TimestampedOffset>> PartitionLog::FindTimestamp(int64_t timestamp_ms,
                                                                              Offset limit) const {
+  if (absl::Status status = CheckReadable(log_start()); !status.ok()) return status;
   for (const auto& segment : segments_) {
     if (segment->base_offset() >= limit) break;
     if (segment->next_offset() <= log_start()) continue;
@@ -370,6 +386,10 @@ absl::Status PartitionLog::TruncateTo(Offset offset) {
   if (offset >= log_end() && !unfinished_cut_) return absl::OkStatus();
   // The leader's log differs even in deleted records, so the follower must copy the whole log.
   if (offset < log_start()) return ResetTo(Offset(0), {});
+  // Compaction has removed older values in favour of the records that must be truncated. Only the
+  // leader still has these values.
+  if (offset < compaction_.end) return ResetTo(Offset(0), {});
+  if (absl::Status status = FinishReplacement(); !status.ok()) return status;
   // If `offset` is in the middle of a batch, remove the whole batch.
   Offset end = offset;
   absl::Status found = segments_[SegmentIndexOf(offset)]->VisitBatchOf(
@@ -381,7 +401,11 @@ absl::Status PartitionLog::TruncateTo(Offset offset) {
   LOG(INFO) << directory_ << ": truncates the log from offset " << log_end() << " to " << end;
   tail_.TruncateTo(end);
   if (end < recoverable_offset()) {
-    if (absl::Status status = AnnounceTruncation(fs_, directory_, end); !status.ok()) return status;
+    // After an earlier truncation or reset, the stored recovery point may still be too high.
+    const Offset limit = truncation_announced_ ? std::min(end, durable_offset()) : end;
+    if (absl::Status status = AnnounceTruncation(fs_, directory_, limit); !status.ok()) {
+      return status;
+    }
     truncation_announced_ = true;
   }
   if (absl::Status status = durability_.BeginTruncation(end); !status.ok()) return status;
@@ -413,7 +437,9 @@ void PartitionLog::ForgetDamageFrom(Offset end) {
 // before the remaining segment can get new batches.
 absl::Status PartitionLog::Cut(Offset offset) {
   bool removed = false;
-  while (segments_.size() > 1 && active().base_offset() >= offset) {
+  // A segment that compaction reads must never become the newest one again.
+  while (segments_.size() > 1 && active().base_offset() >= offset &&
+         active().base_offset() > compaction_.end) {
     if (absl::Status status = active().Remove(fs_); !status.ok()) return status;
     durability_.SegmentRemoved(active().base_offset());
     segments_.pop_back();
@@ -461,6 +487,9 @@ absl::Status PartitionLog::ResetTo(Offset offset, const ProducerState::Producers
   if (absl::Status status = durability_.BeginReset(offset); !status.ok()) return status;
   announced = AnnounceReset(fs_, directory_, offset, producers);
   if (!announced.ok()) return announced;
+  ++resets_;
+  compaction_ = {};
+  unfinished_replacement_.reset();
   auto segment = ApplyReset(fs_, directory_, offset, config_.index_interval_bytes, producers);
   if (ErrorCodeOf(segment.status()) == v1::OUT_OF_RESOURCES) {
     unfinished_reset_ = Reset{offset, producers};
@@ -543,13 +572,8 @@ absl::Status PartitionLog::RemoveBefore(Offset offset) {
 
 bool PartitionLog::IsTooOld(const Segment& segment, WallTime now) const {
   if (!config_.retention_age || !segment.max_timestamp_ms()) return false;
-  int64_t newest = *segment.max_timestamp_ms();
-  if (newest > now.unix_millis() || newest < kMinPlausibleMs) {
-    const auto written = segment.LastWritten();
-    if (!written.ok()) return false;
-    newest = written->unix_millis();
-  }
-  return now.unix_millis() - newest > config_.retention_age->milliseconds();
+  const WallTime newest = PlausibleTime(segment.max_timestamp_ms(), segment, now);
+  return now.unix_millis() - newest.unix_millis() > config_.retention_age->milliseconds();
 }
 
 absl::StatusOr<bool> PartitionLog::ApplyRetention(WallTime now, Offset high_watermark) {
@@ -574,6 +598,94 @@ absl::StatusOr<bool> PartitionLog::ApplyRetention(WallTime now, Offset high_wate
   }
   if (absl::Status status = RemoveOldest(count); !status.ok()) return status;
   return count > 0;
+}
+
+// --- Compaction
+
+absl::Status PartitionLog::ExpectRemovedTombstones(Offset offset) {
+  offset = std::max(offset, std::min(tombstones_removed_below(), log_end()));
+  if (offset == tombstones_removed_below()) return absl::OkStatus();
+  CompactionState state = compaction_;
+  state.tombstones_removed_below = offset;
+  return StoreCompaction(state);
+}
+
+absl::Status PartitionLog::StoreCompaction(const CompactionState& state) {
+  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  // The file may have the new contents even after an error, and a truncation must respect them.
+  compaction_.end = state.end;
+  absl::Status status = StoreCompactionState(fs_, directory_, state);
+  if (status.ok()) compaction_ = state;
+  return status;
+}
+
+std::vector<ClosedSegment> PartitionLog::ClosedSegments(Offset limit, WallTime now) const {
+  std::vector<ClosedSegment> closed;
+  if (unfinished_reset_) return closed;
+  limit = std::min(limit, std::max(durable_offset(), compaction_.end));
+  for (const auto& segment : segments_) {
+    if (segment == segments_.back() || segment->next_offset() > limit) break;
+    closed.push_back({segment->base_offset(), segment->next_offset(), segment->size_bytes(),
+                      PlausibleTime(segment->first_timestamp_ms(), *segment, now),
+                      PlausibleTime(segment->max_timestamp_ms(), *segment, now),
+                      segment->Files(/*with_indexes=*/false).front()});
+  }
+  return closed;
+}
+
+absl::StatusOr<std::unique_ptr<Segment>> PartitionLog::CreateReplacement(Offset base) {
+  return Segment::Create(fs_, directory_, base, config_.index_interval_bytes, kCleanedSuffix);
+}
+
+absl::Status PartitionLog::DiscardReplacement() {
+  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  return DiscardSwaps(fs_, directory_);
+}
+
+absl::Status PartitionLog::Replace(std::unique_ptr<Segment> replacement) {
+  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  const Offset base = replacement->base_offset();
+  const Offset end = replacement->next_offset();
+  CHECK_LE(end, compaction_.end);
+  CHECK_EQ(segments_[SegmentIndexOf(base)]->base_offset(), base);
+  CHECK_EQ(segments_[SegmentIndexOf(end)]->base_offset(), end);
+  replacement.reset();
+  if (absl::Status status = CommitSwap(fs_, directory_, base, end); !status.ok()) return status;
+  unfinished_replacement_ = {base, end};
+  // Otherwise a reader could get an old value from memory after its tombstone has been removed.
+  tail_.Clear();
+  return FinishReplacement();
+}
+
+absl::Status PartitionLog::FinishReplacement() {
+  if (!unfinished_replacement_) return absl::OkStatus();
+  const auto [base, end] = *unfinished_replacement_;
+  const absl::Status swapped = FinishSwaps(fs_, directory_);
+  auto segment =
+      swapped.ok() ? Segment::Open(fs_, directory_, base, config_.index_interval_bytes) : swapped;
+  if (segment.ok() && (!(*segment)->sound() || (*segment)->next_offset() != end)) {
+    segment = DamageError({(*segment)->path(), 0, (*segment)->next_offset(), end,
+                           "the disk does not return the compacted segment that it has synced"});
+  }
+  if (!segment.ok()) {
+    if (ErrorCodeOf(segment.status()) != v1::OUT_OF_RESOURCES) durability_.Fail(segment.status());
+    return segment.status();
+  }
+  const auto first = segments_.begin() + static_cast<std::ptrdiff_t>(SegmentIndexOf(base));
+  const auto last = segments_.begin() + static_cast<std::ptrdiff_t>(SegmentIndexOf(end));
+  for (auto old = first; old != last; ++old) durability_.SegmentRemoved((*old)->base_offset());
+  *first = *std::move(segment);
+  segments_.erase(first + 1, last);
+  unfinished_replacement_.reset();
+  return absl::OkStatus();
+}
+
+absl::Status PartitionLog::CheckReadable(Offset from) const {
+  if (!unfinished_replacement_ || from >= unfinished_replacement_->second) return absl::OkStatus();
+  return MakeError(v1::OUT_OF_RESOURCES,
+                   absl::StrCat(directory_,
+                                ": the broker needs disk space or file descriptors to open a "
+                                "compacted segment. Try again later"));
 }
 
 // --- Durability

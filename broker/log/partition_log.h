@@ -8,12 +8,15 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
 #include "broker/journal/journaled_records.h"
+#include "broker/log/closed_segment.h"
+#include "broker/log/compaction_state.h"
 #include "broker/log/derived_state.h"
 #include "broker/log/epoch_cache.h"
 #include "broker/log/log_damage.h"
@@ -143,6 +146,12 @@ class PartitionLog {
   const ProducerState& producers() const { return derived_->producers(); }
   uint64_t size_bytes() const;
   size_t segment_count() const { return segments_.size(); }
+  // The base offset of the oldest segment.
+  Offset oldest_segment() const { return segments_.front()->base_offset(); }
+  // The base offset of the newest segment.
+  Offset newest_segment() const { return segments_.back()->base_offset(); }
+  // The number of times that all records were removed since the log was opened; see ResetTo().
+  uint64_t resets() const { return resets_; }
   // The number of bytes that recovery has removed when the log was opened.
   uint64_t recovered_bytes_cut() const { return bytes_cut_; }
   // Damaged records that an earlier process has found and that this process could not read either
@@ -158,6 +167,7 @@ class PartitionLog {
   // if there was none.
   const absl::Status& failure() const { return durability_.failure(); }
 
+  const LogConfig& config() const { return config_; }
   void SetConfig(const LogConfig& config) { config_ = config; }
 
   // --- Append ---
@@ -204,8 +214,8 @@ class PartitionLog {
 
   // Removes all records at `offset` and later. If `offset` is in the middle of a batch, the whole
   // batch is removed. Does nothing if the log ends at or before `offset`. If `offset` is below the
-  // log start, the log becomes empty and starts at 0. This can happen only after an unclean
-  // election, when even the deleted records differed from the leader's.
+  // log start or among compacted records, the log becomes empty and starts at 0. This can happen
+  // only after an unclean election, when even committed records differ from the leader's.
   //
   // durable_offset() decreases to the new log end if it was greater. A follower must not
   // acknowledge its new position before the truncation has been synced; NeedsSync() is true until
@@ -238,6 +248,29 @@ class PartitionLog {
   // Starts a new segment if the newest one has reached the age `segment.ms`. Call this regularly,
   // so that it also happens in partitions without new records.
   absl::Status RollIfAged(WallTime now);
+
+  // --- Compaction; CompactionPass does the work ---
+
+  const CompactionState& compaction() const { return compaction_; }
+  // Tombstones below this offset may be missing. A reader that was below it before it increased may
+  // miss the deletion of keys. It exceeds the log end while a follower copies a compacted log.
+  Offset tombstones_removed_below() const { return compaction_.tombstones_removed_below; }
+  // Stores that the next appended batches may lack tombstones below `offset`, because the leader
+  // has removed them. Syncs if this changes tombstones_removed_below().
+  absl::Status ExpectRemovedTombstones(Offset offset);
+  // Stores the state durably.
+  absl::Status StoreCompaction(const CompactionState& state);
+
+  // Returns the synced segments that end at or below `limit`, except for the newest segment.
+  std::vector<ClosedSegment> ClosedSegments(Offset limit, WallTime now) const;
+  // Creates a temporary segment, which the caller fills and syncs on any thread.
+  absl::StatusOr<std::unique_ptr<Segment>> CreateReplacement(Offset base);
+  // Replaces the segments that have the offsets of `replacement`. They must lie below
+  // compaction().end. If the disk is full, the log refuses changes, and reads of these offsets,
+  // until it could finish the replacement. Other disk errors may set failure().
+  absl::Status Replace(std::unique_ptr<Segment> replacement);
+  // Deletes the files of a replacement that was not passed to Replace().
+  absl::Status DiscardReplacement();
 
   // --- Durability ---
 
@@ -313,9 +346,12 @@ class PartitionLog {
   absl::Status AppendToActive(const Buffer& bytes, std::span<const BatchHeader> headers,
                               WallTime now);
   absl::Status CheckFollows(std::span<const PlacedBatch> batches) const;
-  // Returns OK if the log may be changed. First finishes a truncation or a reset that a disk error
-  // has interrupted.
+  // Returns OK if the log may be changed. First finishes a truncation, a reset or a replacement of
+  // segments that a disk error has interrupted.
   absl::Status CheckWritable();
+  absl::Status FinishReplacement();
+  // Returns OK unless an unfinished replacement may have deleted a segment at or after `from`.
+  absl::Status CheckReadable(Offset from) const;
   void ForgetDamageFrom(Offset end);
   absl::Status Cut(Offset offset);
   absl::Status RemoveOldest(size_t count);
@@ -352,6 +388,10 @@ class PartitionLog {
   };
   // A reset that was interrupted because the disk was full.
   std::optional<Reset> unfinished_reset_;
+  uint64_t resets_ = 0;
+  CompactionState compaction_;
+  // The first offset and the end offset of segments whose replacement was interrupted.
+  std::optional<std::pair<Offset, Offset>> unfinished_replacement_;
   bool replay_producers_ = false;
   // The time of the first append to the newest segment, if this process made it. Record timestamps
   // are used only if this is not set. Otherwise a producer that sends old data would start a new

@@ -43,15 +43,13 @@ std::optional<Offset> ParseSegmentName(const std::string& name) {
 }
 
 absl::Status Segment::OpenFiles(FileSystem& fs, FileSystem::OpenMode log_mode) {
-  auto log = fs.Open(SegmentPath(directory_, base_offset_, kLogSuffix), log_mode);
+  auto log = fs.Open(PathOf(kLogSuffix), log_mode);
   if (!log.ok()) return log.status();
   log_ = *std::move(log);
-  auto index =
-      IndexFile::Open(fs, SegmentPath(directory_, base_offset_, ".index"), kIndexEntryBytes);
+  auto index = IndexFile::Open(fs, PathOf(".index"), kIndexEntryBytes);
   if (!index.ok()) return index.status();
   index_ = *std::move(index);
-  auto time_index = IndexFile::Open(fs, SegmentPath(directory_, base_offset_, ".timeindex"),
-                                    kTimeIndexEntryBytes);
+  auto time_index = IndexFile::Open(fs, PathOf(".timeindex"), kTimeIndexEntryBytes);
   if (!time_index.ok()) return time_index.status();
   time_index_ = *std::move(time_index);
   return absl::OkStatus();
@@ -59,8 +57,10 @@ absl::Status Segment::OpenFiles(FileSystem& fs, FileSystem::OpenMode log_mode) {
 
 absl::StatusOr<std::unique_ptr<Segment>> Segment::Create(FileSystem& fs,
                                                          const std::string& directory, Offset base,
-                                                         int64_t index_interval_bytes) {
+                                                         int64_t index_interval_bytes,
+                                                         const char* name_suffix) {
   std::unique_ptr<Segment> segment(new Segment(directory, base, index_interval_bytes));
+  segment->name_suffix_ = name_suffix;
   absl::Status status = segment->OpenFiles(fs, FileSystem::OpenMode::kCreateNew);
   // An earlier segment with this name may have left index files behind.
   if (status.ok()) status = segment->ClearIndexes();
@@ -247,7 +247,8 @@ absl::StatusOr<uint64_t> Segment::Recover(
   }
   const uint64_t cut = log_->size() - good;
   if (cut > 0) {
-    if (absl::Status status = before_cut({good, why, unfinished, unreadable}); !status.ok()) return status;
+    if (absl::Status status = before_cut({good, why, unfinished, unreadable}); !status.ok())
+      return status;
     LOG(WARNING) << path() << ": removed " << cut << " bytes from byte " << good << " (offset "
                  << next_offset_.value() << ") on, which are after the recovery point: " << why;
     if (absl::Status status = log_->Truncate(good); !status.ok()) return status;
@@ -380,7 +381,7 @@ std::vector<std::shared_ptr<File>> Segment::Files(bool with_indexes) const {
 
 absl::Status Segment::Remove(FileSystem& fs) {
   for (const char* suffix : {kLogSuffix, ".index", ".timeindex"}) {
-    const absl::Status status = fs.RemoveFile(SegmentPath(directory_, base_offset_, suffix));
+    const absl::Status status = fs.RemoveFile(PathOf(suffix));
     if (!status.ok() && !absl::IsNotFound(status)) return status;
   }
   return absl::OkStatus();

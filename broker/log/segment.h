@@ -48,9 +48,11 @@ struct TimestampedOffset {
 class Segment {
  public:
   // Creates an empty segment. Its name is durable only after the directory has been synced.
+  // `name_suffix` is added to the names of its files; the log ignores such a segment.
   static absl::StatusOr<std::unique_ptr<Segment>> Create(FileSystem& fs,
                                                          const std::string& directory, Offset base,
-                                                         int64_t index_interval_bytes);
+                                                         int64_t index_interval_bytes,
+                                                         const char* name_suffix = "");
 
   // Opens a segment that was synced completely. Finds its end with the help of the last index
   // entries. If the bytes after them are not valid batches, sound() returns false, and only
@@ -159,6 +161,9 @@ class Segment {
         index_interval_bytes_(index_interval_bytes),
         next_offset_(base) {}
 
+  std::string PathOf(const char* suffix) const {
+    return SegmentPath(directory_, base_offset_, suffix) + name_suffix_;
+  }
   absl::Status OpenFiles(FileSystem& fs, FileSystem::OpenMode log_mode);
   // Finds the end of the segment with the help of the indexes. Returns false if they are wrong, or
   // if the file contains anything that is not a valid batch.
@@ -204,6 +209,7 @@ class Segment {
   const std::string directory_;
   const Offset base_offset_;
   const int64_t index_interval_bytes_;
+  std::string name_suffix_;
   std::shared_ptr<File> log_;
   std::unique_ptr<IndexFile> index_;
   std::unique_ptr<IndexFile> time_index_;

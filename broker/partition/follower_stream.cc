@@ -8,6 +8,7 @@
 #include "broker/partition/remembered_producers.h"
 #include "common/buffer/buffer.h"
 #include "common/error/error.h"
+#include "common/record/batch_filter.h"
 
 namespace conclave::broker {
 
@@ -40,6 +41,12 @@ void SetPartition(const PartitionId& id, const LeaderReplica& leader, FetchSessi
   partition.set_partition(id.index.value());
   partition.set_session(session.value());
   partition.set_leader_epoch(leader.leader_epoch().value());
+}
+
+// Tells the follower which records the leader's log no longer has.
+void SetRemovedOffsets(const Replica& replica, v1::LeaderPartition& partition) {
+  partition.set_log_start_offset(replica.log().log_start().value());
+  partition.set_tombstones_removed_below(replica.tombstones_removed_below().value());
 }
 
 }  // namespace
@@ -183,6 +190,7 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
   } else if (const auto* begin = std::get_if<LeaderReplica::BeginAt>(&answer)) {
     partition.set_begin_at(begin->offset.value());
     const Replica& replica = *context_.partitions.FindReplica(id);
+    SetRemovedOffsets(replica, partition);
     *partition.mutable_producers() =
         ProducersToProto(replica.log().producers().Below(begin->offset));
   } else {
@@ -299,13 +307,14 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
       AddReadError(id, *feed, *replica, found.status(), message);
       return 0;
     }
-    read = *std::move(found);
+    // Compaction may have merged batches that the follower has with some that it lacks.
+    read = {CutEmptyBatch(std::move(found->batches), feed->next), found->next_offset};
   }
   v1::LeaderPartition& partition = AddPartitionTo(message);
   SetPartition(id, *leader, feed->session, partition);
   partition.set_high_watermark(current.high_watermark.value());
   partition.set_round(current.leadership_check.value());
-  partition.set_log_start_offset(current.log_start.value());
+  SetRemovedOffsets(*replica, partition);
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
   if (is_catching_up && bytes > 0) {
@@ -335,7 +344,7 @@ void FollowerStream::AddHighWatermark(const PartitionId& id, LeaderMessage& mess
   SetPartition(id, *leader, feed->session, partition);
   partition.set_high_watermark(current.high_watermark.value());
   partition.set_round(current.leadership_check.value());
-  partition.set_log_start_offset(current.log_start.value());
+  SetRemovedOffsets(*replica, partition);
   leader->Sent(*follower_, feed->session, feed->next, current.high_watermark,
                current.leadership_check);
 }

@@ -32,6 +32,9 @@ class FreeSpace {
   // Like Check(), for a replica that a reassignment is adding to this broker. Its limit is higher,
   // so that copying it cannot use up the space of the replicas that are already here.
   const absl::Status& CheckForNewReplica() const { return status_for_new_replica_; }
+  // Returns false if compaction must stop writing; Check() then returns the reason. Compaction may
+  // use half of the reserve, because it frees space when it finishes a segment.
+  bool HasRoomForCompaction() const { return status_.ok() || free_bytes_ >= min_bytes_ / 2; }
 
  private:
   FileSystem& fs_;

@@ -25,8 +25,9 @@ Replica::Replica(PartitionIdentity identity, std::unique_ptr<PartitionLog> log,
       damage_(log_->known_damage()),
       // The stored high watermark may be older than the latest deletion of records. Only committed
       // records are deleted, so the high watermark is at least the log start. With a lower one,
-      // followers could not delete these records either.
-      high_watermark_(std::max(std::min(high_watermark, log_->log_end()), log_->log_start())),
+      // followers could not delete these records either. Compacted records are committed, too.
+      high_watermark_(std::max(
+          {std::min(high_watermark, log_->log_end()), log_->log_start(), log_->compaction().end})),
       // Fetch sessions get greater numbers than those of earlier incarnations, which the leader may
       // still know.
       last_session_(static_cast<int64_t>(options_.incarnation << 32)),
@@ -41,10 +42,19 @@ Offset Replica::high_watermark() const {
   return high_watermark_;
 }
 
+Offset Replica::tombstones_removed_below() const {
+  return std::min(log_->tombstones_removed_below(), log_->log_end());
+}
+
 void Replica::SetConfig(const TopicConfig& config) {
   config_ = config;
+  // The newest segment is never compacted, so it must end within max.compaction.lag.ms (KIP-354).
+  Duration segment_age = config.segment_age;
+  if (config.compaction && config.compaction->max_lag) {
+    segment_age = std::min(segment_age, *config.compaction->max_lag);
+  }
   log_->SetConfig({.segment_bytes = config.segment_bytes,
-                   .segment_age = config.segment_age,
+                   .segment_age = segment_age,
                    .index_interval_bytes = config.index_interval_bytes,
                    .retention_age = config.retention_age,
                    .retention_bytes = config.retention_bytes});
@@ -331,8 +341,11 @@ absl::Status Replica::AfterTruncation(absl::Status truncated) {
 }
 
 absl::Status Replica::ResetTo(Offset offset, const v1::RememberedProducers& producers) {
-  LOG(WARNING) << name_ << ": deletes its log, which ends at offset " << log_->log_end()
-               << ", and copies the leader's log, which starts at offset " << offset;
+  LOG(WARNING)
+      << name_ << ": deletes its log, which ends at offset " << log_->log_end()
+      << ", and copies the leader's log, which starts at offset " << offset
+      << ". Retention or compaction has removed records there that this replica has missed";
+  damage_.reset();
   sync_schedule_.Truncated();
   return AfterTruncation(log_->ResetTo(offset, ProducersFromProto(producers)));
 }

@@ -64,6 +64,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   PartitionLog& log() { return *log_; }
   const PartitionLog& log() const { return *log_; }
   Offset high_watermark() const;
+  Offset tombstones_removed_below() const override;
   // True if a reassignment is adding this replica and it has not joined the ISR yet.
   bool is_being_added() const { return is_being_added_; }
   void SetBeingAdded(bool is_being_added) { is_being_added_ = is_being_added; }
@@ -162,7 +163,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   absl::StatusOr<LogSync> BeginSync();
   absl::Status FinishSync(const LogSync& sync, const absl::Status& result);
   // Requests that the records are also synced in their segments, because the journal needs their
-  // space.
+  // space, or because they must be compacted.
   void RequestSegmentSync() { is_segment_sync_requested_ = true; }
   // False again after such a sync has finished.
   bool is_segment_sync_requested() const { return is_segment_sync_requested_; }
@@ -186,6 +187,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   absl::Status TruncateTo(Offset end) override;
   absl::Status ResetTo(Offset offset, const v1::RememberedProducers& producers) override;
   absl::Status RemoveBefore(Offset offset) override;
+  absl::Status ExpectRemovedTombstones(Offset offset) override {
+    return log_->ExpectRemovedTombstones(offset);
+  }
   absl::Status Append(const Buffer& batches) override;
 
   absl::Status AfterTruncation(absl::Status truncated);

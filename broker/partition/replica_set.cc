@@ -14,6 +14,16 @@
 #include "common/rpc/replication_methods.h"
 
 namespace conclave::broker {
+namespace {
+
+std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image) {
+  std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers;
+  for (const auto& [id, broker] : image.brokers())
+    brokers[id] = {broker.epoch, broker.IsEligible()};
+  return brokers;
+}
+
+}  // namespace
 
 ReplicaSet::ReplicaSet(Options options, Environment environment,
                        std::unique_ptr<DataDirectory> directory)
@@ -54,7 +64,9 @@ ReplicaSet::ReplicaSet(Options options, Environment environment,
                [this](const PartitionId& id) { receiver_.End(id); }),
       repair_(options_.self, image_,
               {*directory_, partitions_, opener_, remover_, logs_, checkpointer_, run_state_}),
-      reporter_(options_.self, image_, partitions_, environment_.on_report) {
+      reporter_(options_.self, image_, partitions_, environment_.on_report),
+      compactor_(options_.compaction, partitions_, pending_, run_state_, opener_.space(),
+                 environment_.executor, environment_.background) {
   processor_.SetOnIdle([this] { CloseWhenIdle(); });
   checkpointer_.SetOnFinished([this] {
     creator_.Resume();
@@ -158,6 +170,7 @@ void ReplicaSet::ApplyAll() {
     remover_.RemoveAllUnassigned();
     WriteBoot();
     StorePartitions();
+    compactor_.Start();
   }
   for (const PartitionId& id : std::set(image_.PartitionsOn(options_.self))) ApplyPartition(id);
   repair_.DeleteReplacedLogs();
@@ -210,16 +223,14 @@ void ReplicaSet::DeletePartitionsOf(TopicId topic) {
 }
 
 void ReplicaSet::ApplyBrokers() {
-  brokers_.clear();
   std::map<BrokerId, ReplicationReceiver::Address> addresses;
   for (const auto& [id, broker] : image_.brokers()) {
-    brokers_[id] = {broker.epoch, broker.IsEligible()};
     if (id != options_.self) addresses[id] = {broker.endpoint, broker.epoch};
   }
   receiver_.SetBrokers(std::move(addresses));
-  partitions_.ForEachReplica([this](Replica& replica) {
+  partitions_.ForEachReplica([this, brokers = BrokersOf(image_)](Replica& replica) {
     if (replica.leader() == nullptr) return;
-    replica.leader()->SetBrokers(brokers_, environment_.executor.clock().Now());
+    replica.leader()->SetBrokers(brokers, environment_.executor.clock().Now());
     pending_.Add(replica);
   });
 }
@@ -267,7 +278,7 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
     state.flush_policy = replication::FlushPolicy::kReplicated;
   }
   const size_t min_isr = EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
-  replica.Lead(state, static_cast<int>(min_isr), brokers_);
+  replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_));
 }
 
 void ReplicaSet::BecomeFollower(const Partition& partition, Replica& replica) {

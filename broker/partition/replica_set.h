@@ -12,6 +12,7 @@
 
 #include "absl/status/status.h"
 #include "broker/partition/checkpointer.h"
+#include "broker/partition/compactor.h"
 #include "broker/partition/damage_repair.h"
 #include "broker/partition/data_directory.h"
 #include "broker/partition/isr_changes.h"
@@ -61,6 +62,7 @@ class ReplicaSet {
     uint64_t free_bytes_min = 0;
     // The total size of recently appended batches that stay in memory for all partitions.
     size_t tail_bytes = size_t{32} << 20;
+    Compactor::Options compaction;
   };
   struct Environment {
     Transport& transport;
@@ -119,6 +121,7 @@ class ReplicaSet {
     return {pending_, partitions_.FindReplica(id)};
   }
   const PartitionStates& partitions() const { return partitions_; }
+  const Compactor& compactor() const { return compactor_; }
   const FreeSpace& space() const { return opener_.space(); }
   TrafficByTopic& traffic() { return opener_.traffic(); }
   // See ReplicationReceiver::UnreachableLeaders().
@@ -189,11 +192,11 @@ class ReplicaSet {
   PartitionRemover remover_;
   DamageRepair repair_;
   ReplicaReporter reporter_;
+  Compactor compactor_;
   std::function<void(const MetadataDelta*)> observer_;
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.
   bool has_roles_ = false;
-  std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers_;
   // Set while a clean stop waits for running work.
   std::function<void(const absl::Status&)> on_closed_;
 };

@@ -258,14 +258,16 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
                                    {LeaderEpoch(partition.divergence().leader_epoch()),
                                     Offset(partition.divergence().end_offset())});
     }
+    const Offset log_start(partition.log_start_offset());
+    const Offset tombstones_removed_below(partition.tombstones_removed_below());
     if (partition.has_begin_at()) {
-      return follower.OnBeginAt(session, epoch, Offset(partition.begin_at()),
+      return follower.OnBeginAt(session, epoch,
+                                {Offset(partition.begin_at()), log_start, tombstones_removed_below},
                                 partition.producers());
     }
-    return follower.OnData(
-        session, epoch,
-        {std::move(batches), Offset(partition.high_watermark()),
-         Offset(partition.log_start_offset()), replication::Round(partition.round())});
+    return follower.OnData(session, epoch,
+                           {std::move(batches), Offset(partition.high_watermark()), log_start,
+                            replication::Round(partition.round()), tombstones_removed_below});
   }
 
   // Sends the position again after a growing pause. The leader's metadata may be older than that of

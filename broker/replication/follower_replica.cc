@@ -40,6 +40,11 @@ FollowerReplica::Next FollowerReplica::OnData(FetchSession session, LeaderEpoch 
   // The leader sends data only after it has found that both logs agree. From now on its high
   // watermark applies to this log.
   agreed_ = true;
+  if (absl::Status stored = log_.ExpectRemovedTombstones(data.tombstones_removed_below);
+      !stored.ok()) {
+    open_ = false;
+    return Stopped{stored};
+  }
   if (!data.batches.empty()) {
     if (absl::Status appended = log_.Append(data.batches); !appended.ok()) {
       open_ = false;
@@ -59,14 +64,16 @@ FollowerReplica::Next FollowerReplica::OnData(FetchSession session, LeaderEpoch 
 }
 
 FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpoch leader_epoch,
-                                                 Offset log_start,
+                                                 const BeginAt& begin,
                                                  const v1::RememberedProducers& producers) {
   if (!IsCurrent(session, leader_epoch)) return Dropped{};
   if (requested_full_copy_) {
     open_ = false;
     return Replace{};
   }
-  if (log_start < high_watermark_) {
+  const Offset log_start = std::max(begin.first_batch, begin.log_start);
+  const bool has_missed_tombstones = log_.position().end < begin.tombstones_removed_below;
+  if (log_start < high_watermark_ && !has_missed_tombstones) {
     open_ = false;
     return Stopped{MakeError(
         v1::UNKNOWN_SERVER_ERROR,
@@ -74,12 +81,13 @@ FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpo
                      log_start.value(), ", but records up to offset ", high_watermark_.value(),
                      " are known to be committed here. Nothing was deleted"))};
   }
-  if (absl::Status reset = log_.ResetTo(log_start, producers); !reset.ok()) {
+  if (absl::Status reset = log_.ResetTo(begin.first_batch, producers); !reset.ok()) {
+    high_watermark_ = std::min(high_watermark_, log_.position().end);
     open_ = false;
     return Stopped{reset};
   }
   // The leader deletes only committed records, so everything below its log start is committed.
-  high_watermark_ = std::max(high_watermark_, log_start);
+  high_watermark_ = begin.first_batch;
   return Begin();
 }
 

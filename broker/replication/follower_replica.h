@@ -43,6 +43,8 @@ class FollowerLog {
   // Moves the log start to `offset`, like the leader's. This happens at once, or as soon as the
   // records below `offset` are durable.
   virtual absl::Status RemoveBefore(Offset offset) = 0;
+  // Stores durably that the next batches may lack tombstones below `offset`.
+  virtual absl::Status ExpectRemovedTombstones(Offset offset) = 0;
   // Appends whole batches in the form in which the leader stores them. The first one must begin at
   // position().end.
   virtual absl::Status Append(const Buffer& batches) = 0;
@@ -82,6 +84,8 @@ class FollowerReplica {
     Offset log_start;
     // The number of a leadership check that the follower must acknowledge; 0 if there is none.
     Round round{};
+    // See LeaderLog::tombstones_removed_below().
+    Offset tombstones_removed_below{};
   };
   // Tells the caller that there is nothing to do next.
   struct Nothing {};
@@ -99,10 +103,16 @@ class FollowerReplica {
   using Next = std::variant<Nothing, Dropped, Position, Stopped, Replace>;
   Next OnData(FetchSession session, LeaderEpoch leader_epoch, const Data& data);
   Next OnDivergence(FetchSession session, LeaderEpoch leader_epoch, EpochEnd leader_end);
-  // Deletes all records and starts the log at `log_start`, because the two logs have no record in
-  // common. If the follower has asked for a full copy, changes nothing and returns Replace. Returns
-  // Stopped if `log_start` is below the known high watermark.
-  Next OnBeginAt(FetchSession session, LeaderEpoch leader_epoch, Offset log_start,
+  // Describes the leader's log to a follower that must copy it from its beginning; see LeaderLog.
+  struct BeginAt {
+    Offset first_batch;
+    Offset log_start{};
+    Offset tombstones_removed_below{};
+  };
+  // Deletes all records and starts the log at the leader's first batch. If the follower has asked
+  // for a full copy, changes nothing and returns Replace. Returns Stopped if this would delete
+  // committed records although the follower has missed no tombstones.
+  Next OnBeginAt(FetchSession session, LeaderEpoch leader_epoch, const BeginAt& begin,
                  const v1::RememberedProducers& producers);
   Next OnRefused(FetchSession session, LeaderEpoch leader_epoch, const absl::Status& why);
 

@@ -48,6 +48,10 @@ class FakeLog : public FollowerLog {
     start = std::max(start, offset);
     return absl::OkStatus();
   }
+  absl::Status ExpectRemovedTombstones(Offset offset) override {
+    removed_below = offset;
+    return absl::OkStatus();
+  }
   absl::Status Append(const Buffer& batches) override {
     if (fails) return MakeError(v1::STORAGE_ERROR, "the disk is gone");
     epochs += batches.ToString();
@@ -57,6 +61,7 @@ class FakeLog : public FollowerLog {
   std::string epochs;
   int64_t durable = 0;
   Offset start;
+  Offset removed_below;
   int remembered = 0;
   bool fails = false;
   bool damaged = false;
@@ -76,6 +81,21 @@ class FollowerReplicaTest : public ::testing::Test {
 
   FakeLog log_;
 };
+
+TEST_F(FollowerReplicaTest, DeletesCommittedRecordsOnlyIfItHasMissedTombstones) {
+  FollowerReplica follower = Make("333", 3);
+  FollowerReplica::BeginAt begin{.first_batch = Offset(0), .tombstones_removed_below = Offset(3)};
+  follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
+  EXPECT_EQ(log_.epochs, "333");
+  begin.tombstones_removed_below = Offset(4);
+  follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
+  EXPECT_EQ(log_.epochs, "");
+  EXPECT_EQ(follower.high_watermark(), Offset(0));
+  FollowerReplica::Data data = Data("3", 9);
+  data.tombstones_removed_below = Offset(4);
+  follower.OnData(follower.session(), LeaderEpoch(5), data);
+  EXPECT_EQ(log_.removed_below, Offset(4));
+}
 
 TEST_F(FollowerReplicaTest, AppendsAndAcknowledgesWhatIsDurable) {
   FollowerReplica follower = Make("33");
@@ -200,10 +220,10 @@ TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   FollowerReplica follower = Make("1122", 2);
   follower.Begin();
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Dropped>(
-      follower.OnBeginAt(FetchSession(7), LeaderEpoch(5), Offset(9), {})));
+      follower.OnBeginAt(FetchSession(7), LeaderEpoch(5), {Offset(9)}, {})));
   v1::RememberedProducers producers;
   producers.add_producers()->set_id(7);
-  const auto next = follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), Offset(9), producers);
+  const auto next = follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(9)}, producers);
   const auto* position = std::get_if<FollowerReplica::Position>(&next);
   ASSERT_NE(position, nullptr);
   EXPECT_EQ(position->session, FetchSession(9));
@@ -214,7 +234,7 @@ TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   // If records are known to be committed, the leader has them or has deleted them. The follower
   // must not delete them because of a wrong message.
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Stopped>(
-      follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), Offset(8), {})));
+      follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), {Offset(8)}, {})));
   EXPECT_EQ(log_.position().end, Offset(9));
 }
 
@@ -224,14 +244,14 @@ TEST_F(FollowerReplicaTest, ALogThatHasLostRecordsIsReplacedAfterTheLeaderAgrees
   log_.damaged = true;
   // A message of a session that did not ask for a full copy.
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Stopped>(
-      follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), Offset(0), {})));
+      follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(0)}, {})));
   const auto position = follower.Begin();
   EXPECT_TRUE(position.needs_full_copy);
   EXPECT_EQ(position.log.end, Offset(4));
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Dropped>(
-      follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), Offset(0), {})));
+      follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(0)}, {})));
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Replace>(
-      follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), Offset(0), {})));
+      follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), {Offset(0)}, {})));
   EXPECT_EQ(log_.epochs, "1122") << "whoever replaces it sees to the old one";
   EXPECT_FALSE(follower.TakeAck().has_value());
 }

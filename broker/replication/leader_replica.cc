@@ -113,8 +113,10 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   // The follower lacks records that are deleted here, or its log ends in the middle of the first
   // batch of this log. Batches are copied as a whole, so the follower starts again with that one.
   if (position.log.end <= log_start && position.log.end != first_batch && log_start > Offset(0)) {
-    return BeginAt{first_batch};
+    return position.log.end > first_batch ? StartOver(follower) : BeginAt{first_batch};
   }
+  if (position.log.end == position.log_start) follower.tombstones_removed_since_empty = Offset();
+  if (HasMissedTombstones(follower, position.log.end)) return StartOver(follower);
   if (position.last_epoch != kNoEpoch) {
     const EpochEnd ours = log_.EndOfEpoch(position.last_epoch);
     // All records in this log have later leader epochs than the follower's last one, so the two
@@ -133,14 +135,42 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   return Agreed{};
 }
 
-// Answers a follower that needs a full copy. First forgets its acknowledgements, because they could
-// bring it back into the ISR after it has deleted its log.
+// Compaction removes the older records of a key before its tombstone. A follower that began with an
+// empty log therefore needs none of the tombstones that were already removed at that time.
+bool LeaderReplica::HasMissedTombstones(const Follower& follower, Offset log_end) const {
+  const Offset removed_below =
+      follower.tombstones_removed_since_empty.value_or(log_.tombstones_removed_below());
+  return log_end < removed_below;
+}
+
+Offset LeaderReplica::TombstoneLimit() const {
+  Offset limit = high_watermark_;
+  for (const auto& [broker, follower] : followers_) {
+    if (!follower.agreed || !follower.acknowledged) continue;
+    limit = std::min({limit, follower.next, follower.acknowledged->end});
+  }
+  return limit;
+}
+
+void LeaderReplica::TombstonesRemoved(Offset end) {
+  for (auto& [broker, follower] : followers_) {
+    std::optional<Offset>& removed_below = follower.tombstones_removed_since_empty;
+    if (removed_below) removed_below = std::max(*removed_below, end);
+  }
+}
+
 LeaderReplica::Answer LeaderReplica::PrepareFullCopy(BrokerId broker, Follower& follower) const {
   if (Electable().contains(broker)) {
     return MakeError(v1::INELIGIBLE_REPLICA,
                      absl::StrCat("broker ", broker.value(),
                                   " is in the ISR or the ELR, so it must not delete its log yet"));
   }
+  return StartOver(follower);
+}
+
+// Asks a follower to delete its log. First forgets its acknowledgements, because they could bring
+// it back into the ISR after that.
+LeaderReplica::BeginAt LeaderReplica::StartOver(Follower& follower) const {
   follower.acknowledged.reset();
   follower.log_start = Offset();
   return BeginAt{log_.first_batch()};

@@ -35,6 +35,8 @@ class LeaderLog {
   // The base offset of the first batch in the log. It is less than log_start() if the log starts in
   // the middle of a batch.
   virtual Offset first_batch() const = 0;
+  // Compaction may have removed tombstones below this offset. It is not greater than the log end.
+  virtual Offset tombstones_removed_below() const = 0;
 };
 
 // The state of one partition at its leader, during one leader epoch (KIP-101, KIP-497, KIP-841,
@@ -106,8 +108,8 @@ class LeaderReplica {
   struct Agreed {};
   // Answer: the follower must delete its log, start an empty one at `offset` (the leader's first
   // batch), and report its position again. The leader answers this if the follower's log ends
-  // before the leader's log starts, if the two logs have no leader epoch in common, or if the
-  // follower needs a full copy.
+  // before the leader's log starts, if the two logs have no leader epoch in common, if the
+  // follower has missed tombstones that are removed here, or if it needs a full copy.
   struct BeginAt {
     Offset offset;
   };
@@ -151,6 +153,15 @@ class LeaderReplica {
   // leadership check.
   void Sent(BrokerId follower, FetchSession session, Offset next, Offset high_watermark,
             Round round);
+
+  // --- Compaction (docs/decisions/0034-compaction.md) ---
+
+  // Returns the smallest log end offset of the connected followers, at most the high watermark.
+  // Compaction must keep the tombstones from this offset on, because a follower still needs them.
+  Offset TombstoneLimit() const;
+  // Reports that compaction begins to remove the tombstones below `end`, which must not exceed
+  // TombstoneLimit().
+  void TombstonesRemoved(Offset end);
 
   // --- Leadership checks: is this broker still the leader? ---
 
@@ -242,6 +253,9 @@ class LeaderReplica {
     // The greatest log start offset that the follower has reported under `broker_epoch`. A full
     // copy resets it.
     Offset log_start;
+    // Set if the follower has begun with an empty log in this leader epoch. Since then, the leader
+    // has removed tombstones only below this offset.
+    std::optional<Offset> tombstones_removed_since_empty;
     // The latest time at which the follower had all records.
     MonotonicTime current_at;
     // The time of the last acknowledgement.
@@ -250,6 +264,9 @@ class LeaderReplica {
 
   void ApplyRecord(const PartitionState& state, MonotonicTime now);
   Answer PrepareFullCopy(BrokerId broker, Follower& follower) const;
+  // Returns true if the follower may have a record whose tombstone it can no longer get from here.
+  bool HasMissedTombstones(const Follower& follower, Offset log_end) const;
+  BeginAt StartOver(Follower& follower) const;
   bool IsReplica(BrokerId broker) const;
   // Returns the offset that counts for the high watermark: the durable offset (kFsync) or the log
   // end offset (kReplicated).

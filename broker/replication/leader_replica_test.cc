@@ -25,6 +25,8 @@ class FakeLog : public LeaderLog {
   }
   Offset log_start() const override { return start; }
   Offset first_batch() const override { return first.value_or(start); }
+  Offset tombstones_removed_below() const override { return removed_below; }
+  Offset removed_below;
   std::vector<EpochEnd> epochs;
   Offset start;
   std::optional<Offset> first;
@@ -130,6 +132,31 @@ TEST_F(LeaderReplicaTest, TheLeaderCountsOnlyItsOwnSyncedRecords) {
   EXPECT_EQ(leader_->high_watermark(), Offset(20));
   leader_->Durable(Offset(30), At(3));
   EXPECT_EQ(leader_->high_watermark(), Offset(30));
+}
+
+TEST_F(LeaderReplicaTest, AFollowerThatHasMissedTombstonesCopiesTheLogOnce) {
+  log_.removed_below = Offset(12);
+  EXPECT_TRUE(Agrees(Position(2, 12, 4)));
+  EXPECT_EQ(std::get<LeaderReplica::BeginAt>(Position(3, 11, 4)).offset, Offset(0));
+  EXPECT_TRUE(Agrees(Position(3, 0, -1, /*session=*/2)));
+  EXPECT_TRUE(Agrees(Position(3, 5, 3, /*session=*/3)));
+}
+
+TEST_F(LeaderReplicaTest, AnInterruptedCopyStartsOverWithAnotherLeader) {
+  log_.removed_below = Offset(12);
+  EXPECT_TRUE(Agrees(Position(3, 0, -1)));
+  Make(20, 15);
+  EXPECT_EQ(std::get<LeaderReplica::BeginAt>(Position(3, 5, 3, /*session=*/2)).offset, Offset(0));
+}
+
+TEST_F(LeaderReplicaTest, KeepsTombstonesOnlyForConnectedFollowers) {
+  Position(3, 0, -1);
+  Ack(3, 5, 5);
+  EXPECT_EQ(leader_->TombstoneLimit(), Offset(5));
+  leader_->StreamClosed(BrokerId(3), BrokerEpoch(13), FetchSession(1));
+  EXPECT_EQ(leader_->TombstoneLimit(), Offset(15));
+  leader_->TombstonesRemoved(Offset(6));
+  EXPECT_EQ(std::get<LeaderReplica::BeginAt>(Position(3, 5, 3, /*session=*/2)).offset, Offset(0));
 }
 
 TEST_F(LeaderReplicaTest, R14_DivergenceIsAnsweredByEpoch) {

@@ -88,6 +88,9 @@ ReplicaSet::Options BrokerNode::ReplicaOptions() const {
   options.free_bytes_min = config_.free_bytes_min;
   options.tail_bytes = config_.tail_bytes;
   options.retention_check_interval = config_.retention_check_interval;
+  options.compaction = {.check_interval = config_.compaction_check_interval,
+                        .key_bytes = config_.compaction_key_bytes,
+                        .bytes_per_second = config_.compaction_bytes_per_second};
   return options;
 }
 

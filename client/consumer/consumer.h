@@ -83,8 +83,9 @@ struct ConsumerEvent {
     // became leader. The consumer went back to `to`, the offset up to which the log is unchanged.
     // The records after it are new.
     kTruncated,
-    // The offsets [from, to) have no records. Compaction leaves such holes, but brokers do not
-    // compact topics yet.
+    // The broker has skipped the offsets [from, to), which a correct broker never does. Records
+    // that
+    // compaction has removed cause no event.
     kHole,
     // The topic does not exist, or the leader returned a storage error or a non-retriable error.
     // The consumer tries again. If the leader's error lasts for `final_error_timeout`, Poll()

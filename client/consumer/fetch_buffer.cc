@@ -1,5 +1,7 @@
 #include "client/consumer/fetch_buffer.h"
 
+#include <algorithm>
+
 #include "common/record/batch_check.h"
 
 namespace conclave {
@@ -41,6 +43,8 @@ void FetchBuffer::Take(size_t max, Taken& taken) {
   size_t count = 0;
   while (!batches_.empty() && count < max) {
     const Fetched& front = batches_.front();
+    // Offsets without records inside a batch are no holes, because compaction has removed them.
+    Advance(front.header.base_offset, taken);
     bool over = front.header.is_control();
     absl::Status malformed;
     if (!over && reader_ == nullptr) {
@@ -57,21 +61,19 @@ void FetchBuffer::Take(size_t max, Taken& taken) {
       if (!*more) {
         over = true;
       } else if (record.offset >= position_) {
-        Advance(record.offset, taken);
         taken.records.push_back(record);
-        ++position_;
+        position_ = record.offset + 1;
         ++count;
         used = true;
       }
     }
     if (used) taken.keep.push_back(reader_);
     if (!malformed.ok()) {
-      Advance(front.header.base_offset, taken);
       if (count == 0) taken.unreadable = {position_, front.header.next_offset(), malformed};
       return;
     }
     if (!over) return;
-    Advance(front.header.next_offset(), taken);
+    position_ = std::max(position_, front.header.next_offset());
     bytes_ -= front.bytes.size();
     reader_.reset();
     batches_.pop_front();

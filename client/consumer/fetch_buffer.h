@@ -20,10 +20,10 @@ namespace conclave {
 
 // Holds the records of one partition that were fetched but not returned by Poll() yet, and the
 // consumer's position. The offsets of returned records always increase, even if a broker sends
-// batches twice. Take() reports offsets without records, which compaction leaves. Not thread-safe.
+// batches twice. Take() reports offsets that no batch covers. Not thread-safe.
 class FetchBuffer {
  public:
-  // The offsets [first, second), for which the log has no records.
+  // The offsets [first, second), for which the broker has sent no batch.
   using Hole = std::pair<Offset, Offset>;
 
   // The offsets [from, to) of records that cannot be read.

@@ -7,6 +7,7 @@
 
 #include "common/error/error.h"
 #include "common/record/batch_builder.h"
+#include "common/record/batch_filter.h"
 
 namespace conclave {
 namespace {
@@ -81,6 +82,15 @@ TEST_F(FetchBufferTest, ReportsOffsetsWithoutRecords) {
   EXPECT_EQ(Take().size(), 0u);
   EXPECT_EQ(taken_.holes, (std::vector<FetchBuffer::Hole>{{Offset(7), Offset(20)}}));
   EXPECT_EQ(buffer_.position(), Offset(20));
+}
+
+TEST_F(FetchBufferTest, CompactedRecordsAreNoHoles) {
+  const auto keep = [](const RecordView& record) { return record.offset == Offset(6); };
+  buffer_.Reset(Offset(2));
+  for (const int base : {0, 5, 10}) Append(**FilterBatch(Batch(base, 5), keep));
+  EXPECT_EQ(Take().size(), 1u);
+  EXPECT_TRUE(taken_.holes.empty());
+  EXPECT_EQ(buffer_.position(), Offset(15));
 }
 
 TEST_F(FetchBufferTest, AddsNothingIfOneBatchIsDamaged) {

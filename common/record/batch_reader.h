@@ -36,6 +36,8 @@ class BatchReader {
   const BatchHeader& header() const { return header_; }
   // Returns the size of all records after decompression.
   size_t unpacked_bytes() const { return keep_.size(); }
+  // Returns the decompressed bytes of the records that Next() has not returned yet.
+  std::string_view unread_bytes() const { return rest_; }
 
   // Reads the next record into `record` and returns true. Returns false after the last record.
   // After an error, every further call returns the same error.

@@ -35,6 +35,9 @@ class Cluster {
   const DataInvariants::Counters& counters() const { return invariants_.counters(); }
   const DataInvariants::Leaders& leaders() const { return invariants_.leaders(); }
   Random& random() { return random_; }
+  const CompactedHistory& HistoryOf(const PartitionId& id) const {
+    return invariants_.HistoryOf(id);
+  }
 
   // Runs until `done` returns true, an invariant is violated, or the time is over. Returns true in
   // the first case.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/log/partition_file.h"
+#include "common/config/offsets_topic.h"
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 
@@ -55,7 +56,9 @@ std::string DataInvariants::CheckAll() {
 }
 
 std::string DataInvariants::CheckReplica(int node, const broker::Replica& replica) {
-  const std::string broken = Compare(node, replica, seen_[static_cast<size_t>(node)][replica.id()]);
+  Seen& seen = seen_[static_cast<size_t>(node)][replica.id()];
+  std::string broken = Compare(node, replica, seen);
+  if (broken.empty()) broken = CheckCompacted(node, replica, seen);
   if (broken.empty()) return "";
   return ControlPlane::NameOf(node) + ", " + replica.name() + ": " + broken;
 }
@@ -76,6 +79,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
     seen.verified = seen.log_start = replica.log().log_start();
     durable_.at(node).Forget(replica.log().directory());
   }
+  if (replica.config().compaction) ObserveCompacted(replica, seen);
   if (const replication::LeaderReplica* leader = replica.leader()) {
     const auto [it, added] =
         leaders_.emplace(std::pair(replica.id(), leader->leader_epoch()), BrokerId(node));
@@ -117,7 +121,6 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
 }
 
 std::string DataInvariants::Verify(int node, const broker::Replica& replica, Seen& seen) {
-  std::map<Offset, Committed>& history = history_[replica.id()];
   // Unchecked records may have been deleted by retention, or skipped when the follower was rebuilt.
   seen.verified = std::max(seen.verified, replica.log().log_start());
   while (seen.verified < seen.high_watermark) {
@@ -132,29 +135,81 @@ std::string DataInvariants::Verify(int node, const broker::Replica& replica, See
     if (!run.ok()) return Describe(run.status());
     for (const PlacedBatch& placed : *run) {
       const BatchHeader& header = placed.header;
-      // The log may start within a batch.
-      const bool holds_start =
-          header.base_offset < seen.verified && seen.verified == replica.log().log_start();
-      if (header.base_offset != seen.verified && !holds_start) {
+      // The log may start within a batch, and compaction may have merged checked batches with
+      // later ones.
+      const bool may_begin_earlier =
+          header.count == 0 || seen.verified == replica.log().log_start();
+      if (header.base_offset > seen.verified ||
+          (header.base_offset < seen.verified && !may_begin_earlier)) {
         return "a gap at " + ToString(seen.verified);
       }
-      const auto known = history.find(header.base_offset);
-      if (known == history.end()) {
-        if (!history.empty() && history.rbegin()->second.next != header.base_offset) {
-          return "committed batches are not consecutive at " + ToString(header.base_offset);
-        }
-        history[header.base_offset] = {header.crc, header.leader_epoch, header.next_offset()};
-        ++counters_.batches_committed;
-      } else if (known->second.crc != header.crc || known->second.epoch != header.leader_epoch ||
-                 known->second.next != header.next_offset()) {
-        return "two histories: another batch was committed at " + ToString(header.base_offset);
-      } else {
-        ++counters_.batches_compared;
-      }
+      const Buffer batch =
+          read->batches.Sub(placed.position, static_cast<size_t>(header.size_bytes()));
+      std::string broken = VerifyBatch(replica.id(), header, batch, seen);
+      if (!broken.empty()) return broken;
       seen.verified = header.next_offset();
     }
   }
   return "";
+}
+
+std::string DataInvariants::VerifyBatch(const PartitionId& id, const BatchHeader& header,
+                                        const Buffer& batch, Seen& seen) {
+  std::map<Offset, Committed>& history = history_[id];
+  const auto compacted = compacted_.find(id);
+  const auto known = history.find(header.base_offset);
+  if (compacted != compacted_.end() && header.count <= header.last_offset_delta) {
+    seen.has_compacted_batches = true;
+    if (known != history.end()) {
+      const Committed& last = std::prev(history.upper_bound(header.last_offset()))->second;
+      if (last.next == header.next_offset() && last.epoch == header.leader_epoch &&
+          known->second.epoch == header.leader_epoch) {
+        return "";
+      }
+    }
+    return "a compacted batch does not match the committed ones at " + ToString(header.base_offset);
+  }
+  if (known == history.end()) {
+    if (!history.empty() && history.rbegin()->second.next != header.base_offset) {
+      return "committed batches are not consecutive at " + ToString(header.base_offset);
+    }
+    history[header.base_offset] = {header.crc, header.leader_epoch, header.next_offset()};
+    ++counters_.batches_committed;
+    if (compacted == compacted_.end()) return "";
+    return compacted->second.Add(batch, plane_.scheduler().now());
+  }
+  if (known->second.crc != header.crc || known->second.epoch != header.leader_epoch ||
+      known->second.next != header.next_offset()) {
+    return "two histories: another batch was committed at " + ToString(header.base_offset);
+  }
+  ++counters_.batches_compared;
+  return "";
+}
+
+void DataInvariants::ObserveCompacted(const broker::Replica& replica, Seen& seen) {
+  const PartitionLog& log = replica.log();
+  // A wall clock that jumps forward shortens the time for which tombstones stay.
+  const Duration retention =
+      plane_.has_stepped_clocks() ? Duration() : replica.config().compaction->delete_retention;
+  compacted_[replica.id()].Observe(log.log_start(), retention);
+  if (std::exchange(seen.resets, log.resets()) == log.resets()) return;
+  if (log.log_start() < seen.log_end) ++counters_.copied_again;
+  seen.high_watermark = seen.verified = seen.log_start = seen.log_end = log.log_start();
+}
+
+std::string DataInvariants::CheckCompacted(int node, const broker::Replica& replica, Seen& seen) {
+  if (!replica.config().compaction || damaged_.contains({node, replica.id()})) return "";
+  const PartitionLog& log = replica.log();
+  const bool is_first_check = seen.segments == 0;
+  const bool has_fewer = log.segment_count() < std::exchange(seen.segments, log.segment_count());
+  if (!has_fewer && !seen.has_compacted_batches && seen.compaction == log.compaction()) return "";
+  if (!is_first_check && log.compaction().clean_end > seen.compaction.clean_end) {
+    const bool is_offsets = replica.identity().topic == kConsumerOffsetsTopic;
+    ++(is_offsets ? counters_.offsets_compactions : counters_.compactions);
+  }
+  seen.compaction = log.compaction();
+  seen.has_compacted_batches = false;
+  return compacted_.at(replica.id()).Check(log, seen.verified, plane_.scheduler().now());
 }
 
 std::string DataInvariants::Acknowledged(const PartitionId& id, const std::string& topic,

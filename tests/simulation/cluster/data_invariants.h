@@ -8,9 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "broker/log/compaction_state.h"
 #include "broker/partition/replica.h"
+#include "common/buffer/buffer.h"
 #include "common/metadata/partition.h"
+#include "common/record/batch_header.h"
 #include "common/types/ids.h"
+#include "tests/simulation/cluster/compacted_history.h"
 #include "tests/simulation/cluster/durable_logs.h"
 #include "tests/simulation/controllers/control_plane.h"
 
@@ -21,7 +25,9 @@ namespace conclave::cluster_sim {
 // - An epoch has one leader.
 // - The high watermark of a replica does not fall while its process runs, and nothing below it is
 //   truncated.
-// - Below their high watermarks, all replicas have the same batches at the same offsets.
+// - Below their high watermarks, all replicas have the same batches at the same offsets. For
+// batches
+//   that compaction has changed, the rules of CompactedHistory apply instead.
 // - A record that was acknowledged with acks=all is synced on as many disks as the minimum ISR
 //   requires (with flush.policy=fsync).
 class DataInvariants {
@@ -59,8 +65,15 @@ class DataInvariants {
     uint64_t replaced = 0;
     // How often a log was shorter after a restart, because it had lost unsynced data.
     uint64_t recovered_shorter = 0;
+    // How often the compacted part of a log grew, in __consumer_offsets and in other topics.
+    uint64_t offsets_compactions = 0;
+    uint64_t compactions = 0;
+    // How often a follower of a compacted partition copied records again that it already had.
+    uint64_t copied_again = 0;
   };
   const Counters& counters() const { return counters_; }
+  // The partition must be compacted.
+  const CompactedHistory& HistoryOf(const PartitionId& id) const { return compacted_.at(id); }
   // The leader of each epoch.
   using Leaders = std::map<std::pair<PartitionId, LeaderEpoch>, BrokerId>;
   const Leaders& leaders() const { return leaders_; }
@@ -79,6 +92,12 @@ class DataInvariants {
     Offset verified;
     Offset log_start;
     Offset log_end;
+    uint64_t resets = 0;
+    // A compacted log is checked as a whole if one of these two has changed, or if it has received
+    // compacted batches.
+    size_t segments = 0;
+    CompactionState compaction;
+    bool has_compacted_batches = false;
   };
 
   std::string CheckAll();
@@ -87,10 +106,16 @@ class DataInvariants {
   std::string Compare(int node, const broker::Replica& replica, Seen& seen);
   // Compares the records that are newly below the high watermark with those of the other replicas.
   std::string Verify(int node, const broker::Replica& replica, Seen& seen);
+  std::string VerifyBatch(const PartitionId& id, const BatchHeader& header, const Buffer& batch,
+                          Seen& seen);
+  // Adds a compacted partition to `compacted_`, and allows its follower to copy the log again.
+  void ObserveCompacted(const broker::Replica& replica, Seen& seen);
+  std::string CheckCompacted(int node, const broker::Replica& replica, Seen& seen);
 
   control_sim::ControlPlane& plane_;
   Leaders leaders_;
   std::map<PartitionId, std::map<Offset, Committed>> history_;
+  std::map<PartitionId, CompactedHistory> compacted_;
   // The index is the node.
   std::vector<std::map<PartitionId, Seen>> seen_;
   // The replicas that have changed since the last check.

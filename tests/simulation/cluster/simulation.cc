@@ -7,8 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/config/offsets_topic.h"
 #include "common/error/error.h"
 #include "common/random/random.h"
+#include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
 #include "tests/simulation/cluster/group_workload.h"
@@ -25,6 +27,7 @@ namespace conclave::cluster_sim {
 namespace {
 
 constexpr char kTopic[] = "t";
+constexpr char kChangelog[] = "changelog";
 // Enough for a session timeout, elections, catching up, and retries.
 constexpr Duration kWholeWithin = Duration::Seconds(60);
 // Longer than all timeouts of deliveries and requests.
@@ -49,8 +52,11 @@ class Run : private control_sim::ControlPlane::Observer {
   }
 
   void Execute() {
-    const std::string created =
+    std::string created =
         cluster_.CreateTopic(kTopic, swarm_.partitions, swarm_.replicas, swarm_.topic_settings);
+    if (created.empty() && !swarm_.changelog_settings.empty()) {
+      created = cluster_.CreateTopic(kChangelog, 1, 3, swarm_.changelog_settings);
+    }
     if (!created.empty()) {
       cluster_.Break(created);
     } else {
@@ -61,6 +67,7 @@ class Run : private control_sim::ControlPlane::Observer {
       cluster_.RunFor(swarm_.faults_for);
       nemesis.End();
       if (moves_) moves_->Stop();
+      if (changelog_moves_) changelog_moves_->Stop();
       if (cluster_.violation().empty()) Recover();
     }
     Report();
@@ -120,6 +127,41 @@ class Run : private control_sim::ControlPlane::Observer {
       moves_->Start(*swarm_.between_moves);
     }
     if (swarm_.admin) cluster_.plane().admin().Start(swarm_.between_admin_requests);
+    if (!swarm_.changelog_settings.empty()) StartCompaction();
+  }
+
+  void StartCompaction() {
+    changelog_.emplace(cluster_, random_.Fork("changelog"), kChangelog);
+    changelog_->Start();
+    if (swarm_.between_moves) {
+      changelog_moves_.emplace(cluster_, random_.Fork("changelog moves"), kChangelog, 1, 2);
+      changelog_moves_->Start(*swarm_.between_moves);
+    }
+    if (swarm_.changelog_settings.contains("retention.bytes")) {
+      changelog_removals_.emplace(cluster_, random_.Fork("changelog removals"), kChangelog, 1);
+      changelog_removals_->Start(Duration::Seconds(8));
+    }
+    // By then the first request of a group has usually created the topic.
+    cluster_.executor().PostAfter(Duration::Seconds(2), [this] {
+      cluster_.AlterLater(kConsumerOffsetsTopic,
+                          {{"segment.bytes", "1024"}, {"delete.retention.ms", "500"}});
+    });
+  }
+
+  // Returns true if the simulation can continue.
+  bool CheckChangelog() {
+    const bool is_whole = AwaitNowAndThen(kQuietWithin, "a compacted topic is not whole", [&] {
+      return changelog_->idle() && cluster_.IsWhole(kChangelog) &&
+             cluster_.IsWhole(kConsumerOffsetsTopic);
+    });
+    if (!is_whole) {
+      cluster_.plane().WriteTrace(cluster_.WhyNotWhole(kChangelog) +
+                                  cluster_.WhyNotWhole(kConsumerOffsetsTopic));
+    } else if (const std::string wrong = changelog_->CheckFinal(); !wrong.empty()) {
+      cluster_.Break(wrong);
+    }
+    result_.coverage.Count("tombstones found removed", changelog_->history().removed_tombstones());
+    return cluster_.violation().empty();
   }
 
   // Returns true if the simulation can continue.
@@ -189,9 +231,12 @@ class Run : private control_sim::ControlPlane::Observer {
     for (const auto& producer : producers_) producer->Stop();
     if (offsets_) offsets_->Stop();
     if (removals_) removals_->Stop();
+    if (changelog_) changelog_->Stop();
+    if (changelog_removals_) changelog_removals_->Stop();
     cluster_.plane().admin().Stop();
     const bool quiet =
         Await(kQuietWithin, "requests had no outcome", [&] { return IsIdle(); }) &&
+        (!changelog_ || CheckChangelog()) &&
         AwaitNowAndThen(kReadWithin, "the consumer has not read everything",
                         [&] { return !consumer_ || consumer_->IsAtEnd(); }) &&
         AwaitNowAndThen(
@@ -251,6 +296,9 @@ class Run : private control_sim::ControlPlane::Observer {
     coverage.Count("operations checked", recorder_.history().operations());
     coverage.Count("log starts moved", cluster_.counters().log_starts_moved);
     coverage.Count("followers rebuilt", cluster_.counters().rebuilt);
+    coverage.Count("compactions", cluster_.counters().compactions);
+    coverage.Count("compactions of offsets", cluster_.counters().offsets_compactions);
+    coverage.Count("compacted logs copied again", cluster_.counters().copied_again);
     coverage.Count("damaged replicas replaced", cluster_.counters().replaced);
     coverage.Count("controllers became active", cluster_.plane().activations());
     const auto& admin = cluster_.plane().admin().counters();
@@ -271,6 +319,9 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<OffsetsWorkload> offsets_;
   std::optional<RemovalWorkload> removals_;
   std::optional<ReassignmentWorkload> moves_;
+  std::optional<ChangelogWorkload> changelog_;
+  std::optional<ReassignmentWorkload> changelog_moves_;
+  std::optional<RemovalWorkload> changelog_removals_;
   std::unique_ptr<GroupWorkload> group_;
   std::vector<std::string> clients_;
 };

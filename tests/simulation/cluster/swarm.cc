@@ -21,6 +21,28 @@ control_sim::DiskSpeed DrawDisks(Random& random) {
   return disks;
 }
 
+// Tombstones stay for a shorter time than many faults last.
+void DrawCompaction(Random& random, Swarm& swarm) {
+  auto& settings = swarm.changelog_settings;
+  settings["cleanup.policy"] = "compact";
+  settings["segment.bytes"] = std::to_string(random.Between(1'024, 3'000));
+  settings["delete.retention.ms"] = std::to_string(random.Between(0, 3'000));
+  settings["min.cleanable.dirty.ratio"] = random.Chance(0.7) ? "0.05" : "0.5";
+  if (random.Chance(0.3)) settings["max.compaction.lag.ms"] = "1000";
+  if (random.Chance(0.2)) settings["min.compaction.lag.ms"] = "500";
+  if (random.Chance(0.25)) {
+    settings["cleanup.policy"] = "compact,delete";
+    settings["retention.bytes"] = std::to_string(random.Between(3'000, 15'000));
+    swarm.cluster.retention_check_interval = Ms(random.Between(300, 5'000));
+  }
+  swarm.cluster.compaction.check_interval = Ms(random.Between(300, 1'500));
+  if (random.Chance(0.3)) swarm.cluster.compaction.key_bytes = 1'024;
+  // With a limit, a pass takes long enough that faults can interrupt it.
+  if (random.Chance(0.7)) {
+    swarm.cluster.compaction.bytes_per_second = 1'000 * (10 + random.Below(90));
+  }
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random) {
@@ -71,6 +93,8 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.tail_bytes = kTails[tail.Below(4)];
   // Without a journal, every sync is one of the segments.
   if (random.Fork("journal").Chance(0.3)) swarm.cluster.journal_file_bytes = 0;
+  Random compaction = random.Fork("compaction");
+  if (compaction.Chance(0.35)) DrawCompaction(compaction, swarm);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -82,6 +106,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   offsets = admin = false;
   between_removals.reset();
   between_moves.reset();
+  changelog_settings.clear();
   group_members = 0;
 }
 

@@ -39,6 +39,10 @@ struct Swarm {
   bool admin = false;
   Duration between_admin_requests;
 
+  // The settings of a second topic, which is compacted; empty if there is none. With such a topic,
+  // __consumer_offsets is compacted within seconds, too.
+  std::map<std::string, std::string> changelog_settings;
+
   Duration faults_for;
 
   static Swarm Draw(Random random);

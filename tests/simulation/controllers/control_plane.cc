@@ -55,6 +55,9 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.file_delete_delay = Duration::Seconds(60);
   config.retention_check_interval = options.retention_check_interval;
   config.tail_bytes = options.tail_bytes;
+  config.compaction_check_interval = options.compaction.check_interval;
+  config.compaction_key_bytes = options.compaction.key_bytes;
+  config.compaction_bytes_per_second = options.compaction.bytes_per_second;
   for (int i = 0; i < ControlPlane::kControllers; ++i) config.controllers.push_back(EndpointOf(i));
   return config;
 }
@@ -340,7 +343,10 @@ void ControlPlane::FailDisk(int controller, bool written) {
   host(controller).disk->FailNext(written);
 }
 
-void ControlPlane::StepWallClock(int node, Duration step) { host(node).clock->StepWall(step); }
+void ControlPlane::StepWallClock(int node, Duration step) {
+  has_stepped_clocks_ = true;
+  host(node).clock->StepWall(step);
+}
 
 const MetadataImage& ControlPlane::ImageOf(int node) const {
   const Host& h = host(node);

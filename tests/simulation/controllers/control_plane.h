@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "broker/partition/compactor.h"
 #include "broker/partition/testing/executor_syncs.h"
 #include "broker/server/broker_node.h"
 #include "client/admin/admin_client.h"
@@ -49,6 +50,7 @@ class ControlPlane {
     double zero_tails = 0;
     // For brokers.
     Duration retention_check_interval = Duration::Seconds(60);
+    broker::Compactor::Options compaction{.key_bytes = 64 << 10};
     // Zero means never.
     Duration leader_balance_interval{};
     // How much of their logs brokers keep in memory. The default is small, so that they also read
@@ -104,6 +106,7 @@ class ControlPlane {
   // Makes every sync that the node starts within `duration` end only after that time.
   void HangDisk(int node, Duration duration);
   void StepWallClock(int node, Duration step);
+  bool has_stepped_clocks() const { return has_stepped_clocks_; }
   // The node's process may end by itself from now on, until it is started again.
   void LetFail(int node) { host(node).may_fail = true; }
 
@@ -190,6 +193,7 @@ class ControlPlane {
   std::function<void(int, const broker::Replica&)> replica_observer_;
   Observer* observer_ = nullptr;
 
+  bool has_stepped_clocks_ = false;
   SimClock admin_clock_{scheduler_};
   SimExecutor admin_executor_{scheduler_, admin_clock_};
   std::unique_ptr<Transport> admin_transport_;

@@ -37,6 +37,9 @@ class SimLog : public replication::LeaderLog, public replication::FollowerLog {
     return absl::InternalError("nothing was removed");
   }
   absl::Status RemoveBefore(Offset) override { return absl::OkStatus(); }
+  // The cluster simulation tests compaction.
+  Offset tombstones_removed_below() const override { return Offset(0); }
+  absl::Status ExpectRemovedTombstones(Offset) override { return absl::OkStatus(); }
   absl::Status TruncateTo(Offset end) override;
   absl::Status Append(const Buffer& batches) override;
 

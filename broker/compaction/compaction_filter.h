@@ -1,0 +1,69 @@
+#ifndef CONCLAVE_BROKER_COMPACTION_COMPACTION_FILTER_H_
+#define CONCLAVE_BROKER_COMPACTION_COMPACTION_FILTER_H_
+
+#include <cstddef>
+#include <map>
+#include <optional>
+
+#include "absl/status/statusor.h"
+#include "broker/compaction/latest_offsets.h"
+#include "broker/compaction/segment_reader.h"
+#include "broker/log/producer_state.h"
+#include "common/record/record_view.h"
+#include "common/types/ids.h"
+
+namespace conclave {
+
+// Decides which records one pass of compaction removes. First pass the dirty batches to AddKeys(),
+// then all batches to Apply(). It has no I/O. Not thread-safe.
+class CompactionFilter {
+ public:
+  struct Options {
+    // The first offset that has never been compacted.
+    Offset dirty_start;
+    // See CompactionPlan::tombstones_end.
+    Offset tombstones_end;
+    Offset high_watermark;
+    // The memory for keys, in bytes.
+    size_t key_bytes = 0;
+  };
+
+  // `producers` is the current state of the log's idempotent producers.
+  CompactionFilter(const Options& options, const ProducerState::Producers& producers);
+
+  // Remembers the keys of the next dirty batch. Returns false if the memory is full; do not add
+  // more batches then. Returns the errors of BatchReader.
+  absl::StatusOr<bool> AddKeys(const StoredBatch& batch);
+  // The filter knows the keys of all dirty records below this offset.
+  Offset keys_end() const { return keys_end_; }
+  // The offset after the last tombstone among these records; nullopt if there is none.
+  std::optional<Offset> new_tombstones_end() const { return new_tombstones_end_; }
+  const LatestOffsets& keys() const { return keys_; }
+
+  // Removes replaced records and expired tombstones from `batch`. Records without a key stay. An
+  // empty batch keeps its producer only if replicas need it to detect duplicates (KIP-98). Returns
+  // true if the batch has changed.
+  absl::StatusOr<bool> Apply(StoredBatch& batch) const;
+
+ private:
+  struct Producer {
+    // The batches from this offset on keep their sequence numbers.
+    Offset needed_from;
+    // True if a truncation can remove all batches that the log remembers of this producer. The log
+    // then rebuilds the producer's state from its last older batch.
+    bool may_be_truncated = false;
+  };
+
+  bool Keeps(const RecordView& record) const;
+  bool NeedsSequences(const BatchHeader& header) const;
+
+  const Offset tombstones_end_;
+  LatestOffsets keys_;
+  Offset keys_end_;
+  std::optional<Offset> new_tombstones_end_;
+  std::map<ProducerId, Producer> producers_;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_BROKER_COMPACTION_COMPACTION_FILTER_H_

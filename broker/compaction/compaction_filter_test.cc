@@ -1,0 +1,54 @@
+#include "broker/compaction/compaction_filter.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "broker/log/testing/keyed_records.h"
+
+namespace conclave {
+namespace {
+
+using log_testing::RecordsOf;
+
+StoredBatch Batch(int offset, const std::string& records, int64_t producer = -1) {
+  const Buffer bytes =
+      PatchBatch(log_testing::KeyedBatch(records, {.producer_id = producer, .sequence = offset}),
+                 Offset(offset), LeaderEpoch(1));
+  return {log_testing::HeaderOf(bytes), bytes};
+}
+
+TEST(CompactionFilter, RemovesReplacedRecordsAndOnlyExpiredTombstones) {
+  CompactionFilter filter({Offset(3), Offset(1), Offset(7), 1024}, {});
+  StoredBatch batch = Batch(0, "old young a=1 b=1 =unkeyed b a=");
+  ASSERT_TRUE(filter.AddKeys(batch).value());
+  EXPECT_EQ(filter.new_tombstones_end(), Offset(6));
+  ASSERT_TRUE(filter.Apply(batch).value());
+  EXPECT_EQ(RecordsOf(batch.bytes), "1:young 4:=unkeyed 5:b 6:a=");
+  EXPECT_FALSE(filter.Apply(batch).value());
+}
+
+TEST(CompactionFilter, KeepsTheRecordsAfterTheLastKeyThatFits) {
+  CompactionFilter filter({Offset(0), Offset(0), Offset(4), /*key_bytes=*/1}, {});
+  StoredBatch batch = Batch(0, "a=1 a=2 b=1 a=3");
+  ASSERT_FALSE(filter.AddKeys(batch).value());
+  EXPECT_EQ(filter.keys_end(), Offset(2));
+  ASSERT_TRUE(filter.Apply(batch).value());
+  EXPECT_EQ(RecordsOf(batch.bytes), "1:a=2 2:b=1 3:a=3");
+}
+
+TEST(CompactionFilter, KeepsTheLastCommittedSequenceIfAllLaterBatchesMayBeTruncated) {
+  ProducerState producers;
+  for (int offset = 3; offset < 8; ++offset) producers.AddBatch(Batch(offset, "a=4", 7).header);
+  CompactionFilter filter({Offset(0), Offset(0), Offset(3), 1024}, producers.producers());
+  std::vector<StoredBatch> batches = {Batch(0, "a=1", 7), Batch(1, "a=2", 7), Batch(2, "a=3")};
+  for (const StoredBatch& batch : batches) ASSERT_TRUE(filter.AddKeys(batch).value());
+  for (StoredBatch& batch : batches) ASSERT_TRUE(filter.Apply(batch).ok());
+  EXPECT_FALSE(batches[0].header.has_producer());
+  EXPECT_EQ(batches[1].header.count, 0);
+  EXPECT_EQ(batches[1].header.base_sequence, 1);
+}
+
+}  // namespace
+}  // namespace conclave

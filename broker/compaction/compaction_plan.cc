@@ -1,0 +1,70 @@
+#include "broker/compaction/compaction_plan.h"
+
+#include <algorithm>
+
+namespace conclave {
+namespace {
+
+bool HasAge(WallTime time, Duration age, WallTime now) {
+  return age == Duration() || now.unix_millis() - time.unix_millis() >= age.milliseconds();
+}
+
+// Returns the end of the dirty segments if they must be compacted now.
+std::optional<Offset> DueDirtyEnd(std::span<const ClosedSegment> segments,
+                                  const CompactionState& state, const CompactionConfig& config,
+                                  WallTime now) {
+  double clean_bytes = 0;
+  double dirty_bytes = 0;
+  bool is_urgent = false;
+  std::optional<Offset> end;
+  for (const ClosedSegment& segment : segments) {
+    if (segment.end <= state.clean_end) {
+      clean_bytes += static_cast<double>(segment.size_bytes);
+      continue;
+    }
+    // An earlier pass was interrupted here, or its memory for keys was full.
+    const bool is_begun = segment.end <= state.end;
+    if (!is_begun && !HasAge(segment.newest_time, config.min_lag, now)) break;
+    if (is_begun || (config.max_lag && HasAge(segment.first_time, *config.max_lag, now))) {
+      is_urgent = true;
+    }
+    dirty_bytes += static_cast<double>(segment.size_bytes);
+    end = segment.end;
+  }
+  const bool is_dirty = dirty_bytes >= config.min_dirty_ratio * (clean_bytes + dirty_bytes);
+  return is_urgent || is_dirty ? end : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<CompactionPlan> PlanCompaction(std::span<const ClosedSegment> segments,
+                                             const CompactionState& state,
+                                             const CompactionConfig& config, Offset tombstone_limit,
+                                             WallTime now) {
+  Offset tombstones_end;
+  for (const TombstoneRange& range : state.tombstones) {
+    if (!HasAge(range.compacted_at, config.delete_retention, now)) break;
+    if (range.end > tombstone_limit) break;
+    tombstones_end = range.end;
+  }
+  const auto dirty_end = DueDirtyEnd(segments, state, config, now);
+  if (!dirty_end && tombstones_end == Offset()) return std::nullopt;
+  return CompactionPlan{std::max(dirty_end.value_or(Offset()), state.end), tombstones_end};
+}
+
+size_t SegmentsToMerge(std::span<const ClosedSegment> segments, uint64_t max_bytes,
+                       std::optional<Duration> max_span) {
+  const ClosedSegment& first = segments.front();
+  uint64_t bytes = first.size_bytes;
+  size_t count = 1;
+  for (; count < segments.size(); ++count) {
+    const ClosedSegment& next = segments[count];
+    bytes += next.size_bytes;
+    // Index entries and batches store relative offsets in 31 bits.
+    if (bytes > max_bytes || next.end - first.base > INT32_MAX) break;
+    if (max_span && HasAge(first.first_time, *max_span, next.newest_time)) break;
+  }
+  return count;
+}
+
+}  // namespace conclave

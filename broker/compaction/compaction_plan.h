@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_BROKER_COMPACTION_COMPACTION_PLAN_H_
+#define CONCLAVE_BROKER_COMPACTION_COMPACTION_PLAN_H_
+
+#include <cstddef>
+#include <optional>
+#include <span>
+
+#include "broker/log/closed_segment.h"
+#include "broker/log/compaction_state.h"
+#include "common/config/topic_config.h"
+#include "common/types/ids.h"
+#include "common/types/time.h"
+
+// Pure functions that decide when a log is compacted, and which of its segments are merged. *Dirty*
+// records have never been compacted.
+namespace conclave {
+
+struct CompactionPlan {
+  // The pass compacts the segments that end at or below this offset.
+  Offset end;
+  // The pass removes the tombstones below this offset. An earlier pass has removed the older
+  // records of their keys.
+  Offset tombstones_end;
+
+  friend bool operator==(const CompactionPlan&, const CompactionPlan&) = default;
+};
+
+// Returns the next pass; nullopt if none is due (KIP-58, KIP-354, KIP-534). `segments` are the
+// committed, closed segments of the log. Tombstones at `tombstone_limit` and later must stay.
+std::optional<CompactionPlan> PlanCompaction(std::span<const ClosedSegment> segments,
+                                             const CompactionState& state,
+                                             const CompactionConfig& config, Offset tombstone_limit,
+                                             WallTime now);
+
+// Returns how many of the first `segments` become one segment; at least one. Together they have at
+// most `max_bytes`, and their records span at most `max_span` if that is set.
+size_t SegmentsToMerge(std::span<const ClosedSegment> segments, uint64_t max_bytes,
+                       std::optional<Duration> max_span);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_BROKER_COMPACTION_COMPACTION_PLAN_H_

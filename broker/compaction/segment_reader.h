@@ -1,0 +1,41 @@
+#ifndef CONCLAVE_BROKER_COMPACTION_SEGMENT_READER_H_
+#define CONCLAVE_BROKER_COMPACTION_SEGMENT_READER_H_
+
+#include <cstddef>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/log/batch_scanner.h"
+#include "broker/log/closed_segment.h"
+#include "common/buffer/buffer.h"
+#include "common/record/batch_header.h"
+#include "common/types/ids.h"
+
+namespace conclave {
+
+struct StoredBatch {
+  BatchHeader header;
+  Buffer bytes;
+};
+
+// Reads all batches of consecutive closed segments, and checks their CRCs and offsets. It does not
+// use the log, so it can run on another thread. Not thread-safe.
+class SegmentReader {
+ public:
+  explicit SegmentReader(std::vector<ClosedSegment> segments) : segments_(std::move(segments)) {}
+
+  // Returns nullopt after the last batch. Returns a DamageError if a batch is invalid or missing.
+  absl::StatusOr<std::optional<StoredBatch>> Next();
+
+ private:
+  const std::vector<ClosedSegment> segments_;
+  size_t current_ = 0;
+  std::optional<BatchScanner> scanner_;
+  Offset next_;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_BROKER_COMPACTION_SEGMENT_READER_H_

@@ -1,0 +1,167 @@
+#include "broker/partition/compactor.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/compaction/compaction_pass.h"
+#include "broker/compaction/compaction_plan.h"
+#include "broker/log/log_damage.h"
+#include "common/error/error.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr uint64_t kMaxStepBytes = 1 << 20;
+constexpr Duration kMaxRetryPause = Duration::Seconds(300);
+
+}  // namespace
+
+struct Compactor::Job {
+  PartitionId id;
+  uint64_t incarnation = 0;
+  MonotonicTime started_at;
+  std::unique_ptr<CompactionPass> pass;
+  // The statistics of the pass before its last step.
+  CompactionPass::Statistics counted;
+};
+
+void Compactor::Start() {
+  executor_.PostAfter(options_.check_interval, [this] { QueueLogs(); });
+}
+
+Replica* Compactor::FindCompacted(const PartitionId& id) {
+  Replica* replica = partitions_.FindReplica(id);
+  return replica != nullptr && replica->config().compaction ? replica : nullptr;
+}
+
+void Compactor::QueueLogs() {
+  if (!run_state_.IsRunning()) return;
+  has_compacted_ = false;
+  std::erase_if(failures_, [this](const auto& entry) { return !FindCompacted(entry.first); });
+  partitions_.ForEachReplica([this](const Replica& replica) {
+    const auto failure = failures_.find(replica.id());
+    if (failure != failures_.end() && failure->second.retry_at > Now()) return;
+    if (replica.config().compaction) queue_.push_back(replica.id());
+  });
+  CheckNextLog();
+}
+
+void Compactor::CheckNextLog() {
+  if (!run_state_.IsRunning()) return;
+  if (queue_.empty()) return has_compacted_ ? QueueLogs() : Start();
+  Replica* replica = FindCompacted(queue_.front());
+  queue_.pop_front();
+  if (replica != nullptr) {
+    auto job = BeginJob(*replica);
+    if (!job.ok()) {
+      ReportFailure(*replica, job.status());
+    } else if (*job == nullptr) {
+      failures_.erase(replica->id());
+    } else {
+      return RunStep(*std::move(job));
+    }
+  }
+  executor_.Post([this] { CheckNextLog(); });
+}
+
+absl::StatusOr<std::unique_ptr<Compactor::Job>> Compactor::BeginJob(Replica& replica) {
+  PartitionLog& log = replica.log();
+  const WallTime now = executor_.clock().WallNow();
+  if (absl::Status status = log.RollIfAged(now); !status.ok()) return status;
+  // Records that only the journal has durably cannot be compacted before the next check.
+  if (log.durable_offset() < log.newest_segment()) replica.RequestSegmentSync();
+  if (replica.NeedsSync()) pending_.Add(replica);
+
+  const Offset committed = replica.high_watermark();
+  replication::LeaderReplica* leader = replica.leader();
+  const auto plan = PlanCompaction(log.ClosedSegments(committed, now), log.compaction(),
+                                   *replica.config().compaction,
+                                   leader != nullptr ? leader->TombstoneLimit() : committed, now);
+  if (!plan) return nullptr;
+  auto pass = CompactionPass::Begin(log, *plan, committed, options_.key_bytes, now);
+  if (!pass.ok()) return pass.status();
+  if (leader != nullptr) leader->TombstonesRemoved(plan->tombstones_end);
+  return std::make_unique<Job>(
+      Job{replica.id(), replica.incarnation(), Now(), *std::move(pass), {}});
+}
+
+void Compactor::RunStep(std::unique_ptr<Job> job) {
+  // With a low limit, a step reads the bytes of a tenth of a second.
+  const uint64_t rate = options_.bytes_per_second;
+  const uint64_t bytes = rate == 0 ? kMaxStepBytes : std::min(rate / 10 + 1, kMaxStepBytes);
+  next_step_at_ = std::max(next_step_at_, Now());
+  background_.PostAt(next_step_at_, [this, bytes, job = std::move(job)]() mutable {
+    job->pass->Work(bytes);
+    executor_.Post([this, job = std::move(job)]() mutable { FinishStep(std::move(job)); });
+  });
+}
+
+void Compactor::FinishStep(std::unique_ptr<Job> job) {
+  // The next start deletes the temporary files.
+  if (!run_state_.IsRunning()) return;
+  CountStep(*job);
+  const ReplicaHandle replica(pending_, partitions_.FindReplica(job->id));
+  if (replica && replica->incarnation() == job->incarnation) {
+    const auto continues = Advance(*job, *replica);
+    if (continues.ok() && *continues) return RunStep(std::move(job));
+    absl::Status status = continues.status();
+    status.Update(replica->log().DiscardReplacement());
+    if (!status.ok()) ReportFailure(*replica, status);
+  }
+  // It takes long to close large files that were deleted, so destroy the job on the other thread.
+  background_.Post([job = std::move(job)] {});
+  executor_.Post([this] { CheckNextLog(); });
+}
+
+void Compactor::CountStep(Job& job) {
+  const auto before = std::exchange(job.counted, job.pass->statistics());
+  const uint64_t read = job.counted.read_bytes - before.read_bytes;
+  const uint64_t written = job.counted.written_bytes - before.written_bytes;
+  totals_.read_bytes += read;
+  totals_.written_bytes += written;
+  space_.AboutToWrite(written);
+  if (options_.bytes_per_second == 0) return;
+  const uint64_t microseconds = (read + written) * 1'000'000 / options_.bytes_per_second;
+  next_step_at_ = next_step_at_ + Duration::Microseconds(static_cast<int64_t>(microseconds));
+}
+
+absl::StatusOr<bool> Compactor::Advance(Job& job, Replica& replica) {
+  if (!replica.config().compaction) return false;
+  CompactionPass& pass = *job.pass;
+  const auto continues = pass.Advance(replica.log(), executor_.clock().WallNow());
+  if (!continues.ok()) return continues;
+  if (*continues) {
+    if (pass.is_writing() && !space_.HasRoomForCompaction()) return space_.Check();
+    return true;
+  }
+  ++totals_.passes;
+  has_compacted_ = true;
+  failures_.erase(job.id);
+  LOG(INFO) << replica.name() << ": compacted up to offset " << pass.filter().keys_end() << " in "
+            << (Now() - job.started_at).milliseconds() << " ms; read "
+            << pass.statistics().read_bytes << " bytes, replaced "
+            << pass.statistics().replaced_bytes << " bytes by " << pass.statistics().written_bytes
+            << ", and used " << pass.filter().keys().bytes() << " bytes of memory for "
+            << pass.filter().keys().size() << " keys";
+  return false;
+}
+
+void Compactor::ReportFailure(Replica& replica, const absl::Status& error) {
+  if (!replica.log().failure().ok()) return run_state_.Fail(replica.log().failure());
+  if (const auto damage = DamageOf(error)) {
+    // If the replica cannot read these records either, it reports the damage and is repaired.
+    replica.Read(damage->first_missing, 1, replica.log().log_end()).IgnoreError();
+  }
+  Failure& failure = failures_.try_emplace(replica.id(), Failure{{}, Now(), {}}).first->second;
+  const Duration failing_for = Now() - failure.since;
+  const Duration pause = std::max(options_.check_interval, std::min(failing_for, kMaxRetryPause));
+  failure.error = error;
+  failure.retry_at = Now() + pause;
+  LOG(ERROR) << replica.name() << ": cannot compact the log. The first attempt failed "
+             << failing_for.milliseconds() / 1000 << " s ago, and the broker tries again in "
+             << pause.milliseconds() << " ms: " << Describe(error);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,92 @@
+#include "common/record/batch_filter.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "common/record/batch_reader.h"
+#include "common/record/compression.h"
+
+namespace conclave {
+namespace {
+
+constexpr uint16_t kCodecBits = 0x07;
+
+// Writes `header` to the front of `bytes`, with the length and the CRC of these bytes.
+Buffer FinishBatch(BatchHeader header, std::string bytes) {
+  header.length = static_cast<int32_t>(bytes.size() - kBatchOverheadBytes);
+  WriteBatchHeader(header, bytes.data());
+  StoreBigEndian(ComputeBatchCrc(std::string_view(bytes)), bytes.data() + kBatchCrcAt);
+  return Buffer(std::move(bytes));
+}
+
+// Calls `visit` with each record and its encoded bytes.
+template <class Visit>
+absl::Status VisitEncoded(const Buffer& batch, Visit visit) {
+  auto reader = BatchReader::Open(batch);
+  if (!reader.ok()) return reader.status();
+  for (RecordView record;;) {
+    const std::string_view unread = reader->unread_bytes();
+    const auto more = reader->Next(record);
+    if (!more.ok() || !*more) return more.status();
+    visit(record, unread.substr(0, unread.size() - reader->unread_bytes().size()));
+  }
+}
+
+}  // namespace
+
+absl::Status VisitRecords(const Buffer& batch,
+                          const std::function<void(const RecordView&)>& visit) {
+  return VisitEncoded(batch,
+                      [&visit](const RecordView& record, std::string_view) { visit(record); });
+}
+
+absl::StatusOr<std::optional<Buffer>> FilterBatch(
+    const Buffer& batch, const std::function<bool(const RecordView&)>& keep) {
+  // The base offset and the base timestamp do not change, so the encoded records stay valid.
+  std::string kept(kBatchHeaderBytes, '\0');
+  int32_t count = 0;
+  int64_t max_timestamp_ms = INT64_MIN;
+  absl::Status status =
+      VisitEncoded(batch, [&](const RecordView& record, std::string_view encoded) {
+        if (!keep(record)) return;
+        kept.append(encoded);
+        ++count;
+        max_timestamp_ms = std::max(max_timestamp_ms, record.timestamp_ms);
+      });
+  if (!status.ok()) return status;
+  BatchHeader header = *ParseBatchHeader(batch, 0);
+  if (count == header.count) return std::nullopt;
+  if (count == 0) return EmptyBatch(header);
+  header.count = count;
+  header.max_timestamp_ms = max_timestamp_ms;
+  if (header.compression() == Compression::kNone) return FinishBatch(header, std::move(kept));
+  std::string packed(kBatchHeaderBytes, '\0');
+  status =
+      Compress(*header.compression(), std::string_view(kept).substr(kBatchHeaderBytes), packed);
+  if (!status.ok()) return status;
+  return FinishBatch(header, std::move(packed));
+}
+
+Buffer EmptyBatch(BatchHeader header) {
+  header.attributes &= static_cast<uint16_t>(~kCodecBits);
+  header.base_timestamp_ms = -1;
+  header.count = 0;
+  return FinishBatch(header, std::string(kBatchHeaderBytes, '\0'));
+}
+
+Buffer CutEmptyBatch(Buffer batches, Offset from) {
+  auto header = ParseBatchHeader(batches, 0);
+  if (!header || header->count > 0 || from <= header->base_offset || from > header->last_offset()) {
+    return batches;
+  }
+  const auto size = static_cast<size_t>(header->size_bytes());
+  header->last_offset_delta = static_cast<int32_t>(header->last_offset() - from);
+  header->base_offset = from;
+  Buffer cut = EmptyBatch(*header);
+  cut.Append(batches.Sub(size, batches.size() - size));
+  return cut;
+}
+
+}  // namespace conclave

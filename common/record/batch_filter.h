@@ -1,0 +1,38 @@
+#ifndef CONCLAVE_COMMON_RECORD_BATCH_FILTER_H_
+#define CONCLAVE_COMMON_RECORD_BATCH_FILTER_H_
+
+#include <functional>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/buffer/buffer.h"
+#include "common/record/batch_header.h"
+#include "common/record/record_view.h"
+#include "common/types/ids.h"
+
+// Functions that remove records from stored batches, for compaction. A batch keeps its range of
+// offsets, so a compacted log has no gaps between its batches. An *empty batch* has no records and
+// only covers offsets. All functions are thread-safe.
+namespace conclave {
+
+// Calls `visit` with each record of a batch. Returns the errors of BatchReader.
+absl::Status VisitRecords(const Buffer& batch, const std::function<void(const RecordView&)>& visit);
+
+// Returns `batch` with only the records for which `keep` returns true; nullopt if it keeps all. The
+// result has the same offset range, leader epoch, producer and codec, but an empty batch is never
+// compressed. Returns the errors of BatchReader.
+absl::StatusOr<std::optional<Buffer>> FilterBatch(
+    const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
+
+// Returns an empty batch with the offset range, leader epoch, producer and greatest timestamp of
+// `header`. Kafka's log cleaner writes the same form.
+Buffer EmptyBatch(BatchHeader header);
+
+// If the first of `batches` is empty and contains `from`, shortens it so that it begins at `from`.
+// Otherwise returns `batches` unchanged.
+Buffer CutEmptyBatch(Buffer batches, Offset from);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_RECORD_BATCH_FILTER_H_

@@ -1,0 +1,62 @@
+#ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_COMPACTED_HISTORY_H_
+#define CONCLAVE_TESTS_SIMULATION_CLUSTER_COMPACTED_HISTORY_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "broker/log/partition_log.h"
+#include "common/buffer/buffer.h"
+#include "common/record/record_view.h"
+#include "common/types/ids.h"
+#include "common/types/time.h"
+
+namespace conclave::cluster_sim {
+
+// Remembers every record that was ever committed in one compacted partition, and compares replicas
+// with it. Functions that return a string return "" or the violated invariant.
+// - All replicas have the same content at each offset that they still have.
+// - A replica has the latest record of each key, unless that is a tombstone.
+// - A tombstone stays for delete.retention.ms, and no value of its key stays longer.
+class CompactedHistory {
+ public:
+  struct Record {
+    std::string key;
+    std::optional<std::string> value;
+    int64_t timestamp_ms = 0;
+    MonotonicTime committed_at;
+  };
+
+  // Adds the records of a batch that has just been committed.
+  std::string Add(const Buffer& batch, MonotonicTime now);
+  // Call this with the log start and the setting of every replica. The checks use the least strict
+  // values.
+  void Observe(Offset log_start, Duration delete_retention);
+
+  // Checks all records of a log below `end`.
+  std::string Check(const PartitionLog& log, Offset end, MonotonicTime now);
+  // Returns true if this record was committed at its offset.
+  bool Contains(const RecordView& record) const;
+
+  // The greatest log start that any replica has had.
+  Offset log_start() const { return log_start_; }
+  const std::map<Offset, Record>& records() const { return records_; }
+  // The number of times that Check() found a tombstone removed, as it should be.
+  uint64_t removed_tombstones() const { return removed_tombstones_; }
+
+ private:
+  using Latest = std::map<std::string, Offset>;
+
+  std::string ReadLatest(const PartitionLog& log, Offset& end, Latest& latest) const;
+
+  std::map<Offset, Record> records_;
+  Latest latest_;
+  Offset log_start_;
+  Duration delete_retention_ = Duration::Infinite();
+  uint64_t removed_tombstones_ = 0;
+};
+
+}  // namespace conclave::cluster_sim
+
+#endif  // CONCLAVE_TESTS_SIMULATION_CLUSTER_COMPACTED_HISTORY_H_
