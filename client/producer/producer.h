@@ -30,7 +30,7 @@ struct ProducerOptions {
   // may store a record twice. The option has no effect with acks=none, because then the producer
   // does not retry after an unknown outcome.
   bool idempotent = true;
-  // The compression of batches: none, lz4 or zstd (compression.type).
+  // The compression of batches: none, gzip, snappy, lz4 or zstd (compression.type).
   Compression compression = Compression::kNone;
   // The maximum size of a batch in bytes, before compression (batch.size). A larger record gets its
   // own batch.

@@ -96,7 +96,8 @@ TEST_F(ProducerTest, FullBatchesAndFlushedOnesDoNotWaitForABusyBroker) {
 }
 
 TEST_F(ProducerTest, CompressesWithoutChangingRecords) {
-  for (const Compression codec : {Compression::kNone, Compression::kLz4, Compression::kZstd}) {
+  for (const Compression codec : {Compression::kNone, Compression::kGzip, Compression::kSnappy,
+                                  Compression::kLz4, Compression::kZstd}) {
     cluster_.world().CreateTopic("t", 1);
     options_.compression = codec;
     Make();

@@ -38,8 +38,8 @@ class BatchBuilder {
   // producer that retries a batch must use the same values again.
   void SetProducer(ProducerId id, ProducerEpoch epoch, int32_t base_sequence);
 
-  // Returns the batch. At least one record must have been added. Returns
-  // UNSUPPORTED_COMPRESSION_TYPE for gzip and snappy. The builder must not be used afterwards.
+  // Returns the batch. At least one record must have been added. The builder must not be used
+  // afterwards.
   absl::StatusOr<Buffer> Finish();
 
  private:

@@ -198,12 +198,7 @@ absl::Status CheckCodec(const BatchHeader& header) {
   if (!codec) {
     return MakeError(v1::UNSUPPORTED_COMPRESSION_TYPE,
                      absl::StrCat("compression ", header.attributes & 0x07,
-                                  " is not a known codec; use lz4, zstd or none"));
-  }
-  if (*codec == Compression::kGzip || *codec == Compression::kSnappy) {
-    return MakeError(
-        v1::UNSUPPORTED_COMPRESSION_TYPE,
-        absl::StrCat(CompressionName(*codec), " comes in a later release; use lz4, zstd or none"));
+                                  " is not a known codec; use none, gzip, snappy, lz4 or zstd"));
   }
   return absl::OkStatus();
 }

@@ -80,7 +80,7 @@ struct ProducedBatch {
 // corrects it and the CRC, as Kafka's brokers do.
 absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLimits& limits);
 
-// Returns UNSUPPORTED_COMPRESSION_TYPE for codecs that this release does not support.
+// Returns UNSUPPORTED_COMPRESSION_TYPE for a number that does not belong to any codec.
 absl::Status CheckCodec(const BatchHeader& header);
 
 }  // namespace conclave

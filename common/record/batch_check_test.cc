@@ -105,9 +105,6 @@ TEST(BatchCheckTest, RefusesUnsupportedKindsOfBatches) {
     return CheckProduced(With([&](BatchHeader& h) { h.attributes = attributes; }), Limits())
         .status();
   };
-  EXPECT_EQ(ErrorCodeOf(status(1)), v1::UNSUPPORTED_COMPRESSION_TYPE);
-  EXPECT_NE(status(1).message().find("gzip comes in a later release"), std::string::npos);
-  EXPECT_NE(status(2).message().find("snappy comes in a later release"), std::string::npos);
   for (const uint16_t codec : {5, 6, 7}) {
     EXPECT_EQ(ErrorCodeOf(status(codec)), v1::UNSUPPORTED_COMPRESSION_TYPE);
   }

@@ -11,6 +11,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/record/gzip_codec.h"
+#include "common/record/snappy_codec.h"
 
 namespace conclave {
 namespace {
@@ -20,19 +22,8 @@ constexpr int kZstdLevel = 3;
 constexpr size_t kGrowBytes = 64 * 1024;
 
 absl::Status Unsupported(Compression codec) {
-  return MakeError(
-      v1::UNSUPPORTED_COMPRESSION_TYPE,
-      absl::StrCat(CompressionName(codec), " comes in a later release; use lz4, zstd or none"));
-}
-
-absl::Status Malformed(Compression codec, const std::string& why) {
-  return MakeError(v1::INVALID_RECORD,
-                   absl::StrCat("its ", CompressionName(codec), " data is malformed: ", why));
-}
-
-absl::Status NoMemoryFor(Compression codec) {
-  return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("not enough memory to decompress ",
-                                                      CompressionName(codec), " data"));
+  return MakeError(v1::UNSUPPORTED_COMPRESSION_TYPE,
+                   absl::StrCat("there is no codec with the number ", static_cast<int>(codec)));
 }
 
 absl::Status CompressLz4(std::string_view bytes, std::string& out) {
@@ -92,7 +83,7 @@ class Lz4Decompressor : public Decompressor {
     if (LZ4F_isError(expected) != 0) {
       const std::string_view error = LZ4F_getErrorName(expected);
       if (error == "ERROR_allocation_failed") return NoMemoryFor(Compression::kLz4);
-      return Malformed(Compression::kLz4, std::string(error));
+      return MalformedData(Compression::kLz4, std::string(error));
     }
     in.remove_prefix(taken);
     at_frame_end_ = expected == 0;
@@ -136,7 +127,7 @@ class ZstdDecompressor : public Decompressor {
       if (ZSTD_getErrorCode(expected) == ZSTD_error_memory_allocation) {
         return NoMemoryFor(Compression::kZstd);
       }
-      return Malformed(Compression::kZstd, ZSTD_getErrorName(expected));
+      return MalformedData(Compression::kZstd, ZSTD_getErrorName(expected));
     }
     in.remove_prefix(from.pos);
     at_frame_end_ = expected == 0;
@@ -163,6 +154,11 @@ absl::Status Compress(Compression codec, std::string_view bytes, std::string& ou
     case Compression::kNone:
       out.append(bytes);
       return absl::OkStatus();
+    case Compression::kGzip:
+      return CompressGzip(bytes, out);
+    case Compression::kSnappy:
+      CompressSnappy(bytes, out);
+      return absl::OkStatus();
     case Compression::kLz4:
       return CompressLz4(bytes, out);
     case Compression::kZstd:
@@ -172,8 +168,13 @@ absl::Status Compress(Compression codec, std::string_view bytes, std::string& ou
   }
 }
 
-absl::StatusOr<std::unique_ptr<Decompressor>> Decompressor::Create(Compression codec) {
+absl::StatusOr<std::unique_ptr<Decompressor>> Decompressor::Create(Compression codec,
+                                                                   size_t limit) {
   switch (codec) {
+    case Compression::kGzip:
+      return CreateDecompressor<GzipDecompressor>(codec);
+    case Compression::kSnappy:
+      return std::make_unique<SnappyDecompressor>(limit);
     case Compression::kLz4:
       return CreateDecompressor<Lz4Decompressor>(codec);
     case Compression::kZstd:
@@ -183,8 +184,18 @@ absl::StatusOr<std::unique_ptr<Decompressor>> Decompressor::Create(Compression c
   }
 }
 
+absl::Status MalformedData(Compression codec, const std::string& why) {
+  return MakeError(v1::INVALID_RECORD,
+                   absl::StrCat("its ", CompressionName(codec), " data is malformed: ", why));
+}
+
+absl::Status NoMemoryFor(Compression codec) {
+  return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("not enough memory to decompress ",
+                                                      CompressionName(codec), " data"));
+}
+
 absl::Status IncompleteFrame(Compression codec) {
-  return Malformed(codec, "it ends within a frame");
+  return MalformedData(codec, "it ends within a frame");
 }
 
 absl::Status DecompressesToTooMuch(Compression codec, size_t limit) {
@@ -198,17 +209,18 @@ absl::StatusOr<std::string> Decompress(Compression codec, std::string_view bytes
     if (bytes.size() > limit) return DecompressesToTooMuch(codec, limit);
     return std::string(bytes);
   }
-  const auto decompressor = Decompressor::Create(codec);
+  const auto decompressor = Decompressor::Create(codec, limit);
   if (!decompressor.ok()) return decompressor.status();
   std::string out;
   size_t have = 0;
-  while (!bytes.empty() || !(*decompressor)->at_frame_end()) {
+  for (;;) {
     if (have == out.size()) out.resize(GrowTo(have, limit));
     const size_t left = bytes.size();
     const auto written = (*decompressor)->Step(bytes, out.data() + have, out.size() - have);
     if (!written.ok()) return written.status();
     have += *written;
     if (have > limit) return DecompressesToTooMuch(codec, limit);
+    if (bytes.empty() && (*decompressor)->at_frame_end()) break;
     if (*written == 0 && bytes.size() == left) return IncompleteFrame(codec);
   }
   out.resize(have);

@@ -11,8 +11,8 @@
 #include "common/record/batch_header.h"
 
 // Compression of record batches. lz4 uses the standard frame format with independent blocks, as
-// Kafka requires for v2 batches (KIP-57). zstd follows KIP-110. gzip and snappy give
-// UNSUPPORTED_COMPRESSION_TYPE.
+// Kafka requires for v2 batches (KIP-57). zstd follows KIP-110. gzip_codec.h and snappy_codec.h
+// describe the other two formats.
 namespace conclave {
 
 // Appends the compressed bytes to `out`.
@@ -27,14 +27,14 @@ absl::StatusOr<std::string> Decompress(Compression codec, std::string_view bytes
 // thread-safe.
 class Decompressor {
  public:
-  // Returns UNSUPPORTED_COMPRESSION_TYPE unless `codec` is kLz4 or kZstd, and OUT_OF_RESOURCES if
-  // there is not enough memory.
-  static absl::StatusOr<std::unique_ptr<Decompressor>> Create(Compression codec);
+  // Returns UNSUPPORTED_COMPRESSION_TYPE for kNone, and OUT_OF_RESOURCES if there is not enough
+  // memory. Snappy decompresses whole blocks, and refuses those of more than `limit` bytes.
+  static absl::StatusOr<std::unique_ptr<Decompressor>> Create(Compression codec, size_t limit);
   virtual ~Decompressor() = default;
 
   // Decompresses a part of the input. Removes the bytes that were read from the front of `in`, and
-  // writes up to `room` bytes to `out`. Returns the number of bytes written. If nothing was read or
-  // written, more input is needed. Returns INVALID_RECORD if the input is malformed; the
+  // writes up to `room` bytes to `out`. Returns the number of bytes written. An empty `in` means
+  // that the input has ended. Returns INVALID_RECORD if the input is malformed; the
   // decompressor must not be used after that.
   virtual absl::StatusOr<size_t> Step(std::string_view& in, char* out, size_t room) = 0;
 
@@ -44,6 +44,12 @@ class Decompressor {
  protected:
   bool at_frame_end_ = false;
 };
+
+// The error for input that the codec cannot decompress.
+absl::Status MalformedData(Compression codec, const std::string& why);
+
+// The error for a codec that cannot allocate its memory.
+absl::Status NoMemoryFor(Compression codec);
 
 // The error for input that ends although at_frame_end() is false.
 absl::Status IncompleteFrame(Compression codec);

@@ -17,7 +17,8 @@
 namespace conclave {
 namespace {
 
-constexpr Compression kCodecs[] = {Compression::kNone, Compression::kLz4, Compression::kZstd};
+constexpr Compression kCodecs[] = {Compression::kNone, Compression::kGzip, Compression::kSnappy,
+                                   Compression::kLz4, Compression::kZstd};
 
 std::string Batch(Random& random, Compression codec) {
   BatchBuilder builder(codec);
@@ -135,7 +136,7 @@ TEST(MutationTest, RefusesCountsThatExceedTheData) {
 
 TEST(MutationTest, StopsDecompressingAtTheLimit) {
   const std::string zeros(50 << 20, '\0');
-  for (const Compression codec : {Compression::kLz4, Compression::kZstd}) {
+  for (const Compression codec : {Compression::kGzip, Compression::kLz4, Compression::kZstd}) {
     std::string bomb;
     ASSERT_TRUE(Compress(codec, zeros, bomb).ok());
     EXPECT_LT(bomb.size(), 1u << 20);
@@ -152,9 +153,9 @@ TEST(MutationTest, StopsDecompressingAtTheLimit) {
   }
 }
 
-TEST(MutationTest, GzipAndSnappyAreNotRead) {
+TEST(MutationTest, UnknownCodecsAreNotRead) {
   Random random(10);
-  for (const char codec : {1, 2, 5}) {
+  for (const char codec : {5, 6, 7}) {
     std::string bytes = Batch(random, Compression::kNone);
     bytes[22] = codec;
     Seal(bytes);

@@ -36,7 +36,7 @@ class RecordPieces {
     codec_ = codec;
     SkipHeader();
     if (codec == Compression::kNone) return absl::OkStatus();
-    auto decompressor = Decompressor::Create(codec);
+    auto decompressor = Decompressor::Create(codec, limit_);
     if (!decompressor.ok()) return decompressor.status();
     decompressor_ = *std::move(decompressor);
     buffer_ = std::make_unique_for_overwrite<char[]>(kPieceBytes);
@@ -58,6 +58,7 @@ class RecordPieces {
       decompressed_ += *written;
       if (decompressed_ > limit_) return DecompressesToTooMuch(codec_, limit_);
       if (*written > 0) return std::string_view(buffer_.get(), *written);
+      if (left == 0 && decompressor_->at_frame_end()) return std::string_view();
       if (slice_.size() == left) return IncompleteFrame(codec_);
     }
   }

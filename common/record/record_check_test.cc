@@ -26,7 +26,8 @@
 namespace conclave {
 namespace {
 
-constexpr Compression kCodecs[] = {Compression::kNone, Compression::kLz4, Compression::kZstd};
+constexpr Compression kCodecs[] = {Compression::kNone, Compression::kGzip, Compression::kSnappy,
+                                   Compression::kLz4, Compression::kZstd};
 
 std::string Varint(int64_t value) {
   std::string bytes;
@@ -135,7 +136,8 @@ TEST(RecordCheckTest, RefusesMalformedRecords) {
 
 TEST(RecordCheckTest, RefusesCutAndDamagedCompression) {
   const std::string records = Record(0) + Record(1);
-  for (const Compression codec : {Compression::kLz4, Compression::kZstd}) {
+  for (const Compression codec :
+       {Compression::kGzip, Compression::kSnappy, Compression::kLz4, Compression::kZstd}) {
     std::string packed;
     ASSERT_TRUE(Compress(codec, records, packed).ok());
     for (size_t size = 0; size <= packed.size(); ++size) {
@@ -154,7 +156,8 @@ TEST(RecordCheckTest, RefusesCutAndDamagedCompression) {
 // decompressed the maximum number of bytes, without using more memory.
 TEST(RecordCheckTest, RefusesADecompressionBombAtTheLimit) {
   const std::string zeros(size_t{64} << 20, '\0');
-  for (const Compression codec : {Compression::kLz4, Compression::kZstd}) {
+  for (const Compression codec :
+       {Compression::kGzip, Compression::kSnappy, Compression::kLz4, Compression::kZstd}) {
     std::string frame;
     ASSERT_TRUE(Compress(codec, zeros, frame).ok());
     // The record is larger than the limit, so the check is still skipping its value at that point.
@@ -215,7 +218,7 @@ TEST(RecordCheckTest, AcceptedBatchesCanBeRead) {
   int accepted = 0;
   int refused = 0;
   for (int round = 0; round < 60'000; ++round) {
-    const Compression codec = kCodecs[round % 3];
+    const Compression codec = kCodecs[round % std::size(kCodecs)];
     BatchBuilder builder;
     for (uint64_t i = 1 + random.Below(6); i > 0; --i) {
       const std::string text(random.Below(200), 'x');

@@ -23,7 +23,8 @@
 namespace conclave {
 namespace {
 
-constexpr Compression kCodecs[] = {Compression::kNone, Compression::kLz4, Compression::kZstd};
+constexpr Compression kCodecs[] = {Compression::kNone, Compression::kGzip, Compression::kSnappy,
+                                   Compression::kLz4, Compression::kZstd};
 
 std::string RandomBytes(Random& random, size_t most) {
   std::string bytes(random.Below(most + 1), '\0');
@@ -121,14 +122,6 @@ TEST(RoundTripTest, UncompressedRecordsAreNotCopied) {
   const Slice& slice = batch.slices().front();
   EXPECT_GE(record.value->data(), slice.data());
   EXPECT_LT(record.value->data(), slice.data() + slice.size());
-}
-
-TEST(RoundTripTest, GzipAndSnappyAreNotWritten) {
-  for (const Compression codec : {Compression::kGzip, Compression::kSnappy}) {
-    BatchBuilder builder(codec);
-    builder.Add(RecordView());
-    EXPECT_EQ(ErrorCodeOf(builder.Finish().status()), v1::UNSUPPORTED_COMPRESSION_TYPE);
-  }
 }
 
 TEST(RoundTripTest, VarintsOfEveryLength) {

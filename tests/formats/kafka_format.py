@@ -1,9 +1,10 @@
 """Kafka's record batches (v2) and segment indexes, implemented from the published description.
 
 This code is independent of the C++ code, so that a test can compare the two. Integers are
-big-endian, and varints are zigzag. Compression uses the shared libraries of lz4 and zstd."""
+big-endian, and varints are zigzag. Compression uses the shared libraries of the codecs."""
 
 import ctypes
+import gzip
 import struct
 from dataclasses import dataclass, field
 from typing import List, Optional, Tuple
@@ -78,7 +79,7 @@ def encode_record(record, offset_delta, base_timestamp):
     return varint(len(body)) + body
 
 
-CODECS = {"none": 0, "lz4": 3, "zstd": 4}
+CODECS = {"none": 0, "gzip": 1, "snappy": 2, "lz4": 3, "zstd": 4}
 
 
 def encode_batch(records, base_offset=0, leader_epoch=-1, codec="none", producer=(-1, -1, -1),
@@ -188,6 +189,7 @@ def expected_indexes(batches, base_offset, interval, closed):
 # --- Compression through the shared libraries ----------------------------------------------------
 
 _lz4 = ctypes.CDLL("liblz4.so.1")
+_snappy = ctypes.CDLL("libsnappy.so.1")
 _zstd = ctypes.CDLL("libzstd.so.1")
 for _name in ("LZ4F_compressFrameBound", "LZ4F_compressFrame", "LZ4F_decompress",
               "LZ4F_createDecompressionContext", "LZ4F_freeDecompressionContext"):
@@ -198,7 +200,29 @@ for _name in ("ZSTD_compressBound", "ZSTD_compress", "ZSTD_decompress"):
 _UNPACKED_LIMIT = 1 << 20
 
 
+def _call_snappy(function, data):
+    out, size = ctypes.create_string_buffer(_UNPACKED_LIMIT), ctypes.c_size_t(_UNPACKED_LIMIT)
+    assert function(data, ctypes.c_size_t(len(data)), out, ctypes.byref(size)) == 0
+    return out.raw[:size.value]
+
+
+def _snappy_blocks(data):
+    """Yields the blocks in the framing of snappy-java, or the only block of raw data."""
+    if not data.startswith(b"\x82SNAPPY\0" + struct.pack(">ii", 1, 1)):
+        yield data
+        return
+    at = 16
+    while at < len(data):
+        end = at + 4 + struct.unpack_from(">i", data, at)[0]
+        yield data[at + 4:end]
+        at = end
+
+
 def compress(codec, data):
+    if codec == "gzip":
+        return gzip.compress(data, mtime=0)
+    if codec == "snappy":
+        return _call_snappy(_snappy.snappy_compress, data)  # One raw block, like librdkafka.
     if codec == "lz4":
         # The default preferences link the blocks, which Kafka's readers refuse. blockSizeID 4 is 64
         # KiB, and blockMode 1 means independent blocks.
@@ -215,6 +239,11 @@ def compress(codec, data):
 
 
 def decompress(codec, data):
+    if codec == 1:
+        return gzip.decompress(data)
+    if codec == 2:
+        return b"".join(_call_snappy(_snappy.snappy_uncompress, block)
+                        for block in _snappy_blocks(data))
     out = ctypes.create_string_buffer(_UNPACKED_LIMIT)
     if codec == 4:
         size = _zstd.ZSTD_decompress(out, ctypes.c_size_t(_UNPACKED_LIMIT), data,

@@ -259,6 +259,7 @@ class DataCliTest(unittest.TestCase):
             file.write(b"x" * 1000 + b"\n")
             file.flush()
             for arguments in (["--acks", "1"], ["--no-idempotence"],
+                              ["--compression", "gzip"], ["--compression", "snappy"],
                               ["--compression", "lz4"], ["--compression", "zstd"]):
                 out = self.produce(b"", "--file", file.name, *arguments)
                 self.assertEqual(out["acknowledged"], 1)

@@ -160,7 +160,7 @@ class DataTest(unittest.TestCase):
 
     def test_batches_are_stored_as_sent(self):
         topic, leader = self.new_topic()
-        for codec in ("none", "lz4", "zstd"):
+        for codec in kafka_format.CODECS:
             sent = self.batch(count=10, size=100, codec=codec)
             result = self.produce(leader, topic, batch=sent)
             self.assertEqual(result.error.code, 0, result.error.message)
@@ -296,7 +296,7 @@ class DataTest(unittest.TestCase):
 
     def test_malformed_records_are_refused_although_the_checksum_is_right(self):
         topic, leader = self.new_topic()
-        for codec in ("none", "lz4", "zstd"):
+        for codec in kafka_format.CODECS:
             good = self.batch(count=3, size=50, codec=codec)
             header, records = good[:61], good[61:]
             unpacked = self.batch(count=3, size=50)[61:]

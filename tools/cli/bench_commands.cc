@@ -211,7 +211,7 @@ void AddBenchCommands(Command& app, const Globals& globals, Run& run) {
       ->Check(OneOf({"all", "1", "0"}))
       ->ShowDefault();
   produce->AddOption("--compression", produced->compression, "Compression of the batches")
-      ->Check(OneOf({"none", "lz4", "zstd"}))
+      ->Check(OneOf({"none", "gzip", "snappy", "lz4", "zstd"}))
       ->ShowDefault();
   produce->AddOption("--batch-bytes", produced->batch_bytes, "Maximum size of a batch, in bytes")
       ->Check(Range(size_t{1}, size_t{1} << 30))

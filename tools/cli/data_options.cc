@@ -13,7 +13,8 @@ std::optional<v1::Acks> AcksFromText(const std::string& text) {
 }
 
 std::optional<Compression> CompressionFromText(const std::string& text) {
-  for (const Compression codec : {Compression::kNone, Compression::kLz4, Compression::kZstd}) {
+  for (const Compression codec : {Compression::kNone, Compression::kGzip, Compression::kSnappy,
+                                  Compression::kLz4, Compression::kZstd}) {
     if (text == CompressionName(codec)) return codec;
   }
   return std::nullopt;

@@ -15,7 +15,7 @@ namespace conclave::tools {
 
 // Parses "all", "1" or "0".
 std::optional<v1::Acks> AcksFromText(const std::string& text);
-// Parses "none", "lz4" or "zstd".
+// Parses "none", "gzip", "snappy", "lz4" or "zstd".
 std::optional<Compression> CompressionFromText(const std::string& text);
 
 // Makes --timeout the delivery timeout of each record, and limits the request timeout to it.

@@ -83,7 +83,7 @@ void AddProduceCommand(Command& app, const Globals& globals, Run& run) {
       ->Check(OneOf({"all", "1", "0"}))
       ->ShowDefault();
   produce->AddOption("--compression", arguments->compression, "Compression of the batches")
-      ->Check(OneOf({"none", "lz4", "zstd"}))
+      ->Check(OneOf({"none", "gzip", "snappy", "lz4", "zstd"}))
       ->ShowDefault();
   Option* partition =
       produce
