@@ -99,6 +99,9 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     }
     const auto appended = replica.Append(checked->bytes, checked->header);
     if (!appended.ok()) return appended.status();
+    if (checked->header.is_log_append_time()) {
+      result.set_log_append_time_ms(checked->header.max_timestamp_ms);
+    }
     Appended(replica, index, appended->base_offset, appended->next_offset);
     return absl::OkStatus();
   }
@@ -129,7 +132,10 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     return CheckProduced(*batch, {.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
                                   .now = now,
                                   .timestamp_after_max = config.timestamp_after_max,
-                                  .timestamp_before_max = config.timestamp_before_max});
+                                  .timestamp_before_max = config.timestamp_before_max,
+                                  .log_append_time = config.log_append_time,
+                                  .requires_keys = config.compaction.has_value(),
+                                  .topic = replica.identity().topic});
   }
 
   static absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch,

@@ -102,7 +102,7 @@ void ProduceBatch::Complete(const TopicPartition& partition, const absl::Status&
   std::vector<Waiting> waiting = std::move(waiting_);
   waiting_.clear();
   for (Waiting& one : waiting) {
-    delivery.timestamp_ms = one.timestamp_ms;
+    delivery.timestamp_ms = log_append_time_ms.value_or(one.timestamp_ms);
     if (one.done) one.done(delivery);
     if (base_offset.value() >= 0) ++delivery.offset;
   }

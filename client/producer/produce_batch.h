@@ -97,6 +97,8 @@ class ProduceBatch {
   Offset base_offset{-1};
   // See Delivery::duplicate.
   bool duplicate = false;
+  // The timestamp that the leader has given to all records; nullopt if it has reported none.
+  std::optional<int64_t> log_append_time_ms;
 
  private:
   struct Waiting {

@@ -16,7 +16,7 @@ absl::Status Check(const ProducerRecord& record) {
                      absl::StrCat("partition ", record.partition->value(), " of ", record.topic,
                                   " does not exist; the first partition is 0"));
   }
-  if (record.timestamp_ms && *record.timestamp_ms < 0) {
+  if (record.timestamp_ms && *record.timestamp_ms < kNoTimestamp) {
     return MakeError(v1::INVALID_TIMESTAMP,
                      absl::StrCat("the record's timestamp is ", *record.timestamp_ms,
                                   "; it must be a number of milliseconds since 1970"));

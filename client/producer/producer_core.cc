@@ -402,6 +402,9 @@ void Producer::Core::OnAnswer(const ProduceConnection& from, const ProduceConnec
     Partition& partition = PartitionOf(item.partition);
     failed_.erase(partition.lane);
     item.batch->duplicate = result.duplicate();
+    if (result.has_log_append_time_ms()) {
+      item.batch->log_append_time_ms = result.log_append_time_ms();
+    }
     partition.queue.Succeeded(*item.batch, Offset(result.base_offset()));
     CollectCompleted(partition);
     MakeReady(partition);

@@ -27,6 +27,7 @@ struct ProducerRecord {
   std::optional<std::string> value;
   std::vector<std::pair<std::string, std::optional<std::string>>> headers;
   // The record's timestamp in milliseconds since 1970. If it is absent, the time of Send() is used.
+  // With -1, the record has no timestamp.
   std::optional<int64_t> timestamp_ms;
 };
 
@@ -40,8 +41,8 @@ struct Delivery {
   TopicPartition partition;
   // The record's offset; -1 if the record is not stored, the offset is unknown, or acks=none.
   Offset offset{-1};
-  // The record's timestamp in milliseconds since 1970, also if the record failed. It is always the
-  // producer's time (CreateTime).
+  // The record's timestamp in milliseconds since 1970, also if the record failed. It is the
+  // leader's time if the topic uses LogAppendTime, except for a failed record or a duplicate.
   int64_t timestamp_ms = -1;
   // True if an earlier attempt, whose answer was lost, had already stored the record (KIP-98).
   bool duplicate = false;

@@ -134,7 +134,8 @@ std::vector<SettingDefinition> Definitions() {
       Integer("retention.bytes", "bytes", -1, -1, INT64_MAX,
               "While the log of a partition is larger than this, its oldest segment is deleted. "
               "-1: no limit."),
-      Integer("max.message.bytes", "bytes", kMiB, 1024, 32 * kMiB,
+      // Like Kafka's default, this allows 1 MiB after the offset and the length of a batch.
+      Integer("max.message.bytes", "bytes", kMiB + 12, 1024, 32 * kMiB,
               "Maximum size of a record batch that a producer sends, after compression."),
       Integer("message.timestamp.after.max.ms", "ms", kHourMs, -1, kMaxSpanMs,
               "How far a record's timestamp may be ahead of the broker's clock. -1: no limit."),

@@ -15,7 +15,7 @@ TEST(TopicConfigTest, Defaults) {
   EXPECT_EQ(config.index_interval_bytes, 4096);
   EXPECT_EQ(config.retention_age, Duration::Seconds(7 * 86400));
   EXPECT_FALSE(config.retention_bytes.has_value());
-  EXPECT_EQ(config.max_message_bytes, 1 << 20);
+  EXPECT_EQ(config.max_message_bytes, 1'048'588);
   EXPECT_EQ(config.timestamp_after_max, Duration::Seconds(3600));
   EXPECT_FALSE(config.timestamp_before_max.has_value());
   EXPECT_FALSE(config.unclean_leader_election);

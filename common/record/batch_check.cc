@@ -17,10 +17,11 @@ namespace {
 // The size of the smallest possible record: seven fields of one byte each.
 constexpr int64_t kMinRecordBytes = 7;
 
-// The attribute bits that CheckKind() knows: codec, timestamp type, transactional and control. It
-// accepts only the codec from a producer, and refuses each of the others with its own error. Kafka
-// uses the next bit for batches that compaction has rewritten.
-constexpr uint16_t kProducerAttributes = 0x3F;
+constexpr uint16_t kCodecAttributes = 0x07;
+constexpr uint16_t kLogAppendTimeAttribute = 0x08;
+// The attribute bits that the format defines: codec, timestamp type, transactional, control and
+// delete horizon. The broker stores only the codec as the producer has sent it.
+constexpr uint16_t kProducerAttributes = 0x7F;
 
 absl::Status Corrupt(const std::string& what) {
   return MakeError(v1::CORRUPT_MESSAGE,
@@ -54,11 +55,6 @@ absl::Status CheckBytes(const BatchHeader& header, const Buffer& batch) {
 }
 
 absl::Status CheckKind(const BatchHeader& header) {
-  if (header.is_log_append_time()) {
-    return MakeError(
-        v1::INVALID_TIMESTAMP,
-        "the batch is marked LogAppendTime; timestamps are the producer's: CreateTime");
-  }
   const auto refuse = [](const std::string& what) { return MakeError(v1::INVALID_RECORD, what); };
   if (header.is_control()) {
     return refuse("only brokers may write control batches, but this one came from a producer");
@@ -91,15 +87,28 @@ absl::Status CheckKind(const BatchHeader& header) {
   return absl::OkStatus();
 }
 
-absl::Status CheckTimestamps(const TimestampRange& timestamps, const ProduceLimits& limits) {
+absl::Status CheckKeys(const RecordSummary& records, const BatchHeader& header,
+                       const ProduceLimits& limits) {
+  if (!limits.requires_keys || !records.first_without_key) return absl::OkStatus();
+  return MakeError(
+      v1::INVALID_RECORD,
+      absl::StrCat("topic \"", std::string(limits.topic), "\" is compacted, but record ",
+                   *records.first_without_key + 1, " of ", header.count,
+                   " in the batch has no key. The batch was not stored. Give every record a key, "
+                   "or use a topic with cleanup.policy=delete"));
+}
+
+absl::Status CheckTimestamps(const RecordSummary& records, const ProduceLimits& limits) {
   const auto refuse = [](const std::string& what) {
     return MakeError(v1::INVALID_TIMESTAMP, what);
   };
-  const auto [min, max] = timestamps;
+  const int64_t min = records.min_timestamp_ms;
+  const int64_t max = records.max_timestamp_ms;
   if (min < 0) {
     return refuse(absl::StrCat("a record has the timestamp ", min,
-                               "; timestamps are milliseconds since 1970"));
+                               "; timestamps are milliseconds since 1970, or -1 for none"));
   }
+  if (max == kNoTimestamp) return absl::OkStatus();
   const int64_t now = limits.now.unix_millis();
   if (limits.timestamp_after_max && max - now > limits.timestamp_after_max->milliseconds()) {
     return refuse(
@@ -117,9 +126,8 @@ absl::Status CheckTimestamps(const TimestampRange& timestamps, const ProduceLimi
   return absl::OkStatus();
 }
 
-// Returns the batch with another greatest timestamp and a correct CRC. The records are not copied.
-ProducedBatch WithMaxTimestamp(const Buffer& batch, BatchHeader header, int64_t max_timestamp_ms) {
-  header.max_timestamp_ms = max_timestamp_ms;
+// Returns the batch with another header and a correct CRC. The records are not copied.
+ProducedBatch WithHeader(const Buffer& batch, BatchHeader header) {
   std::string front(kBatchHeaderBytes, '\0');
   WriteBatchHeader(header, front.data());
   const Buffer records = batch.Sub(kBatchHeaderBytes, batch.size() - kBatchHeaderBytes);
@@ -216,13 +224,19 @@ absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLi
   if (!header.ok()) return header.status();
   if (absl::Status status = CheckCodec(*header); !status.ok()) return status;
   if (absl::Status status = CheckKind(*header); !status.ok()) return status;
-  const auto timestamps = CheckRecords(batch, *header, kMaxUnpackedBytes);
-  if (!timestamps.ok()) return timestamps.status();
-  if (absl::Status status = CheckTimestamps(*timestamps, limits); !status.ok()) return status;
-  if (timestamps->max_ms != header->max_timestamp_ms) {
-    return WithMaxTimestamp(batch, *header, timestamps->max_ms);
+  const auto records = CheckRecords(batch, *header, kMaxUnpackedBytes);
+  if (!records.ok()) return records.status();
+  if (absl::Status status = CheckKeys(*records, *header, limits); !status.ok()) return status;
+  BatchHeader stored = *header;
+  stored.attributes &= kCodecAttributes;
+  if (limits.log_append_time) {
+    stored.attributes |= kLogAppendTimeAttribute;
+    stored.max_timestamp_ms = limits.now.unix_millis();
+  } else {
+    if (absl::Status status = CheckTimestamps(*records, limits); !status.ok()) return status;
+    stored.max_timestamp_ms = records->max_timestamp_ms;
   }
-  return ProducedBatch{batch, *header};
+  return stored == *header ? ProducedBatch{batch, stored} : WithHeader(batch, stored);
 }
 
 }  // namespace conclave

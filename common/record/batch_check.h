@@ -51,12 +51,18 @@ struct ProduceLimits {
   WallTime now;
   std::optional<Duration> timestamp_after_max;
   std::optional<Duration> timestamp_before_max;
+  // True if all records get `now` as their timestamp (KIP-32). The two limits then do not apply.
+  bool log_append_time = false;
+  // True if the topic is compacted.
+  bool requires_keys = false;
+  // The name of the topic, for error messages.
+  std::string_view topic = {};
 };
 
 // The result of CheckProduced().
 struct ProducedBatch {
-  // The bytes to store. They are the bytes of the producer, except that the greatest timestamp in
-  // the header may have been corrected.
+  // The bytes to store. They are the bytes of the producer, except that the greatest timestamp and
+  // the attributes in the header may have changed.
   Buffer bytes;
   // The header of `bytes`.
   BatchHeader header;
@@ -67,17 +73,18 @@ struct ProducedBatch {
 //   MESSAGE_TOO_LARGE             larger than max_batch_bytes
 //   CORRUPT_MESSAGE               see CheckBatch()
 //   UNSUPPORTED_COMPRESSION_TYPE  see CheckCodec()
-//   INVALID_TIMESTAMP             the batch is marked LogAppendTime
 //   INVALID_RECORD                no records, or gaps between their offsets; a control or
 //                                 transactional batch; unknown attributes; an invalid producer
 //                                 id, or one without epoch or sequence number
 //   INVALID_RECORD, MESSAGE_TOO_LARGE  malformed records, see CheckRecords()
-//   INVALID_TIMESTAMP             a record's timestamp is negative or outside the limits of the
+//   INVALID_RECORD                a record has no key although the topic requires keys
+//   INVALID_TIMESTAMP             a record's timestamp is below -1 or outside the limits of the
 //                                 topic
 //
 // The greatest timestamp in the header decides what a search by timestamp finds and when retention
 // deletes a segment. If it differs from the greatest timestamp of the records, this function
-// corrects it and the CRC, as Kafka's brokers do.
+// corrects it and the CRC, as Kafka's brokers do. The topic decides the timestamp type, whatever
+// the producer has set. The mark for a delete horizon (KIP-534) is removed.
 absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLimits& limits);
 
 // Returns UNSUPPORTED_COMPRESSION_TYPE for a number that does not belong to any codec.

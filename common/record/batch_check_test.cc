@@ -110,8 +110,7 @@ TEST(BatchCheckTest, RefusesUnsupportedKindsOfBatches) {
   }
   EXPECT_EQ(ErrorCodeOf(status(0x10)), v1::INVALID_RECORD);
   EXPECT_EQ(ErrorCodeOf(status(0x20)), v1::INVALID_RECORD);
-  EXPECT_EQ(ErrorCodeOf(status(0x08)), v1::INVALID_TIMESTAMP);
-  for (const uint16_t unknown : {0x40, 0x80, 0x8000}) {
+  for (const uint16_t unknown : {0x80, 0x8000}) {
     EXPECT_EQ(ErrorCodeOf(status(unknown)), v1::INVALID_RECORD) << unknown;
   }
 }
@@ -142,7 +141,7 @@ TEST(BatchCheckTest, R30TimestampsOutOfTheWindow) {
   EXPECT_EQ(Produced(Batch(1, kNow / 1000), limits), v1::INVALID_TIMESTAMP);
   EXPECT_EQ(Produced(Batch(1, kNow - 60'000), limits), v1::NONE);
   EXPECT_EQ(Produced(Batch(1, std::numeric_limits<int64_t>::max())), v1::INVALID_TIMESTAMP);
-  EXPECT_EQ(Produced(Batch(1, -1)), v1::INVALID_TIMESTAMP);
+  EXPECT_EQ(Produced(Batch(1, -2)), v1::INVALID_TIMESTAMP);
 }
 
 TEST(BatchCheckTest, TimestampLimitsApplyToEachRecordNotToTheHeader) {
@@ -166,7 +165,9 @@ TEST(BatchCheckTest, TimestampLimitsApplyToEachRecordNotToTheHeader) {
   EXPECT_EQ(code(kNow, kNow - 60'001), v1::INVALID_TIMESTAMP);
   EXPECT_EQ(code(kNow, kNow + 3'600'000), v1::NONE);
   EXPECT_EQ(code(kNow, kNow + 3'600'001), v1::INVALID_TIMESTAMP);
-  EXPECT_EQ(code(kNow, -1), v1::INVALID_TIMESTAMP);
+  EXPECT_EQ(code(kNow, -2), v1::INVALID_TIMESTAMP);
+  EXPECT_EQ(code(kNow, kNoTimestamp), v1::NONE);
+  EXPECT_EQ(code(kNoTimestamp, kNow - 60'001), v1::INVALID_TIMESTAMP);
 }
 
 TEST(BatchCheckTest, CorrectsAWrongGreatestTimestampAndTheCrc) {
@@ -216,6 +217,51 @@ TEST(BatchCheckTest, ChecksEachBatchOfARun) {
   Buffer overlapping = PatchBatch(Batch(3), Offset(10), LeaderEpoch(1));
   overlapping.Append(PatchBatch(Batch(3), Offset(12), LeaderEpoch(1)));
   EXPECT_EQ(ErrorCodeOf(CheckBatchRun(overlapping).status()), v1::CORRUPT_MESSAGE);
+}
+
+TEST(BatchCheckTest, AcceptsRecordsWithoutATimestamp) {
+  ProduceLimits limits = Limits();
+  limits.timestamp_before_max = Duration::Seconds(60);
+  const auto checked = CheckProduced(Batch(2, kNoTimestamp), limits);
+  ASSERT_TRUE(checked.ok()) << checked.status();
+  EXPECT_EQ(checked->header.max_timestamp_ms, kNoTimestamp);
+}
+
+TEST(BatchCheckTest, ClearsTheTimestampTypeAndTheDeleteHorizonOfAProducer) {
+  for (const uint16_t attribute : {0x08, 0x40}) {
+    const auto checked =
+        CheckProduced(With([&](BatchHeader& h) { h.attributes = attribute; }), Limits());
+    ASSERT_TRUE(checked.ok()) << checked.status();
+    EXPECT_EQ(checked->bytes.ToString(), Batch().ToString());
+  }
+}
+
+TEST(BatchCheckTest, LogAppendTimeReplacesEveryTimestamp) {
+  ProduceLimits limits = Limits();
+  limits.log_append_time = true;
+  for (const int64_t timestamp : {kNoTimestamp, kNow, 2 * kNow}) {
+    const auto checked = CheckProduced(Batch(2, timestamp), limits);
+    ASSERT_TRUE(checked.ok()) << checked.status();
+    EXPECT_TRUE(checked->header.is_log_append_time());
+    EXPECT_EQ(checked->header.max_timestamp_ms, kNow);
+    EXPECT_EQ(CheckBatch(checked->bytes).value(), checked->header);
+  }
+}
+
+TEST(BatchCheckTest, ACompactedTopicNamesTheRecordWithoutAKey) {
+  ProduceLimits limits = Limits();
+  limits.requires_keys = true;
+  limits.topic = "prices";
+  BatchBuilder builder(Compression::kGzip);
+  RecordView with_empty_key;
+  with_empty_key.key = "";
+  builder.Add(with_empty_key);
+  builder.Add(RecordView());
+  builder.Add(RecordView());
+  const absl::Status status = CheckProduced(*builder.Finish(), limits).status();
+  EXPECT_EQ(ErrorCodeOf(status), v1::INVALID_RECORD);
+  EXPECT_NE(status.message().find("\"prices\" is compacted, but record 2 of 3"), std::string::npos)
+      << status;
 }
 
 }  // namespace

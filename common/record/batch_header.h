@@ -36,6 +36,8 @@ inline constexpr size_t kBatchCrcAt = 17;
 // The position of the first byte that the CRC covers.
 inline constexpr size_t kBatchCrcFrom = 21;
 inline constexpr int8_t kBatchMagic = 2;
+// The timestamp of a record whose producer has not set one.
+inline constexpr int64_t kNoTimestamp = -1;
 
 enum class Compression : int8_t { kNone = 0, kGzip = 1, kSnappy = 2, kLz4 = 3, kZstd = 4 };
 

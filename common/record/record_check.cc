@@ -216,10 +216,9 @@ class RecordBytes {
   absl::Status status_;
 };
 
-// Skips a key or a value with its length. Length -1 means null.
+// Skips a key or a value and stores its length in `length`. Length -1 means null.
 template <class Bytes>
-bool SkipBytes(Bytes& record, bool may_be_null) {
-  int32_t length = 0;
+bool SkipBytes(Bytes& record, bool may_be_null, int32_t& length) {
   if (!Read(record, length)) return false;
   if (length < 0) return may_be_null && length == -1;
   return length <= record.left() && record.Skip(length);
@@ -231,18 +230,19 @@ bool SkipHeaders(Bytes& record) {
   // A header has at least two bytes, so a greater count is impossible.
   if (!Read(record, count) || count < 0 || count > record.left() / 2) return false;
   for (; count > 0; --count) {
-    if (!SkipBytes(record, /*may_be_null=*/false)) return false;
-    if (!SkipBytes(record, /*may_be_null=*/true)) return false;
+    int32_t length = 0;
+    if (!SkipBytes(record, /*may_be_null=*/false, length)) return false;
+    if (!SkipBytes(record, /*may_be_null=*/true, length)) return false;
   }
   return true;
 }
 
-// Checks one record without its length. Its offset delta must equal `index`. Includes its timestamp
-// in `timestamps`. Returns the name of the first malformed part, or nullptr if the record is well
+// Checks one record without its length. Its offset delta must equal `index`. Adds the record
+// to `summary`. Returns the name of the first malformed part, or nullptr if the record is well
 // formed.
 template <class Bytes>
 const char* CheckRecord(Bytes& record, int32_t index, int64_t base_timestamp_ms,
-                        TimestampRange& timestamps) {
+                        RecordSummary& summary) {
   // The format does not define any record attributes yet, and Kafka's brokers ignore them.
   uint8_t attributes = 0;
   if (!record.Next(attributes)) return "attributes";
@@ -251,27 +251,31 @@ const char* CheckRecord(Bytes& record, int32_t index, int64_t base_timestamp_ms,
   if (!Read(record, delta) || __builtin_add_overflow(base_timestamp_ms, delta, &timestamp)) {
     return "timestamp";
   }
-  timestamps.min_ms = std::min(timestamps.min_ms, timestamp);
-  timestamps.max_ms = std::max(timestamps.max_ms, timestamp);
+  if (timestamp != kNoTimestamp) {
+    summary.min_timestamp_ms = std::min(summary.min_timestamp_ms, timestamp);
+    summary.max_timestamp_ms = std::max(summary.max_timestamp_ms, timestamp);
+  }
   int32_t offset_delta = 0;
   if (!Read(record, offset_delta) || offset_delta != index) return "offset";
-  if (!SkipBytes(record, /*may_be_null=*/true)) return "key";
-  if (!SkipBytes(record, /*may_be_null=*/true)) return "value";
+  int32_t length = 0;
+  if (!SkipBytes(record, /*may_be_null=*/true, length)) return "key";
+  if (length < 0 && !summary.first_without_key) summary.first_without_key = index;
+  if (!SkipBytes(record, /*may_be_null=*/true, length)) return "value";
   if (!SkipHeaders(record)) return "headers";
   return record.left() == 0 ? nullptr : "end";
 }
 
 // Reads the length of the next record and checks the record like CheckRecord().
 const char* CheckNext(RecordBytes& bytes, int32_t index, int64_t base_timestamp_ms,
-                      TimestampRange& timestamps) {
+                      RecordSummary& summary) {
   int32_t length = 0;
   if (!Read(bytes, length) || length < 0) return "length";
   if (length == 0) return "attributes";
   if (auto whole = bytes.TakeWhole(length)) {
-    return CheckRecord(*whole, index, base_timestamp_ms, timestamps);
+    return CheckRecord(*whole, index, base_timestamp_ms, summary);
   }
   bytes.BeginRecord(length);
-  return CheckRecord(bytes, index, base_timestamp_ms, timestamps);
+  return CheckRecord(bytes, index, base_timestamp_ms, summary);
 }
 
 absl::Status Malformed(const std::string& what) {
@@ -283,8 +287,8 @@ absl::Status Malformed(const std::string& what) {
 
 }  // namespace
 
-absl::StatusOr<TimestampRange> CheckRecords(const Buffer& batch, const BatchHeader& header,
-                                            size_t max_unpacked_bytes) {
+absl::StatusOr<RecordSummary> CheckRecords(const Buffer& batch, const BatchHeader& header,
+                                           size_t max_unpacked_bytes) {
   RecordPieces pieces(batch, max_unpacked_bytes);
   if (absl::Status opened = pieces.Open(*header.compression()); !opened.ok()) return opened;
   RecordBytes bytes(pieces);
@@ -294,10 +298,9 @@ absl::StatusOr<TimestampRange> CheckRecords(const Buffer& batch, const BatchHead
     if (ErrorCodeOf(bytes.status()) != v1::INVALID_RECORD) return bytes.status();
     return Malformed(std::string(bytes.status().message()));
   };
-  TimestampRange timestamps{std::numeric_limits<int64_t>::max(),
-                            std::numeric_limits<int64_t>::min()};
+  RecordSummary summary;
   for (int32_t i = 0; i < header.count; ++i) {
-    if (const char* part = CheckNext(bytes, i, header.base_timestamp_ms, timestamps)) {
+    if (const char* part = CheckNext(bytes, i, header.base_timestamp_ms, summary)) {
       return failed(absl::StrCat("record ", i, " of ", header.count, " has no valid ", part));
     }
   }
@@ -305,7 +308,7 @@ absl::StatusOr<TimestampRange> CheckRecords(const Buffer& batch, const BatchHead
     return failed(absl::StrCat("there are more bytes after its ", header.count, " records"));
   }
   if (!bytes.status().ok()) return failed("");
-  return timestamps;
+  return summary;
 }
 
 }  // namespace conclave

@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
+#include <optional>
 
 #include "absl/status/statusor.h"
 #include "common/buffer/buffer.h"
@@ -10,12 +12,14 @@
 
 namespace conclave {
 
-// The smallest and the greatest timestamp of a batch's records, in milliseconds since 1970.
-struct TimestampRange {
-  int64_t min_ms = 0;
-  int64_t max_ms = 0;
-
-  friend bool operator==(const TimestampRange&, const TimestampRange&) = default;
+// The properties of a batch's records that the settings of a topic can restrict.
+struct RecordSummary {
+  // The smallest and the greatest timestamp, in milliseconds since 1970. Records without a
+  // timestamp do not change these fields.
+  int64_t min_timestamp_ms = std::numeric_limits<int64_t>::max();
+  int64_t max_timestamp_ms = kNoTimestamp;
+  // The index of the first record whose key is null.
+  std::optional<int32_t> first_without_key;
 };
 
 // Checks every record of a batch from a producer, like Kafka's LogValidator. Every record must be
@@ -24,13 +28,13 @@ struct TimestampRange {
 // BatchReader.
 //
 // The function reads the records once without copying them. It decompresses in small pieces, so the
-// memory needed does not depend on the size of the records.
+// memory needed does not depend on the size of the records. snappy_codec.h describes an exception.
 //
 // `header` is the header of `batch`. The batch must have passed CheckBatch() and CheckCodec() and
 // must have at least one record. Returns INVALID_RECORD for malformed records, and
 // MESSAGE_TOO_LARGE if the decompressed records exceed `max_unpacked_bytes`.
-absl::StatusOr<TimestampRange> CheckRecords(const Buffer& batch, const BatchHeader& header,
-                                            size_t max_unpacked_bytes);
+absl::StatusOr<RecordSummary> CheckRecords(const Buffer& batch, const BatchHeader& header,
+                                           size_t max_unpacked_bytes);
 
 }  // namespace conclave
 

@@ -180,14 +180,15 @@ TEST(RecordCheckTest, FindsTheTimestampsOfAllRecords) {
   for (const Compression codec : kCodecs) {
     BatchBuilder builder(codec);
     RecordView record;
-    for (const int64_t timestamp : {500, 900, 100, 700}) {
+    for (const int64_t timestamp : {500, 900, -1, 100, 700}) {
       record.timestamp_ms = timestamp;
       builder.Add(record);
     }
     const Buffer batch = *builder.Finish();
     const auto timestamps = CheckRecords(batch, *ParseBatchHeader(batch, 0), kMaxUnpackedBytes);
     ASSERT_TRUE(timestamps.ok()) << timestamps.status();
-    EXPECT_EQ(*timestamps, (TimestampRange{100, 900}));
+    EXPECT_EQ(timestamps->min_timestamp_ms, 100);
+    EXPECT_EQ(timestamps->max_timestamp_ms, 900);
   }
 }
 
@@ -196,7 +197,7 @@ void ExpectReadable(const ProducedBatch& batch) {
   ASSERT_TRUE(CheckBatch(batch.bytes).ok());
   auto reader = BatchReader::Open(batch.bytes);
   ASSERT_TRUE(reader.ok()) << reader.status();
-  int64_t max_timestamp = 0;
+  int64_t max_timestamp = kNoTimestamp;
   RecordView record;
   for (int32_t i = 0; i < batch.header.count; ++i) {
     const auto more = reader->Next(record);

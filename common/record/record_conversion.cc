@@ -20,7 +20,7 @@ absl::StatusOr<Buffer> BatchFromRecords(
   RecordView view;
   for (const v1::Record& record : records) {
     view.timestamp_ms = record.has_timestamp_ms() ? record.timestamp_ms() : now.unix_millis();
-    if (view.timestamp_ms < 0) {
+    if (view.timestamp_ms < kNoTimestamp) {
       return MakeError(v1::INVALID_TIMESTAMP, absl::StrCat("timestamp_ms is ", view.timestamp_ms,
                                                            "; it counts milliseconds since 1970"));
     }

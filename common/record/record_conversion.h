@@ -18,7 +18,7 @@
 namespace conclave {
 
 // Builds one batch of all records. Records without a timestamp get `now`. Returns INVALID_RECORD if
-// there are no records, and INVALID_TIMESTAMP if a timestamp is negative.
+// there are no records, and INVALID_TIMESTAMP if a timestamp is below -1.
 absl::StatusOr<Buffer> BatchFromRecords(
     const google::protobuf::RepeatedPtrField<v1::Record>& records, WallTime now,
     Compression codec = Compression::kNone);

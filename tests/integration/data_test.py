@@ -222,7 +222,28 @@ class DataTest(unittest.TestCase):
                for b in self.brokers.values() for _ in range(50)]
         self.assertEqual(len(set(ids)), 150)
 
+    def test_records_without_a_timestamp_are_stored(self):
+        topic, leader = self.new_topic()
+        self.produce(leader, topic, records=[{"timestamp_ms": -1}])
+        self.produce(leader, topic, records=[{}])
+        self.assertEqual(self.fetch(leader, topic, 0, decode=True).records[0].timestamp_ms, -1)
+        self.assertEqual(self.offsets(leader, topic, timestamp_ms=0).offset, 1)
+
+    def test_log_append_time_replaces_the_timestamps_of_the_producer(self):
+        topic, leader = self.new_topic("--config", "message.timestamp.type=LogAppendTime")
+        result = self.produce(leader, topic, records=[{"timestamp_ms": t} for t in (5, 1 << 50)])
+        read = self.fetch(leader, topic, 0, decode=True)
+        self.assertEqual([r.timestamp_ms for r in read.records], [result.log_append_time_ms] * 2)
+        self.assertEqual(self.offsets(leader, topic, timestamp_ms=6).offset, 0)
+
     # --- Refusals
+
+    def test_a_compacted_topic_refuses_records_without_a_key(self):
+        topic, leader = self.new_topic("--config", "cleanup.policy=compact")
+        error = self.produce(leader, topic, records=[{"key": b"k"}, {"value": b"v"}]).error
+        self.assertEqual(error.code, INVALID_RECORD)
+        self.assertIn(f'"{topic}" is compacted, but record 2 of 2', error.message)
+        self.assertEqual(self.produce(leader, topic, records=[{"key": b"k"}]).base_offset, 0)
 
     def test_r40_too_large_is_refused_before_the_append(self):
         topic, leader = self.new_topic("--config", "max.message.bytes=10000")

@@ -73,13 +73,13 @@ class Producer:
         Waits while the producer's buffer is full. Callbacks of futures run in the producer's own
         thread, where send() raises OVERLOADED instead.
 
-        timestamp: milliseconds since 1970. The default is the present time."""
+        timestamp: milliseconds since 1970, or -1 for none. The default is the present time."""
         if not topic:
             raise ConclaveError(ErrorCode.INVALID_TOPIC, "the record has no topic")
         if partition is not None and partition < 0:
             raise ConclaveError(ErrorCode.INVALID_PARTITIONS, "partitions are numbered from 0")
-        if timestamp is not None and timestamp < 0:
-            raise ConclaveError(ErrorCode.INVALID_TIMESTAMP, "a timestamp must not be negative")
+        if timestamp is not None and timestamp < -1:
+            raise ConclaveError(ErrorCode.INVALID_TIMESTAMP, "a timestamp must be at least -1")
         for data in (key, value):
             if data is not None and not isinstance(data, (bytes, bytearray, memoryview)):
                 raise TypeError(f"keys and values are bytes, not {type(data).__name__}")

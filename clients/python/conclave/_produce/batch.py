@@ -103,12 +103,14 @@ class Batch:
         return b"".join((_BEFORE_CRC.pack(0, length, -1, _MAGIC),
                          crc32c(body).to_bytes(4, "big"), body))
 
-    def succeed(self, partition: TopicPartition, base_offset: int, duplicate: bool) -> None:
-        """Sets the results of all records, in their order."""
+    def succeed(self, partition: TopicPartition, base_offset: int, duplicate: bool,
+                log_append_time: int = 0) -> None:
+        """Sets the results of all records, in their order. `log_append_time` is 0 unless the leader
+        has replaced their timestamps."""
         for index, record in enumerate(self.records):
             offset = base_offset + index if base_offset >= 0 else -1
             record.future.set_result(
-                RecordMetadata(*partition, offset, record.timestamp, duplicate))
+                RecordMetadata(*partition, offset, log_append_time or record.timestamp, duplicate))
 
     def fail(self, error: ConclaveError) -> None:
         for record in self.records:

@@ -161,7 +161,8 @@ class Sender:
         if error is not None:
             batch.fail(error)
         else:
-            batch.succeed(lane.partition, result.base_offset, result.duplicate)
+            batch.succeed(lane.partition, result.base_offset, result.duplicate,
+                          result.log_append_time_ms)
         self._accumulator.completed(batch.records)
 
     async def _attempt(self, lane: Lane, batch: Batch) -> Any:
