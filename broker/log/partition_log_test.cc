@@ -87,7 +87,7 @@ TEST(PartitionLogTest, R31Classification) {
     const Buffer batch = MakeBatch(spec);
     return ErrorCodeOf(log->AppendAsLeader(batch, HeaderOf(batch), LeaderEpoch(1), kNow).status());
   };
-  EXPECT_EQ(code(Produced(8, 1)), v1::UNKNOWN_PRODUCER_ID);
+  EXPECT_EQ(code(Produced(8, 1)), v1::NONE) << "an unknown producer may start anywhere";
   EXPECT_EQ(code(Produced(7, 9, 1, 1)), v1::OUT_OF_ORDER_SEQUENCE_NUMBER);
   EXPECT_EQ(code(Produced(7, 3, 1, 0)), v1::INVALID_PRODUCER_EPOCH);
 }

@@ -28,9 +28,9 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
   const auto found = producers_.find(header.producer_id);
   if (found == producers_.end()) {
     if (header.base_sequence == 0) return {};
-    return Refuse(Kind::kUnknownProducer, v1::UNKNOWN_PRODUCER_ID, header,
-                  "this partition does not know the producer, so its sequence numbers must start "
-                  "at 0: begin a new epoch with InitProducerId");
+    Classification result;
+    result.kind = Kind::kUnknownProducer;
+    return result;
   }
   const RememberedBatch& last = found->second.batches.back();
   if (header.producer_epoch < last.epoch) {

@@ -24,14 +24,15 @@ struct RememberedBatch {
 };
 
 struct Classification {
+  // kUnknownProducer is a new batch of an unknown producer whose sequence number is not 0.
   enum class Kind { kNew, kDuplicate, kOutOfOrder, kFenced, kUnknownProducer };
   Kind kind = Kind::kNew;
   // The offsets of the first and the last record of the stored batch, if the new batch is a
   // duplicate.
   Offset duplicate_of;
   Offset duplicate_last;
-  // OK for new batches and duplicates. Otherwise OUT_OF_ORDER_SEQUENCE_NUMBER,
-  // INVALID_PRODUCER_EPOCH or UNKNOWN_PRODUCER_ID, with the received and the expected values.
+  // OK for new batches, duplicates and unknown producers. Otherwise OUT_OF_ORDER_SEQUENCE_NUMBER or
+  // INVALID_PRODUCER_EPOCH, with the received and the expected values.
   absl::Status status;
 };
 

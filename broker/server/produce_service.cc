@@ -32,6 +32,15 @@ v1::ErrorCode FirstError(const v1::ProduceResponse& response) {
   return v1::NONE;
 }
 
+absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
+  return MakeError(
+      v1::UNKNOWN_PRODUCER_ID,
+      absl::StrCat(replica.name(), " does not know producer ", header.producer_id.value(),
+                   ", whose batch starts at sequence ", header.base_sequence,
+                   " instead of 0. Send the earlier batches first, or begin a new epoch with "
+                   "InitProducerId"));
+}
+
 }  // namespace
 
 // One request. It exists until all its partitions have a result.
@@ -89,6 +98,9 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
 
     const Classification known = replica.log().Classify(checked->header);
     if (!known.status.ok()) return known.status;
+    if (known.kind == Classification::Kind::kUnknownProducer && request_.strict_first_sequence()) {
+      return UnknownProducer(replica, checked->header);
+    }
     if (known.kind == Classification::Kind::kDuplicate) {
       result.set_duplicate(true);
       Appended(replica, index, known.duplicate_of, known.duplicate_last + 1);

@@ -42,6 +42,8 @@ void ProduceConnection::Send(std::vector<Item> items) {
   produce_methods::ProduceRequest request;
   request.message.set_correlation_id(++last_id_);
   request.message.set_acks(options_.acks);
+  // PartitionQueue relies on the leader storing no batch after one that it has refused.
+  request.message.set_strict_first_sequence(true);
   request.message.set_timeout_ms(static_cast<int32_t>(options_.request_timeout.milliseconds()));
   size_t bytes = 0;
   for (const Item& item : items) {

@@ -55,9 +55,9 @@ class DataTest(unittest.TestCase):
         wait_until(lambda: self.offsets(chosen, name, spec=2).error.code == 0, "the leader accepts requests")
         return name, chosen
 
-    def produce(self, broker, topic, acks=ALL, timeout_ms=30000, **what):
+    def produce(self, broker, topic, acks=ALL, timeout_ms=30000, strict=False, **what):
         answer = broker.call("conclave.v1.ProduceService", "Produce", acks=acks,
-                             timeout_ms=timeout_ms, correlation_id=7,
+                             timeout_ms=timeout_ms, correlation_id=7, strict_first_sequence=strict,
                              partitions=[dict(topic=topic, partition=0, **what)])
         self.assertEqual(answer.correlation_id, 7)
         return answer.partitions[0]
@@ -205,7 +205,7 @@ class DataTest(unittest.TestCase):
 
         def send(sequence, epoch=producer.producer_epoch):
             batch = self.batch(producer=(producer.producer_id, epoch, sequence))
-            return self.produce(leader, topic, batch=batch).error.code
+            return self.produce(leader, topic, batch=batch, strict=True).error.code
         self.assertEqual(send(5), UNKNOWN_PRODUCER)
         self.assertEqual(send(0), 0)
         self.assertEqual(send(2), OUT_OF_ORDER)
@@ -216,6 +216,13 @@ class DataTest(unittest.TestCase):
         self.assertEqual(send(0, epoch=bumped.producer_epoch), 0)
         self.assertEqual(send(1), BAD_EPOCH)
         self.assertEqual(self.offsets(leader, topic, spec=2).offset, 2)
+
+    def test_an_unknown_producer_may_start_at_any_sequence(self):
+        topic, leader = self.new_topic()
+        results = [self.produce(leader, topic, batch=self.batch(producer=(7, 0, sequence)))
+                   for sequence in (5, 5, 6, 8)]
+        self.assertEqual([(r.error.code, r.base_offset) for r in results],
+                         [(0, 0), (0, 0), (0, 1), (OUT_OF_ORDER, -1)])
 
     def test_producer_ids_are_given_once(self):
         ids = [b.call("conclave.v1.ProduceService", "InitProducerId").producer_id

@@ -50,6 +50,7 @@ class Conversation : private MessageHandler<v1::ProduceResponse> {
     v1::ProduceRequest request;
     request.set_correlation_id(sent_++);
     request.set_acks(v1::ACKS_ALL);
+    request.set_strict_first_sequence(true);
     request.set_timeout_ms(static_cast<int32_t>(kTimeout.milliseconds()));
     v1::ProducePartition* partition = request.add_partitions();
     partition->set_topic("t");

@@ -213,6 +213,7 @@ class Sender:
         topic = self._metadata.find(partition.topic)
         request = messages.ProduceRequest(
             acks=self._options.acks, timeout_ms=int(self._options.request_timeout * 1000),
+            strict_first_sequence=True,
             partitions=[messages.ProducePartition(
                 topic=partition.topic, topic_id=topic.id if topic else b"",
                 partition=partition.partition, batch=batch.encode())])
