@@ -121,10 +121,8 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
   absl::Status CheckTopicAndAcks(const Replica& replica) const {
     const std::string& topic = replica.identity().topic;
     if (IsInternalTopicName(topic)) {
-      return MakeError(v1::INVALID_TOPIC,
-                       absl::StrCat("only the brokers write to topic \"", topic,
-                                    "\". Use a topic whose name does not begin with ",
-                                    std::string(kInternalTopicPrefix)));
+      return MakeError(v1::INVALID_TOPIC, absl::StrCat("only the brokers write to topic \"", topic,
+                                                       "\". Use another topic"));
     }
     if (!v1::Acks_IsValid(request_.acks())) {
       return MakeError(v1::INVALID_REQUIRED_ACKS,

@@ -4,6 +4,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "common/config/offsets_topic.h"
 #include "common/error/error.h"
 
 namespace conclave {
@@ -47,9 +48,7 @@ absl::Status CheckTopicName(std::string_view name) {
   return absl::OkStatus();
 }
 
-bool IsInternalTopicName(std::string_view name) {
-  return name.substr(0, kInternalTopicPrefix.size()) == kInternalTopicPrefix;
-}
+bool IsInternalTopicName(std::string_view name) { return name == kConsumerOffsetsTopic; }
 
 std::string CanonicalTopicName(std::string_view name) {
   std::string canonical(name);

@@ -10,14 +10,13 @@ namespace conclave {
 
 inline constexpr size_t kMaxTopicNameLength = 249;
 
-// The prefix of internal topics, such as "__consumer_offsets".
-inline constexpr std::string_view kInternalTopicPrefix = "__";
-
 // Returns INVALID_TOPIC unless `name` consists of 1 to 249 characters of [a-zA-Z0-9._-] and is
 // neither "." nor "..". The name is also used as the name of a directory. This does not check for
-// the prefix of internal topics.
+// the names of internal topics.
 absl::Status CheckTopicName(std::string_view name);
 
+// Returns true if the cluster itself owns the topic with this name. Only "__consumer_offsets" is
+// such a topic.
 bool IsInternalTopicName(std::string_view name);
 
 // Returns the name with '.' replaced by '_'. Both characters look the same in the names of metrics.

@@ -31,9 +31,9 @@ TEST(TopicNameTest, NamesThatDifferOnlyInDotAndUnderscoreCollide) {
   EXPECT_NE(CanonicalTopicName("a-b"), CanonicalTopicName("a_b"));
 }
 
-TEST(TopicNameTest, NamesWithTwoUnderscoresAreInternal) {
+TEST(TopicNameTest, OnlyTheClustersOwnTopicsAreInternal) {
   EXPECT_TRUE(IsInternalTopicName("__consumer_offsets"));
-  EXPECT_FALSE(IsInternalTopicName("_a"));
+  EXPECT_FALSE(IsInternalTopicName("__debezium-heartbeat"));
   EXPECT_FALSE(IsInternalTopicName(""));
 }
 

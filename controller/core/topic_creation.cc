@@ -122,11 +122,11 @@ class TopicCreation {
 
   absl::Status CheckName(const std::string& name) const {
     if (auto status = CheckTopicName(name); !status.ok()) return status;
-    if (requester_ == Requester::kUser && IsInternalTopicName(name)) {
-      return MakeError(v1::INVALID_TOPIC,
-                       absl::StrCat("topic name ", name,
-                                    " starts with '__', which is reserved for the cluster's own "
-                                    "topics; choose another name"));
+    // A colliding name would keep the cluster from creating its own topic later.
+    if (requester_ == Requester::kUser && IsInternalTopicName(CanonicalTopicName(name))) {
+      return MakeError(v1::INVALID_TOPIC, absl::StrCat("topic name ", name,
+                                                       " is reserved for one of the cluster's own "
+                                                       "topics; choose another name"));
     }
     if (times_named_.at(name) > 1) {
       return MakeError(v1::INVALID_REQUEST,

@@ -15,7 +15,7 @@ namespace conclave::controller {
 // topic must be created completely.
 inline constexpr size_t kMaxCreationBytes = 2 * 1024 * 1024;
 
-// The sender of a request. Topics whose names start with "__" belong to the cluster: users may
+// The sender of a request. Internal topics belong to the cluster: users may
 // neither create nor delete them.
 enum class Requester { kUser, kCluster };
 

@@ -102,9 +102,10 @@ TEST_F(TopicsTest, TheDefaultIsLimitedByTheNumberOfActiveBrokers) {
 }
 
 TEST_F(TopicsTest, R38TopicNamesAreChecked) {
-  for (const std::string& name : {std::string(), std::string("."), std::string(".."),
-                                  std::string(250, 'x'), std::string("a/b"), std::string("a\0b", 3),
-                                  std::string("größe"), std::string("__consumer_offsets")}) {
+  for (const std::string& name :
+       {std::string(), std::string("."), std::string(".."), std::string(250, 'x'),
+        std::string("a/b"), std::string("a\0b", 3), std::string("größe"),
+        std::string("__consumer_offsets"), std::string("_.consumer.offsets")}) {
     EXPECT_EQ(CodeOf(Named(name)), v1::INVALID_TOPIC) << name;
   }
   EXPECT_EQ(CodeOf(Named(std::string(249, 'x'))), v1::NONE);
