@@ -225,7 +225,7 @@ TEST_F(ProducerTest, RefusesInvalidRecords) {
   EXPECT_EQ(ErrorCodeOf(Send("x", -1)), v1::INVALID_PARTITIONS);
   EXPECT_EQ(ErrorCodeOf(producer_->Send(ProducerRecord(), nullptr)), v1::INVALID_TOPIC);
   ProducerRecord record = Record("x");
-  record.timestamp_ms = -1;
+  record.timestamp_ms = -2;
   EXPECT_EQ(ErrorCodeOf(producer_->Send(record, nullptr)), v1::INVALID_TIMESTAMP);
 }
 

@@ -256,6 +256,7 @@ FakePartition* FakeBroker::Led(const std::string& topic, const std::string& topi
 }
 
 v1::ProduceResponse FakeBroker::Handle(const v1::ProduceRequest& request) {
+  CHECK(request.strict_first_sequence()) << "a real broker could store batches out of order";
   v1::ProduceResponse response;
   response.set_correlation_id(request.correlation_id());
   for (const v1::ProducePartition& asked : request.partitions()) {

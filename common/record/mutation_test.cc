@@ -88,7 +88,7 @@ absl::Status ReadAll(const Buffer& batch) {
 TEST(MutationTest, NoBytesCrashTheChecks) {
   Random random(7);
   for (int round = 0; round < 30'000; ++round) {
-    std::string bytes = Batch(random, kCodecs[round % 3]);
+    std::string bytes = Batch(random, kCodecs[round % std::size(kCodecs)]);
     Mutate(random, bytes, 0);
     const Buffer buffer(bytes);
     const bool whole = CheckBatch(buffer).ok();
@@ -107,7 +107,7 @@ TEST(MutationTest, MalformedRecordsGiveAnErrorAndNeverCrash) {
   Random random(8);
   int refused = 0;
   for (int round = 0; round < 30'000; ++round) {
-    std::string bytes = Batch(random, kCodecs[round % 3]);
+    std::string bytes = Batch(random, kCodecs[round % std::size(kCodecs)]);
     Mutate(random, bytes, kBatchHeaderBytes);
     Seal(bytes);
     const absl::Status status = ReadAll(Buffer(bytes));

@@ -83,7 +83,7 @@ Buffer Shatter(Random& random, const Buffer& buffer) {
 TEST(RoundTripTest, BuiltBatchesCanBeRead) {
   Random random(20261129);
   for (int round = 0; round < 300; ++round) {
-    const Compression codec = kCodecs[round % 3];
+    const Compression codec = kCodecs[round % std::size(kCodecs)];
     std::vector<OwnedRecord> records(1 + random.Below(20));
     BatchBuilder builder(codec);
     for (OwnedRecord& record : records) {

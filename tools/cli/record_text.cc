@@ -199,6 +199,9 @@ absl::StatusOr<ProducerRecord> RecordFromJson(const std::string& line) {
       const auto number = NumberFromJson(name, member, std::numeric_limits<int32_t>::max());
       if (!number.ok()) return number.status();
       record.partition = PartitionIndex(static_cast<int32_t>(*number));
+    } else if (name == "timestamp" && !member.is_number_unsigned() && member == -1) {
+      // 'conclave consume' prints this value for a record without a timestamp.
+      record.timestamp_ms = -1;
     } else if (name == "timestamp") {
       const auto number = NumberFromJson(name, member, std::numeric_limits<int64_t>::max());
       if (!number.ok()) return number.status();
