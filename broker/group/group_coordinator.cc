@@ -16,8 +16,19 @@ constexpr Duration kExpiryCheckInterval = Duration::Seconds(60);
 constexpr Duration kUpdateRetryDelay = Duration::Seconds(1);
 constexpr size_t kMaxGroupIdBytes = 255;
 
-std::string Hours(Duration duration) {
-  return absl::StrCat(duration.milliseconds() / 3'600'000, " h");
+std::string Minutes(Duration duration) {
+  return absl::StrCat(duration.milliseconds() / 60'000, " min");
+}
+
+// Returns true if the group has had neither members nor commits for the time `retention`.
+bool HasExpired(const Group& group, Duration retention, WallTime now) {
+  const auto is_old = [&](WallTime time) {
+    return now.unix_millis() - time.unix_millis() >= retention.milliseconds();
+  };
+  if (!group.members.empty() || !group.empty_since || !is_old(*group.empty_since)) return false;
+  // Commits move `empty_since` only once a minute, which is not enough for a short retention.
+  return std::all_of(group.offsets.begin(), group.offsets.end(),
+                     [&](const auto& entry) { return is_old(entry.second.committed_at); });
 }
 
 bool Subscribes(const Group& group, const std::set<std::string>& topics) {
@@ -374,15 +385,13 @@ void GroupCoordinator::ExpireGroups(Now now) {
   ScheduleTick(next_expiry_check_);
   std::vector<std::string> expired;
   for (const auto& [name, group] : speculative_.groups()) {
-    if (!group.members.empty() || !group.empty_since) continue;
-    const int64_t empty_ms = now.wall.unix_millis() - group.empty_since->unix_millis();
-    if (empty_ms >= config_.offsets_retention.milliseconds()) expired.push_back(name);
+    if (HasExpired(group, config_.offsets_retention, now.wall)) expired.push_back(name);
   }
   for (const std::string& name : expired) {
     const size_t offsets = RemoveGroup(name, {}, now);
     AddAction(LogLine{absl::StrCat("group ", name, " has been empty for ",
-                                   Hours(config_.offsets_retention), ": removed it with ", offsets,
-                                   " committed offsets")});
+                                   Minutes(config_.offsets_retention), ": removed it with ",
+                                   offsets, " committed offsets")});
   }
 }
 

@@ -505,5 +505,17 @@ TEST(OffsetsBoundsTest, TheNumberOfWaitingCallsIsLimited) {
   EXPECT_NE(harness.ReplyTo(first), nullptr);
 }
 
+TEST(OffsetsRetentionTest, AShortRetentionCountsFromTheLastCommitWithoutMembers) {
+  CoordinatorHarness harness({.offsets_retention = Duration::Seconds(60)});
+  harness.SetTopic("t", 1);
+  harness.Commit("g", "", -1, harness.P("t", 0), 1);
+  harness.Wait(Duration::Seconds(59));
+  harness.Commit("g", "", -1, harness.P("t", 0), 2);
+  harness.Wait(Duration::Seconds(1));
+  EXPECT_EQ(harness.Fetched(harness.Fetch("g")), 2);
+  harness.Wait(Duration::Seconds(60));
+  EXPECT_EQ(harness.Fetched(harness.Fetch("g")), std::nullopt);
+}
+
 }  // namespace
 }  // namespace conclave::group

@@ -54,9 +54,22 @@ class World {
       Step();
       Look();
     }
-    RemoveIncomplete();
+    ExpectRecovery();
   }
 
+  // Lets the sessions of all members end, and then lets the group expire.
+  void Abandon() {
+    for (int i = 0; i < 2; ++i) harness_.Wait(CoordinatorConfig().offsets_retention);
+  }
+
+  std::vector<GroupRecord> Records() const {
+    std::vector<GroupRecord> records;
+    for (const auto& batch : harness_.log()) {
+      records.insert(records.end(), batch.records.begin(), batch.records.end());
+    }
+    return records;
+  }
+  const GroupImage& image() const { return harness_.coordinator->committed(); }
   const Counters& counters() const { return counters_; }
 
  private:
@@ -294,7 +307,7 @@ class World {
 
   // Without further faults, every client must be in its group, and every partition must have
   // exactly one owner.
-  void RemoveIncomplete() {
+  void ExpectRecovery() {
     if (::testing::Test::HasFailure()) return;
     harness_.fail_appends = absl::OkStatus();
     harness_.hold_commits = false;
@@ -388,6 +401,49 @@ TEST_P(RandomGroupTest, KeepsAllRulesDespiteFaults) {
   EXPECT_GT(total.reads, 500);
   EXPECT_GT(total.sessions_ended, 300);
   EXPECT_GT(total.rebalances, 1'000);
+}
+
+// Removes records as any compactor may, each with the probability `share`. A record may go if its
+// key has a later one. The last tombstone of a key may go if no earlier record of the key is left.
+// The first `read` records stay, because a reader has applied them before the compaction.
+std::vector<GroupRecord> Compacted(const std::vector<GroupRecord>& log, size_t read, double share,
+                                   Random& random) {
+  std::map<std::string, size_t> latest;
+  for (size_t i = 0; i < log.size(); ++i) latest[log[i].key] = i;
+  std::set<std::string> kept_keys;
+  std::vector<GroupRecord> kept;
+  for (size_t i = 0; i < log.size(); ++i) {
+    const auto& [key, value] = log[i];
+    const bool may_go = i < latest[key] || (!value && !kept_keys.contains(key));
+    if (i >= read && may_go && random.Chance(share)) continue;
+    kept_keys.insert(key);
+    kept.push_back(log[i]);
+  }
+  return kept;
+}
+
+void ExpectCompactionKeepsTheState(const World& world, Random& random) {
+  const std::vector<GroupRecord> log = world.Records();
+  for (const double share : {0.3, 0.9, 1.0}) {
+    for (const size_t read : {size_t{0}, random.Below(log.size())}) {
+      GroupImage image;
+      for (const GroupRecord& record : Compacted(log, read, share, random)) image.Apply(record);
+      EXPECT_TRUE(image == world.image()) << "share " << share << " from record " << read;
+    }
+  }
+}
+
+TEST(CompactedGroupLogTest, ReplaysToTheSameStateAndKeepsNothingOfAnExpiredGroup) {
+  for (uint64_t seed = 1; seed <= 100 && !HasFailure(); ++seed) {
+    SCOPED_TRACE("seed " + std::to_string(seed));
+    Random random(seed);
+    World world(seed);
+    world.Run(500);
+    ExpectCompactionKeepsTheState(world, random);
+    world.Abandon();
+    ExpectCompactionKeepsTheState(world, random);
+    EXPECT_EQ(Compacted(world.Records(), 0, 1.0, random).size(), 0u) << "keys without a tombstone";
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomGroupTest, ::testing::Range<uint64_t>(0, 4));

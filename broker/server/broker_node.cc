@@ -67,8 +67,9 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
       produce_(replicas_, producer_ids_, environment_.partitions),
       fetch_(replicas_, environment_.partitions),
       delete_records_(replicas_, environment_.partitions),
-      groups_(identity.cluster_id, config.broker_id, environment_.random.Fork("groups"), replicas_,
-              partition_controllers_, environment_.partitions) {
+      groups_(identity.cluster_id, config.broker_id, config.offsets_retention,
+              environment_.random.Fork("groups"), replicas_, partition_controllers_,
+              environment_.partitions) {
   replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
 }
 

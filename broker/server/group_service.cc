@@ -21,6 +21,9 @@ namespace {
 
 constexpr Duration kCreationTimeout = Duration::Seconds(10);
 
+// The newest segment is never compacted, so a broker replays all its records after a start.
+constexpr int64_t kOffsetsSegmentBytes = int64_t{8} << 20;
+
 // No log reaches this offset. The limit keeps sums of offsets from overflowing.
 constexpr int64_t kMaxOffset = int64_t{1} << 62;
 
@@ -107,10 +110,12 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   bool ended_ = false;
 };
 
-GroupService::GroupService(ClusterId cluster_id, BrokerId self, const Random& random,
-                           ReplicaSet& replicas, FailoverCaller& controllers, Executor& executor)
+GroupService::GroupService(ClusterId cluster_id, BrokerId self, Duration offsets_retention,
+                           const Random& random, ReplicaSet& replicas, FailoverCaller& controllers,
+                           Executor& executor)
     : cluster_id_(cluster_id),
       self_(self),
+      offsets_retention_(offsets_retention),
       random_(random),
       replicas_(replicas),
       controllers_(controllers),
@@ -179,6 +184,7 @@ void GroupService::UpdateHosts() {
     if (hosts_.count(partition) > 0 || leads(partition) == nullptr) continue;
     group::CoordinatorConfig config;
     config.self = self_;
+    config.offsets_retention = offsets_retention_;
     hosts_[partition] =
         std::make_shared<GroupHost>(PartitionId{topic->id, PartitionIndex(partition)}, config,
                                     random_.Fork(absl::StrCat("group host ", ++last_host_)),
@@ -284,7 +290,7 @@ void GroupService::CreateOffsetsTopic() {
   for (const auto& [key, value] : RequiredTopicConfigs(kConsumerOffsetsTopic)) {
     (*topic->mutable_configs())[key] = value;
   }
-  (*topic->mutable_configs())["segment.bytes"] = "104857600";
+  (*topic->mutable_configs())["segment.bytes"] = absl::StrCat(kOffsetsSegmentBytes);
   controllers_.Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
       controller_methods::kCreateInternalTopics, request, Repeatable::kYes,
       executor_.clock().Now() + kCreationTimeout,

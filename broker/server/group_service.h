@@ -32,8 +32,9 @@ namespace conclave::broker {
 class GroupService {
  public:
   // `controllers` must call back on `executor`.
-  GroupService(ClusterId cluster_id, BrokerId self, const Random& random, ReplicaSet& replicas,
-               FailoverCaller& controllers, Executor& executor);
+  GroupService(ClusterId cluster_id, BrokerId self, Duration offsets_retention,
+               const Random& random, ReplicaSet& replicas, FailoverCaller& controllers,
+               Executor& executor);
   ~GroupService();
 
   void AddMethods(MethodTable& table);
@@ -75,6 +76,7 @@ class GroupService {
 
   const ClusterId cluster_id_;
   const BrokerId self_;
+  const Duration offsets_retention_;
   Random random_;
   ReplicaSet& replicas_;
   FailoverCaller& controllers_;

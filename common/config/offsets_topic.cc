@@ -21,8 +21,10 @@ std::optional<std::string> ValueOf(const Configs& configs, const std::string& ke
 
 const Configs& RequiredTopicConfigs(std::string_view topic) {
   static const auto* const kNone = new Configs;
-  static const auto* const kOffsets = new Configs{
-      {"retention.ms", "-1"}, {"retention.bytes", "-1"}, {kUncleanLeaderElectionEnable, "false"}};
+  static const auto* const kOffsets = new Configs{{"cleanup.policy", "compact"},
+                                                  {"retention.ms", "-1"},
+                                                  {"retention.bytes", "-1"},
+                                                  {kUncleanLeaderElectionEnable, "false"}};
   return topic == kConsumerOffsetsTopic ? *kOffsets : *kNone;
 }
 
@@ -37,13 +39,14 @@ absl::Status CheckRequiredTopicConfigs(std::string_view topic, const Configs& be
   for (const auto& [key, value] : RequiredTopicConfigs(topic)) {
     const auto new_value = ValueOf(after, key);
     if (new_value == value || new_value == ValueOf(before, key)) continue;
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("topic ", std::string(topic),
-                                  " stores the committed offsets of all consumer groups and "
-                                  "must keep ",
-                                  key, "=", value, "; with ", key, "=", *new_value,
-                                  after.contains(key) ? "" : ", the default,",
-                                  " the cluster could lose them. Nothing was changed"));
+    return MakeError(
+        v1::INVALID_CONFIG,
+        absl::StrCat("topic ", std::string(topic),
+                     " stores the committed offsets of all consumer groups and "
+                     "must keep ",
+                     key, "=", value, "; with ", key, "=", *new_value,
+                     after.contains(key) ? "" : ", the default,",
+                     " the cluster could lose them or fill its disks. Nothing was changed"));
   }
   return absl::OkStatus();
 }

@@ -15,7 +15,7 @@ inline constexpr char kConsumerOffsetsTopic[] = "__consumer_offsets";
 // Returns the settings that `topic` must have, with their values. The result is empty for every
 // topic except __consumer_offsets. Other values could make the cluster lose committed offsets:
 // retention would delete old offsets that are still valid, and an unclean leader election could
-// lose new ones.
+// lose new ones. Without compaction, the topic would grow with every commit.
 const std::map<std::string, std::string>& RequiredTopicConfigs(std::string_view topic);
 
 // Returns the settings in effect: `configs`, with the required values replacing all others. Earlier

@@ -60,5 +60,12 @@ TEST(OffsetsTopicTest, InvalidValuesFromAnEarlierReleaseHaveNoEffect) {
             (Configs{{"retention.ms", "5"}}));
 }
 
+TEST(OffsetsTopicTest, TheTopicIsCompactedEvenIfAnEarlierReleaseCreatedIt) {
+  EXPECT_TRUE(
+      ResolveTopicConfig(WithRequiredTopicConfigs(kConsumerOffsetsTopic, kCreated), 3).compaction);
+  EXPECT_EQ(Change({{"cleanup.policy", "delete"}}, {{"cleanup.policy", "compact"}}),
+            v1::INVALID_CONFIG);
+}
+
 }  // namespace
 }  // namespace conclave
