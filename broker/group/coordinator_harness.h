@@ -68,15 +68,11 @@ class CoordinatorHarness {
     std::vector<GroupCoordinator::TopicChange> topics;
     for (const auto& [name, topic] : topics_) topics.push_back({name, topic});
     coordinator->TopicsChanged(topics, deleted_, now);
+    GroupImage groups;
     for (const Batch& batch : log_) {
-      for (const GroupRecord& record : batch.records) {
-        std::optional<std::string_view> value;
-        if (record.value) value = *record.value;
-        const absl::Status replayed = coordinator->Replay(record.key, value);
-        ASSERT_TRUE(replayed.ok()) << replayed;
-      }
+      for (const GroupRecord& record : batch.records) groups.Apply(record);
     }
-    coordinator->ReplayedTo(log_.empty() ? Offset(0) : log_.back().end, now);
+    coordinator->Load(std::move(groups), log_.empty() ? Offset(0) : log_.back().end, now);
     if (!hold_commits) Commit();
     Run();
   }

@@ -58,21 +58,16 @@ GroupCoordinator::GroupCoordinator(CoordinatorConfig config, Random random)
 
 // --- Loading ---
 
-absl::Status GroupCoordinator::Replay(std::string_view key, std::optional<std::string_view> value) {
-  CHECK(state_ == State::kLoading && !epoch_start_);
-  return committed_.Apply(key, value);
-}
-
-bool GroupCoordinator::IsKnownKey(std::string_view key) { return ParseRecordKey(key).ok(); }
-
 void GroupCoordinator::LoadFailed(const absl::Status& why) {
-  CHECK(state_ == State::kLoading && !why.ok());
+  CHECK(state_ != State::kResigned && !epoch_start_ && !why.ok());
   state_ = State::kFailed;
   load_failure_ = why;
 }
 
-void GroupCoordinator::ReplayedTo(Offset epoch_start, Now now) {
-  CHECK(state_ == State::kLoading && !epoch_start_);
+void GroupCoordinator::Load(GroupImage groups, Offset epoch_start, Now now) {
+  CHECK(state_ != State::kResigned && !epoch_start_);
+  state_ = State::kLoading;
+  committed_ = std::move(groups);
   epoch_start_ = epoch_start;
   if (high_watermark_ >= epoch_start) Activate(now);
 }

@@ -8,7 +8,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -63,20 +62,13 @@ class GroupCoordinator {
  public:
   GroupCoordinator(CoordinatorConfig config, Random random);
 
-  // --- Loading: pass in all topics and records, then call ReplayedTo(), then HighWatermark() ---
+  // --- Loading: pass in all topics, then call Load(), then HighWatermark() ---
 
-  // Applies the next record of the partition's log. Skip records for which IsKnownKey() returns
-  // false, because a newer version may have written them (KIP-915). For other records, an error
-  // means that the value is damaged, or that a newer version has written it. This broker then
-  // cannot coordinate the groups; call LoadFailed().
-  absl::Status Replay(std::string_view key, std::optional<std::string_view> value);
-  static bool IsKnownKey(std::string_view key);
-  // Reports that the log could not be loaded. All callers get the error `why`, until another
-  // coordinator loads the log.
+  // Passes in the state after all records below `epoch_start`. The leader epoch begins at that
+  // offset. The coordinator starts to serve when the high watermark has reached it.
+  void Load(GroupImage groups, Offset epoch_start, Now now);
+  // Reports that the log could not be replayed. All callers get the error `why` until Load().
   void LoadFailed(const absl::Status& why);
-  // Reports that all records below `epoch_start` have been replayed. The leader epoch begins at
-  // that offset. The coordinator starts to serve when the high watermark has reached it.
-  void ReplayedTo(Offset epoch_start, Now now);
 
   // --- The log ---
 
@@ -102,7 +94,7 @@ class GroupCoordinator {
     // The new state of the topic; nullopt if it has been deleted.
     std::optional<TopicInfo> topic;
   };
-  // Before ReplayedTo(), pass in all topics and the known ids of deleted topics. This metadata must
+  // Before Load(), pass in all topics and the known ids of deleted topics. This metadata must
   // be at least as new as the record that made this broker the leader. After that, pass in only
   // changes.
   void TopicsChanged(const std::vector<TopicChange>& changes, const std::vector<TopicId>& deleted,

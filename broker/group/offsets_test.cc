@@ -328,9 +328,6 @@ TEST_F(OffsetsTest, R34_ALoadingCoordinatorRefusesAllRequests) {
 
 TEST_F(OffsetsTest, ACoordinatorThatCannotLoadReportsTheReason) {
   GroupCoordinator coordinator(CoordinatorConfig(), Random(1));
-  EXPECT_FALSE(GroupCoordinator::IsKnownKey(""));
-  EXPECT_FALSE(GroupCoordinator::IsKnownKey("junk"));
-  EXPECT_FALSE(coordinator.Replay("junk", std::nullopt).ok());
   coordinator.LoadFailed(MakeError(v1::UNSUPPORTED_VERSION, "at offset 7"));
   v1::FetchOffsetsRequest request;
   request.set_group("g");
@@ -340,6 +337,8 @@ TEST_F(OffsetsTest, ACoordinatorThatCannotLoadReportsTheReason) {
   const auto& reply = std::get<Reply>(actions[0]);
   EXPECT_EQ(ErrorCodeOf(reply.status), v1::UNSUPPORTED_VERSION);
   EXPECT_EQ(reply.status.message(), "at offset 7");
+  coordinator.Load(GroupImage(), Offset(0), harness.now);
+  EXPECT_TRUE(coordinator.IsServing()) << "a later attempt has succeeded";
 }
 
 TEST_F(OffsetsTest, ADeposedCoordinatorAnswersAllWaitingRequests) {

@@ -5,17 +5,12 @@
 #include <variant>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/record/batch_builder.h"
 #include "common/record/batch_check.h"
-#include "common/record/batch_reader.h"
 
 namespace conclave::broker {
 namespace {
-
-// The size of the records that are replayed in one task of the executor.
-constexpr size_t kLoadBytes = size_t{1} << 20;
 
 std::vector<group::GroupCoordinator::TopicChange> AllTopics(const MetadataImage& image) {
   std::vector<group::GroupCoordinator::TopicChange> topics;
@@ -42,7 +37,6 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
   const Replica& replica = *replicas_.Find(id_);
   epoch_ = replica.leader()->leader_epoch();
   epoch_start_ = replica.log().log_end();
-  replayed_ = replica.log().log_start();
   watch_ = replica.Watch(this);
 }
 
@@ -71,66 +65,18 @@ ReplicaHandle GroupHost::LeaderForUpdate() {
 void GroupHost::Start() {
   const auto& deleted = replicas_.image().deleted_topics().in_order();
   coordinator_.TopicsChanged(AllTopics(replicas_.image()), {deleted.begin(), deleted.end()}, Now());
-  LoadNext();
 }
 
-void GroupHost::LoadNext() {
+void GroupHost::LoadFrom(const GroupReplayer& replayer) {
+  if (loaded_) return;
   const Replica* replica = Leader();
-  if (replica == nullptr) return;  // The next leader replays the log itself.
-  if (replayed_ == epoch_start_) {
-    loaded_ = true;
-    const CoordinatorHandle coordinator = Coordinator();
-    coordinator->ReplayedTo(epoch_start_, Now());
-    return coordinator->HighWatermark(replica->high_watermark(), Now());
-  }
-  const auto read = replica->Read(replayed_, kLoadBytes, epoch_start_);
-  absl::Status replayed = read.status();
-  if (read.ok()) replayed = Replay(read->batches);
-  if (!replayed.ok()) return LoadFailed(*replica, replayed);
-  replayed_ = read->next_offset;
-  executor_.Post([weak = weak_from_this()] {
-    if (const auto self = weak.lock()) self->LoadNext();
-  });
-}
-
-void GroupHost::LoadFailed(const Replica& replica, const absl::Status& why) {
-  const absl::Status failure =
-      MakeError(ErrorCodeOf(why), absl::StrCat("this broker cannot coordinate the groups of ",
-                                               replica.name(), ": ", std::string(why.message())));
-  LOG(ERROR) << Describe(failure);
-  Coordinator()->LoadFailed(failure);
-}
-
-absl::Status GroupHost::Replay(const Buffer& batches) {
-  const auto run = CheckBatchRun(batches);
-  if (!run.ok()) return run.status();
-  for (const PlacedBatch& placed : *run) {
-    const absl::Status replayed =
-        ReplayBatch(batches.Sub(placed.position, static_cast<size_t>(placed.header.size_bytes())));
-    if (!replayed.ok()) return replayed;
-  }
-  return absl::OkStatus();
-}
-
-absl::Status GroupHost::ReplayBatch(const Buffer& batch) {
-  auto reader = BatchReader::Open(batch);
-  if (!reader.ok()) return reader.status();
-  RecordView record;
-  for (auto next = reader->Next(record);; next = reader->Next(record)) {
-    if (!next.ok()) return next.status();
-    if (!*next) return absl::OkStatus();
-    const std::string_view key = record.key.value_or(std::string_view());
-    if (!group::GroupCoordinator::IsKnownKey(key)) {
-      LOG(ERROR) << "ignores the record at offset " << record.offset << " of partition "
-                 << ToString(id_) << ", because this version does not know its type";
-      continue;
-    }
-    if (absl::Status replayed = coordinator_.Replay(key, record.value); !replayed.ok()) {
-      return MakeError(ErrorCodeOf(replayed),
-                       absl::StrCat("the record at offset ", record.offset.value(),
-                                    " is invalid: ", std::string(replayed.message())));
-    }
-  }
+  if (replica == nullptr) return;
+  if (!replayer.failure().ok()) return Coordinator()->LoadFailed(replayer.failure());
+  if (replayer.position() < epoch_start_) return;
+  loaded_ = true;
+  const CoordinatorHandle coordinator = Coordinator();
+  coordinator->Load(replayer.image(), epoch_start_, Now());
+  coordinator->HighWatermark(replica->high_watermark(), Now());
 }
 
 // --- Actions of the coordinator

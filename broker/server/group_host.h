@@ -12,6 +12,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/partition/replica.h"
 #include "broker/partition/replica_set.h"
+#include "broker/server/group_replayer.h"
 #include "common/executor/executor.h"
 #include "common/metadata/image.h"
 #include "common/random/random.h"
@@ -19,7 +20,7 @@
 namespace conclave::broker {
 
 // Runs the group coordinator for one partition of __consumer_offsets, while this broker is its
-// leader in one leader epoch. The coordinator has no I/O. The host replays the log for it, appends
+// leader in one leader epoch. The coordinator has no I/O. The host loads its state, appends
 // its records, reports their commit, checks the leadership for its reads, and keeps its timers.
 //
 // Not thread-safe; use it on the executor of the partitions. All references must outlive it.
@@ -55,8 +56,11 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
             ReplicaSet& replicas, Executor& executor);
   ~GroupHost() override;
 
-  // Starts to replay the log. Call this once, before anything else.
+  // Passes the topics to the coordinator. Call this once, before anything else.
   void Start();
+  // Loads the coordinator if `replayer` has applied all records of earlier leader epochs. Call this
+  // after Start(), and after each step of the replayer.
+  void LoadFrom(const GroupReplayer& replayer);
 
   LeaderEpoch epoch() const { return epoch_; }
   group::Now Now() const;
@@ -69,11 +73,6 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
   // Return nullptr or an empty handle if this broker is not the leader in this epoch any more.
   const Replica* Leader() const;
   ReplicaHandle LeaderForUpdate();
-
-  void LoadNext();
-  void LoadFailed(const Replica& replica, const absl::Status& why);
-  absl::Status Replay(const Buffer& batches);
-  absl::Status ReplayBatch(const Buffer& batch);
 
   void RunActions();
   // Appends the records of a batch. If that fails, notifies the coordinator and returns false.
@@ -91,7 +90,6 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
   // The log end offset at the start of this leader epoch. Earlier leaders wrote the records below
   // it, so they must be replayed.
   Offset epoch_start_;
-  Offset replayed_;
   bool loaded_ = false;
   uint64_t watch_ = 0;
   group::GroupCoordinator coordinator_;

@@ -127,6 +127,7 @@ GroupService::~GroupService() = default;
 
 void GroupService::OnMetadata(const MetadataDelta* delta) {
   if (delta != nullptr) NotifyTopicsChanged(*delta);
+  UpdateReplayers();
   UpdateHosts();
 }
 
@@ -160,6 +161,27 @@ void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
   }
 }
 
+void GroupService::UpdateReplayers() {
+  std::erase_if(replayers_, [](const auto& entry) { return entry.second->IsObsolete(); });
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  if (topic == nullptr) return;
+  for (int32_t partition = 0; partition < std::ssize(topic->partitions); ++partition) {
+    const Replica* replica = replicas_.Find({topic->id, PartitionIndex(partition)});
+    if (replica == nullptr) continue;
+    std::shared_ptr<GroupReplayer>& replayer = replayers_[partition];
+    if (replayer == nullptr) {
+      replayer = std::make_shared<GroupReplayer>(*replica, replicas_.partitions(), executor_,
+                                                 [this, partition] { LoadHost(partition); });
+    }
+    replayer->Update();
+  }
+}
+
+void GroupService::LoadHost(int32_t partition) {
+  const auto host = hosts_.find(partition);
+  if (host != hosts_.end()) host->second->LoadFrom(*replayers_.at(partition));
+}
+
 void GroupService::UpdateHosts() {
   const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
   const auto leads = [&](int32_t partition) -> const replication::LeaderReplica* {
@@ -190,6 +212,7 @@ void GroupService::UpdateHosts() {
                                     random_.Fork(absl::StrCat("group host ", ++last_host_)),
                                     HostOutputs(), replicas_, executor_);
     hosts_[partition]->Start();
+    LoadHost(partition);
   }
 }
 

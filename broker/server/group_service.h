@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/group_host.h"
+#include "broker/server/group_replayer.h"
 #include "common/executor/executor.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/image.h"
@@ -51,6 +52,9 @@ class GroupService {
   class MemberStream;
   using ReplyHandler = std::function<void(group::Reply)>;
 
+  // Makes sure that each replica of __consumer_offsets on this broker has one replayer.
+  void UpdateReplayers();
+  void LoadHost(int32_t partition);
   // Starts and ends coordinators, after the leadership of partitions has changed.
   void UpdateHosts();
   GroupHost::Outputs HostOutputs();
@@ -82,6 +86,7 @@ class GroupService {
   FailoverCaller& controllers_;
   Executor& executor_;
   bool creating_ = false;
+  std::map<int32_t, std::shared_ptr<GroupReplayer>> replayers_;
   // The hosts of the partitions of __consumer_offsets that this broker leads, by partition number.
   std::map<int32_t, std::shared_ptr<GroupHost>> hosts_;
   uint64_t last_host_ = 0;

@@ -49,12 +49,9 @@ class TestGroupService {
     config.self = BrokerId(broker);
     core_ = std::make_unique<group::GroupCoordinator>(config, Random(++seed_));
     NotifyTopicsChanged();
-    for (const group::GroupRecord& record : log_) {
-      std::optional<std::string_view> value;
-      if (record.value) value = *record.value;
-      CHECK(core_->Replay(record.key, value).ok());
-    }
-    core_->ReplayedTo(End(), Now());
+    group::GroupImage groups;
+    for (const group::GroupRecord& record : log_) groups.Apply(record);
+    core_->Load(std::move(groups), End(), Now());
     if (!hold_loading) core_->HighWatermark(End(), Now());
     Run();
   }
