@@ -1,6 +1,8 @@
 """Clients that are built only from gRPC's reflection service, and a client of the health
 service."""
 
+import threading
+
 import grpc
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 
@@ -52,6 +54,8 @@ class Reflected:
             pool, "grpc.health.v1.HealthCheckRequest", "grpc.health.v1.HealthCheckResponse")
         self._pool = descriptor_pool.DescriptorPool()
         self._known = set()
+        self._services = set()
+        self._lock = threading.Lock()
 
     def close(self):
         self._channel.close()
@@ -87,7 +91,10 @@ class Reflected:
 
     def _method(self, kind, service, method):
         """Returns a callable for the method, and a new request."""
-        self._learn(service)
+        with self._lock:
+            if service not in self._services:
+                self._learn(service)
+                self._services.add(service)
         described = self._pool.FindServiceByName(service).FindMethodByName(method)
         factory = message_factory.MessageFactory(self._pool)
         request = factory.GetPrototype(described.input_type)
