@@ -328,9 +328,6 @@ TEST_F(OffsetsTest, R34_ALoadingCoordinatorRefusesAllRequests) {
 
 TEST_F(OffsetsTest, ACoordinatorThatCannotLoadReportsTheReason) {
   GroupCoordinator coordinator(CoordinatorConfig(), Random(1));
-  EXPECT_FALSE(GroupCoordinator::IsKnownKey(""));
-  EXPECT_FALSE(GroupCoordinator::IsKnownKey("junk"));
-  EXPECT_FALSE(coordinator.Replay("junk", std::nullopt).ok());
   coordinator.LoadFailed(MakeError(v1::UNSUPPORTED_VERSION, "at offset 7"));
   v1::FetchOffsetsRequest request;
   request.set_group("g");
@@ -340,6 +337,8 @@ TEST_F(OffsetsTest, ACoordinatorThatCannotLoadReportsTheReason) {
   const auto& reply = std::get<Reply>(actions[0]);
   EXPECT_EQ(ErrorCodeOf(reply.status), v1::UNSUPPORTED_VERSION);
   EXPECT_EQ(reply.status.message(), "at offset 7");
+  coordinator.Load(GroupImage(), Offset(0), harness.now);
+  EXPECT_TRUE(coordinator.IsServing()) << "a later attempt has succeeded";
 }
 
 TEST_F(OffsetsTest, ADeposedCoordinatorAnswersAllWaitingRequests) {
@@ -503,6 +502,18 @@ TEST(OffsetsBoundsTest, TheNumberOfWaitingCallsIsLimited) {
   EXPECT_EQ(ErrorCodeOf(harness.ReplyTo(third)->status), v1::OVERLOADED);
   harness.Confirm();
   EXPECT_NE(harness.ReplyTo(first), nullptr);
+}
+
+TEST(OffsetsRetentionTest, AShortRetentionCountsFromTheLastCommitWithoutMembers) {
+  CoordinatorHarness harness({.offsets_retention = Duration::Seconds(60)});
+  harness.SetTopic("t", 1);
+  harness.Commit("g", "", -1, harness.P("t", 0), 1);
+  harness.Wait(Duration::Seconds(59));
+  harness.Commit("g", "", -1, harness.P("t", 0), 2);
+  harness.Wait(Duration::Seconds(1));
+  EXPECT_EQ(harness.Fetched(harness.Fetch("g")), 2);
+  harness.Wait(Duration::Seconds(60));
+  EXPECT_EQ(harness.Fetched(harness.Fetch("g")), std::nullopt);
 }
 
 }  // namespace

@@ -32,6 +32,15 @@ v1::ErrorCode FirstError(const v1::ProduceResponse& response) {
   return v1::NONE;
 }
 
+absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
+  return MakeError(
+      v1::UNKNOWN_PRODUCER_ID,
+      absl::StrCat(replica.name(), " does not know producer ", header.producer_id.value(),
+                   ", whose batch starts at sequence ", header.base_sequence,
+                   " instead of 0. Send the earlier batches first, or begin a new epoch with "
+                   "InitProducerId"));
+}
+
 }  // namespace
 
 // One request. It exists until all its partitions have a result.
@@ -89,6 +98,9 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
 
     const Classification known = replica.log().Classify(checked->header);
     if (!known.status.ok()) return known.status;
+    if (known.kind == Classification::Kind::kUnknownProducer && request_.strict_first_sequence()) {
+      return UnknownProducer(replica, checked->header);
+    }
     if (known.kind == Classification::Kind::kDuplicate) {
       result.set_duplicate(true);
       Appended(replica, index, known.duplicate_of, known.duplicate_last + 1);
@@ -99,6 +111,9 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     }
     const auto appended = replica.Append(checked->bytes, checked->header);
     if (!appended.ok()) return appended.status();
+    if (checked->header.is_log_append_time()) {
+      result.set_log_append_time_ms(checked->header.max_timestamp_ms);
+    }
     Appended(replica, index, appended->base_offset, appended->next_offset);
     return absl::OkStatus();
   }
@@ -106,10 +121,8 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
   absl::Status CheckTopicAndAcks(const Replica& replica) const {
     const std::string& topic = replica.identity().topic;
     if (IsInternalTopicName(topic)) {
-      return MakeError(v1::INVALID_TOPIC,
-                       absl::StrCat("only the brokers write to topic \"", topic,
-                                    "\". Use a topic whose name does not begin with ",
-                                    std::string(kInternalTopicPrefix)));
+      return MakeError(v1::INVALID_TOPIC, absl::StrCat("only the brokers write to topic \"", topic,
+                                                       "\". Use another topic"));
     }
     if (!v1::Acks_IsValid(request_.acks())) {
       return MakeError(v1::INVALID_REQUIRED_ACKS,
@@ -129,7 +142,10 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     return CheckProduced(*batch, {.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
                                   .now = now,
                                   .timestamp_after_max = config.timestamp_after_max,
-                                  .timestamp_before_max = config.timestamp_before_max});
+                                  .timestamp_before_max = config.timestamp_before_max,
+                                  .log_append_time = config.log_append_time,
+                                  .requires_keys = config.compaction.has_value(),
+                                  .topic = replica.identity().topic});
   }
 
   static absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch,

@@ -96,7 +96,8 @@ TEST_F(ProducerTest, FullBatchesAndFlushedOnesDoNotWaitForABusyBroker) {
 }
 
 TEST_F(ProducerTest, CompressesWithoutChangingRecords) {
-  for (const Compression codec : {Compression::kNone, Compression::kLz4, Compression::kZstd}) {
+  for (const Compression codec : {Compression::kNone, Compression::kGzip, Compression::kSnappy,
+                                  Compression::kLz4, Compression::kZstd}) {
     cluster_.world().CreateTopic("t", 1);
     options_.compression = codec;
     Make();
@@ -224,7 +225,7 @@ TEST_F(ProducerTest, RefusesInvalidRecords) {
   EXPECT_EQ(ErrorCodeOf(Send("x", -1)), v1::INVALID_PARTITIONS);
   EXPECT_EQ(ErrorCodeOf(producer_->Send(ProducerRecord(), nullptr)), v1::INVALID_TOPIC);
   ProducerRecord record = Record("x");
-  record.timestamp_ms = -1;
+  record.timestamp_ms = -2;
   EXPECT_EQ(ErrorCodeOf(producer_->Send(record, nullptr)), v1::INVALID_TIMESTAMP);
 }
 

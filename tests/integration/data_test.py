@@ -55,9 +55,9 @@ class DataTest(unittest.TestCase):
         wait_until(lambda: self.offsets(chosen, name, spec=2).error.code == 0, "the leader accepts requests")
         return name, chosen
 
-    def produce(self, broker, topic, acks=ALL, timeout_ms=30000, **what):
+    def produce(self, broker, topic, acks=ALL, timeout_ms=30000, strict=False, **what):
         answer = broker.call("conclave.v1.ProduceService", "Produce", acks=acks,
-                             timeout_ms=timeout_ms, correlation_id=7,
+                             timeout_ms=timeout_ms, correlation_id=7, strict_first_sequence=strict,
                              partitions=[dict(topic=topic, partition=0, **what)])
         self.assertEqual(answer.correlation_id, 7)
         return answer.partitions[0]
@@ -160,7 +160,7 @@ class DataTest(unittest.TestCase):
 
     def test_batches_are_stored_as_sent(self):
         topic, leader = self.new_topic()
-        for codec in ("none", "lz4", "zstd"):
+        for codec in kafka_format.CODECS:
             sent = self.batch(count=10, size=100, codec=codec)
             result = self.produce(leader, topic, batch=sent)
             self.assertEqual(result.error.code, 0, result.error.message)
@@ -205,7 +205,7 @@ class DataTest(unittest.TestCase):
 
         def send(sequence, epoch=producer.producer_epoch):
             batch = self.batch(producer=(producer.producer_id, epoch, sequence))
-            return self.produce(leader, topic, batch=batch).error.code
+            return self.produce(leader, topic, batch=batch, strict=True).error.code
         self.assertEqual(send(5), UNKNOWN_PRODUCER)
         self.assertEqual(send(0), 0)
         self.assertEqual(send(2), OUT_OF_ORDER)
@@ -217,12 +217,40 @@ class DataTest(unittest.TestCase):
         self.assertEqual(send(1), BAD_EPOCH)
         self.assertEqual(self.offsets(leader, topic, spec=2).offset, 2)
 
+    def test_an_unknown_producer_may_start_at_any_sequence(self):
+        topic, leader = self.new_topic()
+        results = [self.produce(leader, topic, batch=self.batch(producer=(7, 0, sequence)))
+                   for sequence in (5, 5, 6, 8)]
+        self.assertEqual([(r.error.code, r.base_offset) for r in results],
+                         [(0, 0), (0, 0), (0, 1), (OUT_OF_ORDER, -1)])
+
     def test_producer_ids_are_given_once(self):
         ids = [b.call("conclave.v1.ProduceService", "InitProducerId").producer_id
                for b in self.brokers.values() for _ in range(50)]
         self.assertEqual(len(set(ids)), 150)
 
+    def test_records_without_a_timestamp_are_stored(self):
+        topic, leader = self.new_topic()
+        self.produce(leader, topic, records=[{"timestamp_ms": -1}])
+        self.produce(leader, topic, records=[{}])
+        self.assertEqual(self.fetch(leader, topic, 0, decode=True).records[0].timestamp_ms, -1)
+        self.assertEqual(self.offsets(leader, topic, timestamp_ms=0).offset, 1)
+
+    def test_log_append_time_replaces_the_timestamps_of_the_producer(self):
+        topic, leader = self.new_topic("--config", "message.timestamp.type=LogAppendTime")
+        result = self.produce(leader, topic, records=[{"timestamp_ms": t} for t in (5, 1 << 50)])
+        read = self.fetch(leader, topic, 0, decode=True)
+        self.assertEqual([r.timestamp_ms for r in read.records], [result.log_append_time_ms] * 2)
+        self.assertEqual(self.offsets(leader, topic, timestamp_ms=6).offset, 0)
+
     # --- Refusals
+
+    def test_a_compacted_topic_refuses_records_without_a_key(self):
+        topic, leader = self.new_topic("--config", "cleanup.policy=compact")
+        error = self.produce(leader, topic, records=[{"key": b"k"}, {"value": b"v"}]).error
+        self.assertEqual(error.code, INVALID_RECORD)
+        self.assertIn(f'"{topic}" is compacted, but record 2 of 2', error.message)
+        self.assertEqual(self.produce(leader, topic, records=[{"key": b"k"}]).base_offset, 0)
 
     def test_r40_too_large_is_refused_before_the_append(self):
         topic, leader = self.new_topic("--config", "max.message.bytes=10000")
@@ -296,7 +324,7 @@ class DataTest(unittest.TestCase):
 
     def test_malformed_records_are_refused_although_the_checksum_is_right(self):
         topic, leader = self.new_topic()
-        for codec in ("none", "lz4", "zstd"):
+        for codec in kafka_format.CODECS:
             good = self.batch(count=3, size=50, codec=codec)
             header, records = good[:61], good[61:]
             unpacked = self.batch(count=3, size=50)[61:]
