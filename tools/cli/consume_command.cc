@@ -100,7 +100,8 @@ void AddTopicOptions(Command& consume, Given& given) {
           ->Suggest(Suggestion::kTopics);
   consume
       .AddOption("--pattern", given.pattern,
-                 "Read all topics whose whole names match this regular expression, such as "
+                 "Read all topics whose whole names match this regular expression (RE2 syntax), "
+                 "such as "
                  "'orders-.*'. Topics that are created later are found within seconds and read "
                  "from their beginning; with --group, only if --from-beginning is used as well")
       ->Check(Utf8Text())

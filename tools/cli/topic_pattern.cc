@@ -1,5 +1,7 @@
 #include "tools/cli/topic_pattern.h"
 
+#include <re2/re2.h>
+
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -9,21 +11,21 @@
 
 namespace conclave::tools {
 
-TopicPattern::TopicPattern(std::string text, std::regex expression)
+TopicPattern::TopicPattern(std::string text, std::shared_ptr<const re2::RE2> expression)
     : text_(std::move(text)), expression_(std::move(expression)) {}
 
 absl::StatusOr<TopicPattern> TopicPattern::Parse(const std::string& text) {
-  try {
-    return TopicPattern(text, std::regex(text, std::regex::ECMAScript | std::regex::optimize));
-  } catch (const std::regex_error& error) {
+  auto expression = std::make_shared<const re2::RE2>(text, re2::RE2::Quiet);
+  if (!expression->ok()) {
     return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("\"", ToValidUtf8(text),
-                                  "\" is not a valid regular expression: ", error.what()));
+                     ToValidUtf8(absl::StrCat("\"", text, "\" is not a valid regular expression: ",
+                                              expression->error())));
   }
+  return TopicPattern(text, std::move(expression));
 }
 
 bool TopicPattern::Matches(const std::string& topic) const {
-  return topic != kConsumerOffsetsTopic && std::regex_match(topic, expression_);
+  return topic != kConsumerOffsetsTopic && re2::RE2::FullMatch(topic, *expression_);
 }
 
 }  // namespace conclave::tools

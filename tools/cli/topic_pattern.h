@@ -1,14 +1,19 @@
 #ifndef CONCLAVE_TOOLS_CLI_TOPIC_PATTERN_H_
 #define CONCLAVE_TOOLS_CLI_TOPIC_PATTERN_H_
 
-#include <regex>
+#include <memory>
 #include <string>
 
 #include "absl/status/statusor.h"
 
+namespace re2 {
+class RE2;
+}  // namespace re2
+
 namespace conclave::tools {
 
-// A regular expression for topic names, such as "orders-.*". The syntax is that of ECMAScript.
+// A regular expression for topic names, such as "orders-.*". The syntax is that of RE2, which
+// matches in linear time whatever the expression is.
 class TopicPattern {
  public:
   // Returns INVALID_REQUEST if the expression is malformed.
@@ -20,10 +25,10 @@ class TopicPattern {
   bool Matches(const std::string& topic) const;
 
  private:
-  TopicPattern(std::string text, std::regex expression);
+  TopicPattern(std::string text, std::shared_ptr<const re2::RE2> expression);
 
   std::string text_;
-  std::regex expression_;
+  std::shared_ptr<const re2::RE2> expression_;
 };
 
 }  // namespace conclave::tools

@@ -22,6 +22,11 @@ TEST(TopicPatternTest, InternalTopicsNeverMatch) {
   EXPECT_TRUE(TopicPattern::Parse(".*")->Matches("__mine"));
 }
 
+// A matcher that backtracks would need about 2^200 steps.
+TEST(TopicPatternTest, NestedRepetitionsDoNotTakeExponentialTime) {
+  EXPECT_FALSE(TopicPattern::Parse("(a+)+b")->Matches(std::string(200, 'a')));
+}
+
 TEST(TopicPatternTest, MalformedExpressionsAreRefused) {
   const absl::Status status = TopicPattern::Parse("orders-(").status();
   EXPECT_EQ(ErrorCodeOf(status), v1::INVALID_REQUEST);
