@@ -19,13 +19,21 @@ constexpr int32_t kNoMember = -1;
 }  // namespace
 
 struct GroupAdmin::Listing {
+  void Finish() {
+    AvailableGroups available;
+    for (auto& [name, group] : groups) *available.response.add_groups() = std::move(group);
+    available.failures = std::move(failures);
+    done(std::move(available));
+  }
+
   v1::ListGroupsRequest request;
   MonotonicTime deadline;
-  Done<v1::ListGroupsResponse> done;
+  MonotonicTime retry_until;
+  Done<AvailableGroups> done;
   Backoff pause{Duration::Milliseconds(50), Duration::Milliseconds(500)};
   // The number of answers that are missing in this attempt.
   int open = 0;
-  absl::Status failed;
+  std::map<int32_t, absl::Status> failures;
   std::map<std::string, v1::GroupListing> groups;
 };
 
@@ -107,22 +115,38 @@ void GroupAdmin::Delete(std::string group, Done<v1::DeleteGroupResponse> done) {
 }
 
 void GroupAdmin::List(v1::ListGroupsRequest request, Done<v1::ListGroupsResponse> done) {
+  StartListing(std::move(request), options_.timeout,
+               [done = std::move(done)](absl::StatusOr<AvailableGroups> groups) mutable {
+                 if (!groups.ok()) return done(groups.status());
+                 if (!groups->failures.empty()) return done(groups->failures.begin()->second);
+                 done(std::move(groups->response));
+               });
+}
+
+void GroupAdmin::ListAvailable(v1::ListGroupsRequest request, Done<AvailableGroups> done) {
+  StartListing(std::move(request), std::min(options_.timeout, options_.attempt_timeout),
+               std::move(done));
+}
+
+void GroupAdmin::StartListing(v1::ListGroupsRequest request, Duration retry_time,
+                              Done<AvailableGroups> done) {
   auto listing = std::make_shared<Listing>();
   listing->request = std::move(request);
   listing->deadline = executor_.clock().Now() + options_.timeout;
+  listing->retry_until = executor_.clock().Now() + retry_time;
   listing->done = std::move(done);
   executor_.Post(lifetime_.Guard(
       [this, listing = std::move(listing)]() mutable { TryListing(std::move(listing)); }));
 }
 
 void GroupAdmin::TryListing(std::shared_ptr<Listing> listing) {
-  listing->failed = absl::OkStatus();
-  listing->groups.clear();
   const MonotonicTime deadline = listing->deadline;
   cluster_.Call<v1::DescribeClusterRequest, v1::DescribeClusterResponse>(
       admin_methods::kDescribeCluster, {}, Repeatable::kYes, deadline,
       lifetime_.Guard([this, listing = std::move(listing)](
                           absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+        // If a retry cannot begin, the result of the previous attempt is still useful.
+        if (!cluster.ok() && !listing->failures.empty()) return listing->Finish();
         if (!cluster.ok()) return listing->done(cluster.status());
         ListAt(std::move(listing), *cluster);
       }));
@@ -130,6 +154,8 @@ void GroupAdmin::TryListing(std::shared_ptr<Listing> listing) {
 
 void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
                         const v1::DescribeClusterResponse& cluster) {
+  listing->failures.clear();
+  listing->groups.clear();
   listing->open = 1;
   const MonotonicTime until =
       std::min(listing->deadline, executor_.clock().Now() + options_.attempt_timeout);
@@ -147,7 +173,7 @@ void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
               listing->groups[group.group()] = group;
             }
           } else {
-            listing->failed = MakeError(
+            listing->failures[id] = MakeError(
                 ErrorCodeOf(response.status()),
                 absl::StrCat("broker ", id, " did not return the groups that it coordinates: ",
                              std::string(response.status().message())));
@@ -160,16 +186,12 @@ void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
 
 void GroupAdmin::Listed(std::shared_ptr<Listing> listing) {
   if (--listing->open > 0) return;
-  if (listing->failed.ok()) {
-    v1::ListGroupsResponse response;
-    for (auto& [name, group] : listing->groups) *response.add_groups() = std::move(group);
-    return listing->done(std::move(response));
-  }
   // Another broker may have become coordinator of the missing groups.
   const MonotonicTime again = executor_.clock().Now() + listing->pause.Next(random_);
-  if (!IsRetriable(listing->failed) || again >= listing->deadline) {
-    return listing->done(listing->failed);
-  }
+  const bool may_succeed =
+      std::any_of(listing->failures.begin(), listing->failures.end(),
+                  [](const auto& failure) { return IsRetriable(failure.second); });
+  if (!may_succeed || again >= listing->retry_until) return listing->Finish();
   executor_.PostAt(again, lifetime_.Guard([this, listing = std::move(listing)]() mutable {
     TryListing(std::move(listing));
   }));

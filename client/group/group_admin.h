@@ -37,6 +37,12 @@ class GroupAdmin {
     Duration attempt_timeout = Duration::Seconds(5);
   };
 
+  struct AvailableGroups {
+    v1::ListGroupsResponse response;
+    // The error of each broker whose groups are missing, by broker id.
+    std::map<int32_t, absl::Status> failures;
+  };
+
   template <class Response>
   using Done = absl::AnyInvocable<void(absl::StatusOr<Response>)>;
 
@@ -62,10 +68,15 @@ class GroupAdmin {
   // brokers does not answer, because an incomplete list would look complete.
   void List(v1::ListGroupsRequest request, Done<v1::ListGroupsResponse> done);
 
+  // Lists groups like List(), but skips the brokers that still fail after `attempt_timeout`. Fails
+  // only if the cluster does not return its list of brokers.
+  void ListAvailable(v1::ListGroupsRequest request, Done<AvailableGroups> done);
+
  private:
   struct Listing;
 
   CoordinatorCaller& CallerOf(const std::string& group);
+  void StartListing(v1::ListGroupsRequest request, Duration retry_time, Done<AvailableGroups> done);
   void TryListing(std::shared_ptr<Listing> listing);
   void ListAt(std::shared_ptr<Listing> listing, const v1::DescribeClusterResponse& cluster);
   void Listed(std::shared_ptr<Listing> listing);

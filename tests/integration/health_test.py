@@ -146,6 +146,24 @@ class HealthTest(unittest.TestCase):
         self.assertEqual(active["conclave_brokers", (("state", "active"),)], 3)
         self.assertGreater(active["conclave_sync_duration_seconds_count", (("log", "raft"),)], 0)
 
+    def test_group_list_shows_the_other_groups_while_a_broker_does_not_answer(self):
+        self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
+        self.cluster.must("offsets", "set", "g", "t", "--to", "beginning")
+        self.cluster.kill("broker-3")
+        # No server can listen on port 1 without privileges.
+        self.cluster.configure("broker-3", "broker.id",
+                               'advertised.listener = "127.0.0.1:1"\nbroker.id')
+        self.cluster.restart("broker-3")
+        self.cluster.wait_until_active()
+
+        def listing():
+            result = self.command("group", "list")
+            return result if result[1] and result[1]["groups"] else None
+        code, listed, error = wait_until(listing, "the groups of the other brokers")
+        self.assertEqual([group["group"] for group in listed["groups"]], ["g"])
+        self.assertEqual((code, listed["missing_brokers"]), (3, [3]))
+        self.assertIn("broker 3 did not return", error)
+
     def test_readiness_follows_the_state_of_the_node(self):
         self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)
         self.assertEqual(self.command("cluster", "health", "--wait")[0], 0)

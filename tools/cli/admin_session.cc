@@ -97,10 +97,10 @@ absl::StatusOr<v1::GroupDescription> AdminSession::DescribeGroup(const std::stri
   return answer.get_future().get();
 }
 
-absl::StatusOr<v1::ListGroupsResponse> AdminSession::ListGroups(
+absl::StatusOr<GroupAdmin::AvailableGroups> AdminSession::ListGroups(
     const v1::ListGroupsRequest& request) {
-  std::promise<absl::StatusOr<v1::ListGroupsResponse>> answer;
-  groups_->List(request, [&answer](absl::StatusOr<v1::ListGroupsResponse> response) {
+  std::promise<absl::StatusOr<GroupAdmin::AvailableGroups>> answer;
+  groups_->ListAvailable(request, [&answer](absl::StatusOr<GroupAdmin::AvailableGroups> response) {
     answer.set_value(std::move(response));
   });
   return answer.get_future().get();

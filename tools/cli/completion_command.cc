@@ -26,9 +26,9 @@ std::vector<std::string> FindNames(AdminSession& session, const std::string& kin
     if (!response.ok()) return names;
     for (const v1::TopicDescription& topic : response->topics()) names.push_back(topic.name());
   } else {
-    const auto response = session.ListGroups({});
-    if (!response.ok()) return names;
-    for (const v1::GroupListing& group : response->groups()) names.push_back(group.group());
+    const auto listed = session.ListGroups({});
+    if (!listed.ok()) return names;
+    for (const v1::GroupListing& group : listed->response.groups()) names.push_back(group.group());
   }
   return names;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "client/group/group_admin.h"
 #include "common/error/error.h"
 #include "tools/cli/admin_session.h"
 #include "tools/cli/cli.h"
@@ -133,12 +134,23 @@ Groups FindGroups(AdminSession& session, const std::vector<std::string>& names, 
   return groups;
 }
 
+// Reports each broker whose groups are missing, and returns the exit code.
+int ReportMissingBrokers(const GroupAdmin::AvailableGroups& groups) {
+  if (groups.failures.empty()) return kDone;
+  int exit_code = kDone;
+  for (const auto& [broker, failure] : groups.failures) exit_code = Report(failure);
+  std::cerr << "conclave: the list of groups may be incomplete; run 'conclave cluster health'"
+            << std::endl;
+  return exit_code;
+}
+
 // Describes all groups, except those that were deleted after the brokers had listed them.
-absl::StatusOr<Groups> FindAllGroups(AdminSession& session) {
+absl::StatusOr<Groups> FindAllGroups(AdminSession& session, int& exit_code) {
   const auto listed = session.ListGroups({});
   if (!listed.ok()) return listed.status();
+  exit_code = ReportMissingBrokers(*listed);
   Groups groups;
-  for (const v1::GroupListing& listing : listed->groups()) {
+  for (const v1::GroupListing& listing : listed->response.groups()) {
     auto group = session.DescribeGroup(listing.group());
     if (ErrorCodeOf(group.status()) == v1::GROUP_ID_NOT_FOUND) continue;
     if (!group.ok()) return group.status();
@@ -165,7 +177,8 @@ void PrintGroups(const Globals& globals, const Groups& groups,
 int DescribeGroups(const Globals& globals, const std::vector<std::string>& names) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     int exit_code = kDone;
-    auto groups = names.empty() ? FindAllGroups(session) : FindGroups(session, names, exit_code);
+    auto groups =
+        names.empty() ? FindAllGroups(session, exit_code) : FindGroups(session, names, exit_code);
     if (!groups.ok()) return Report(groups.status());
     std::vector<GroupProgress> progresses(groups->size());
     for (size_t i = 0; i < groups->size(); ++i) {
@@ -174,7 +187,7 @@ int DescribeGroups(const Globals& globals, const std::vector<std::string>& names
     }
     AddLogBounds(session, progresses);
     PrintGroups(globals, *groups, progresses);
-    if (names.empty() && groups->empty() && !globals.json()) {
+    if (names.empty() && groups->empty() && exit_code == kDone && !globals.json()) {
       std::cout << "there are no consumer groups" << std::endl;
     }
     return exit_code;
@@ -185,17 +198,17 @@ int ListGroups(const Globals& globals) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     v1::ListGroupsRequest request;
     request.set_with_offsets(true);
-    const auto response = session.ListGroups(request);
-    if (!response.ok()) return Report(response.status());
-    std::vector<GroupProgress> progresses(static_cast<size_t>(response->groups_size()));
+    const auto listed = session.ListGroups(request);
+    if (!listed.ok()) return Report(listed.status());
+    std::vector<GroupProgress> progresses(static_cast<size_t>(listed->response.groups_size()));
     for (size_t i = 0; i < progresses.size(); ++i) {
-      progresses[i].AddCommitted(response->groups(static_cast<int>(i)).offsets());
+      progresses[i].AddCommitted(listed->response.groups(static_cast<int>(i)).offsets());
     }
     AddLogBounds(session, progresses);
     Json groups = Json::Array();
     std::vector<std::vector<std::string>> rows;
     for (size_t i = 0; i < progresses.size(); ++i) {
-      const v1::GroupListing& group = response->groups(static_cast<int>(i));
+      const v1::GroupListing& group = listed->response.groups(static_cast<int>(i));
       const GroupProgress& progress = progresses[i];
       groups.Add({{"group", group.group()},
                   {"state", group.state()},
@@ -207,11 +220,13 @@ int ListGroups(const Globals& globals) {
                       std::to_string(progress.committed()), progress.LagText(), progress.Note()});
     }
     if (globals.json()) {
-      PrintJson({{"groups", groups}});
+      Json missing = Json::Array();
+      for (const auto& [broker, failure] : listed->failures) missing.Add(broker);
+      PrintJson({{"groups", groups}, {"missing_brokers", missing}});
     } else {
       PrintTable({"GROUP", "STATE", "MEMBERS", "PARTITIONS", "LAG", "NOTE"}, rows);
     }
-    return kDone;
+    return ReportMissingBrokers(*listed);
   });
 }
 
