@@ -115,7 +115,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses new records because its disk is full"
           description: >-
-            The broker refuses records for the partitions that it leads. Reading and deleting
+            Replicas with free space take over its leaderships. Reading and deleting
             still work. Free some space on the disk, or shorten the retention of large topics with
             'conclave topic alter NAME --set retention.ms=...'.
             See also 'A deleted topic still uses space' in docs/operations.md.

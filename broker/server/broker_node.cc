@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -10,6 +11,7 @@
 #include "broker/server/cluster_metadata.h"
 #include "common/error/error.h"
 #include "common/rpc/admin_methods.h"
+#include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
 
 namespace conclave::broker {
@@ -68,7 +70,8 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
       fetch_(replicas_, environment_.partitions),
       delete_records_(replicas_, environment_.partitions),
       groups_(identity.cluster_id, config.broker_id, environment_.random.Fork("groups"), replicas_,
-              partition_controllers_, environment_.partitions) {
+              partition_controllers_, environment_.partitions),
+      unreachable_(std::bind_front(&BrokerNode::Probe, this)) {
   replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
 }
 
@@ -148,6 +151,36 @@ void BrokerNode::Start(const std::string& endpoint) {
   metadata_.Start();
   environment_.partitions.Post(
       [this] { replicas_.Recover([this] { executor_.Post([this] { session_->SetReady(); }); }); });
+  environment_.partitions.Post([this] { ReportProblems(); });
+}
+
+void BrokerNode::ReportProblems() {
+  const MonotonicTime now = environment_.partitions.clock().Now();
+  for (const auto& [leader, why] : replicas_.UnreachableLeaders())
+    unreachable_.Suspect(leader, now);
+  std::set<BrokerId> active;
+  for (const auto& [id, broker] : replicas_.image().brokers()) {
+    if (!broker.fenced) active.insert(id);
+  }
+  executor_.Post([this, disk_full = !replicas_.space().Check().ok(),
+                  unreachable = unreachable_.Check(active, now)] {
+    session_->SetProblems(disk_full, unreachable);
+  });
+  environment_.partitions.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
+}
+
+void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
+  v1::DescribeBrokerRequest request;
+  request.set_cluster_id(identity_.cluster_id.ToBytes());
+  CallMethod<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
+      environment_.transport, replicas_.image().FindBroker(id)->endpoint,
+      admin_methods::kDescribeBroker, request,
+      {.deadline = environment_.partitions.clock().Now() + kAttemptTimeout},
+      environment_.partitions,
+      [id, done = std::move(done)](const absl::StatusOr<v1::DescribeBrokerResponse>& response) {
+        // Another broker may answer at a wrong address.
+        done(response.ok() && response->broker_id() == id.value());
+      });
 }
 
 v1::RegisterBrokerRequest BrokerNode::Registration(const std::string& endpoint) {

@@ -20,6 +20,7 @@
 #include "broker/server/metadata_follower.h"
 #include "broker/server/produce_service.h"
 #include "broker/server/producer_ids.h"
+#include "broker/server/unreachable_brokers.h"
 #include "common/config/broker_config.h"
 #include "common/executor/executor.h"
 #include "common/fs/file_system.h"
@@ -117,6 +118,10 @@ class BrokerNode {
   void OnMetadata(const v1::WatchMetadataResponse& update);
   // Passes a new broker epoch to the partitions as soon as the image contains the registration.
   void UpdateBrokerEpoch();
+  // Reports a full disk and unreachable brokers to the session every second. Runs on `partitions`.
+  void ReportProblems();
+  // Implements UnreachableBrokers::Probe. Runs on `partitions`.
+  void Probe(BrokerId id, std::function<void(bool)> done);
   void Fail(const absl::Status& why);
 
   const BrokerConfig config_;
@@ -138,6 +143,7 @@ class BrokerNode {
   FetchService fetch_;
   DeleteRecordsService delete_records_;
   GroupService groups_;
+  UnreachableBrokers unreachable_;
   std::unique_ptr<ControllerSession> session_;
   // True if the image contains the current registration of this broker.
   bool image_has_registration_ = false;

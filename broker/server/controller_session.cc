@@ -152,6 +152,16 @@ void ControllerSession::HandleFailure(const absl::Status& why) {
 
 // --- Heartbeats
 
+void ControllerSession::SetProblems(bool disk_full, const std::set<BrokerId>& unreachable_brokers) {
+  for (const BrokerId id : unreachable_brokers) {
+    LOG_IF(WARNING, !unreachable_brokers_.contains(id))
+        << "this broker cannot reach broker " << id
+        << "; check the network and the advertised.listener of that broker";
+  }
+  disk_full_ = disk_full;
+  unreachable_brokers_ = unreachable_brokers;
+}
+
 void ControllerSession::SendHeartbeat() {
   if (!stream_.is_open()) return;
   v1::BrokerHeartbeat heartbeat = report_;
@@ -161,6 +171,8 @@ void ControllerSession::SendHeartbeat() {
   heartbeat.set_metadata_index(events_.metadata_index().value());
   heartbeat.set_ready(ready_);
   heartbeat.set_disk_hangs(events_.disk_hangs());
+  heartbeat.set_disk_full(disk_full_);
+  for (const BrokerId id : unreachable_brokers_) heartbeat.add_unreachable_brokers(id.value());
   heartbeat.set_wants_shutdown(wants_shutdown_);
   stream_.Send(heartbeat);
 }

@@ -64,6 +64,9 @@ class ControllerSession : private SessionStream::Handler {
   // Asks the controller to move the leadership of all partitions to other brokers.
   void RequestShutdown();
 
+  // Sets the problems that the following heartbeats report. Does not send a heartbeat.
+  void SetProblems(bool disk_full, const std::set<BrokerId>& unreachable_brokers);
+
   // Returns the epoch of the current registration; nullopt if there is none.
   std::optional<BrokerEpoch> epoch() const { return epoch_; }
 
@@ -100,6 +103,8 @@ class ControllerSession : private SessionStream::Handler {
 
   bool ready_ = false;
   bool wants_shutdown_ = false;
+  bool disk_full_ = false;
+  std::set<BrokerId> unreachable_brokers_;
   // Contains only the fields that describe replicas.
   v1::BrokerHeartbeat report_;
 };

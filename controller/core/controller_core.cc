@@ -161,7 +161,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
   if (!found.ok()) return found.status();
   const Broker& broker = **found;
   sessions_.OnHeartbeat(id, broker.epoch, now.time);
-  const bool reports = reports_.Update(id, heartbeat);
+  const bool reports = reports_.Update(id, heartbeat, now.time);
   const LogIndex at(heartbeat.metadata_index());
   const LogIndex commit_index = committed_.position().index;
   const bool is_behind = lag_.Observe(id, at, commit_index, now.time);
@@ -247,7 +247,7 @@ Batches ControllerCore::Unfence(const Broker& broker, Now now) const {
 
 void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan) const {
   plan.RemoveDamagedReplicas(broker.id);
-  plan.MoveLeadersFromHangingDisk(broker.id);
+  plan.MoveLeadersIfImpaired(broker.id);
   for (const auto& [id, end] : reports_.EndsOn(broker.id)) {
     if (speculative_.FindPartition(id) != nullptr) plan.ElectIfLeaderless(id);
   }

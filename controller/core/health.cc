@@ -187,8 +187,8 @@ class HealthAssessment {
     }
     if (description.disk_problem().empty()) return;
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK,
-        absl::StrCat("refuses new records for the ",
-                     Count(in_.image.PartitionsLedBy(broker.id).size()), " that it leads"),
+        absl::StrCat("has a full disk and refuses new records; it leads ",
+                     Count(in_.image.PartitionsLedBy(broker.id).size())),
         description.disk_problem(),
         "Free some space, or shorten the retention of topics with 'conclave topic alter NAME --set "
         "retention.ms=…'");

@@ -31,8 +31,8 @@ absl::Status ElectionError(v1::ElectionType type, const std::string& name,
   return MakeError(
       v1::ELIGIBLE_LEADERS_NOT_AVAILABLE,
       absl::StrCat("broker ", preferred.value(), ", preferred for ", name,
-                   ", cannot lead now: it is not active, it is not in sync, or its disk "
-                   "does not respond; see 'conclave topic describe'"));
+                   ", cannot lead now: it is not active, not in sync or not reachable, or its disk "
+                   "hung or was full within the last minute; see 'conclave cluster health'"));
 }
 
 }  // namespace

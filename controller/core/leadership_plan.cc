@@ -78,18 +78,38 @@ Partition& LeadershipPlan::Edit(const PartitionId& id) {
   return edited_.try_emplace(id, Current(id)).first->second;
 }
 
+bool LeadershipPlan::IsUnreachable(BrokerId broker, const Partition& partition) const {
+  bool has_follower = false;
+  for (const PartitionReplica& replica : partition.replicas) {
+    if (replica.broker == broker || !IsEligible(replica.broker)) continue;
+    if (!reports_.CannotReach(replica.broker, broker)) return false;
+    has_follower = true;
+  }
+  return has_follower;
+}
+
+LeadershipPlan::Condition LeadershipPlan::ConditionOf(BrokerId broker,
+                                                      const Partition& partition) const {
+  if (reports_.HasHangingDisk(broker) || IsUnreachable(broker, partition)) {
+    return Condition::kUnresponsive;
+  }
+  return reports_.FullDiskOf(broker).WasRecentlyFull() ? Condition::kLowOnSpace
+                                                       : Condition::kHealthy;
+}
+
 std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partition) const {
-  std::optional<BrokerId> hanging;
+  std::optional<BrokerId> best;
   for (const bool from_isr : {true, false}) {
     for (const PartitionReplica& replica : partition.replicas) {
       const BrokerId broker = replica.broker;
       const bool is_complete = from_isr ? partition.InIsr(broker) : partition.InElr(broker);
       if (!is_complete || !IsEligible(broker)) continue;
-      if (!reports_.HasHangingDisk(broker)) return broker;
-      if (!hanging) hanging = broker;
+      const Condition condition = ConditionOf(broker, partition);
+      if (condition == Condition::kHealthy) return broker;
+      if (!best || condition < ConditionOf(*best, partition)) best = broker;
     }
   }
-  return hanging;
+  return best;
 }
 
 std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
@@ -340,13 +360,15 @@ void LeadershipPlan::MoveLostReplica(const PartitionId& id, BrokerId broker,
   if (counted) RemoveFromIsrAndElr(id, broker, note);
 }
 
-void LeadershipPlan::MoveLeadersFromHangingDisk(BrokerId broker) {
-  if (!reports_.HasHangingDisk(broker)) return;
+void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
+  const bool stays_full = reports_.FullDiskOf(broker).StaysFull();
   for (const PartitionId& id : image_.PartitionsLedBy(broker)) {
-    const auto candidate = CleanCandidate(Current(id));
-    if (Current(id).leader == broker && candidate && !reports_.HasHangingDisk(*candidate)) {
-      Elect(id, "");
-    }
+    const Partition& partition = Current(id);
+    if (partition.leader != broker) continue;
+    const Condition condition = ConditionOf(broker, partition);
+    if (condition != Condition::kUnresponsive && !stays_full) continue;
+    const auto candidate = CleanCandidate(partition);
+    if (candidate && ConditionOf(*candidate, partition) < condition) Elect(id, "");
   }
 }
 
@@ -379,7 +401,7 @@ void LeadershipPlan::ElectPreferred(const PartitionId& id) {
   const Partition& partition = Current(id);
   const BrokerId preferred = partition.replicas.front().broker;
   if (partition.leader == preferred || !partition.InIsr(preferred) || !IsEligible(preferred) ||
-      reports_.HasHangingDisk(preferred)) {
+      ConditionOf(preferred, partition) != Condition::kHealthy) {
     return;
   }
   Elect(id, "");

@@ -76,9 +76,10 @@ class LeadershipPlan {
   // its undamaged records. If its log cannot be opened, it becomes the leader again after the
   // repair.
   void RemoveDamagedReplicas(BrokerId broker);
-  // Elects other leaders for the partitions of `broker`, if its disk hangs and another broker can
-  // lead them. The broker stays in the ISR until it falls behind.
-  void MoveLeadersFromHangingDisk(BrokerId broker);
+  // Elects other leaders for the partitions of `broker` if its disk hangs or stays full, or if no
+  // follower can reach it. A leadership moves only to a replica in a better condition. The broker
+  // stays in the ISR until it falls behind.
+  void MoveLeadersIfImpaired(BrokerId broker);
   // Handles lost directories: replicas of `broker` outside the directories in `kept` are gone. Each
   // moves to a random directory in `kept`.
   void HandleLostDirectories(BrokerId broker, const std::vector<DirectoryId>& kept, Random& random);
@@ -107,12 +108,24 @@ class LeadershipPlan {
   void AddRecords(BatchBuilder& builder) const;
 
  private:
+  // Describes how well a broker would serve as the leader of a partition, from best to worst.
+  enum class Condition {
+    kHealthy,
+    // The disk is full or was recently full. The broker still serves consumers.
+    kLowOnSpace,
+    // The disk hangs, or no follower can reach the broker.
+    kUnresponsive,
+  };
+
+  Condition ConditionOf(BrokerId broker, const Partition& partition) const;
+  // Returns true if the partition has other active replicas, and none of them can reach `broker`.
+  bool IsUnreachable(BrokerId broker, const Partition& partition) const;
   bool IsEligible(BrokerId broker) const;
   bool IsUncleanAllowed(const PartitionId& id) const;
   size_t MinimumOf(const PartitionId& id) const;
   Partition& Edit(const PartitionId& id);
-  // Returns the first eligible member of the ISR in assignment order, or else of the ELR. Returns a
-  // broker whose disk hangs only if there is no other candidate.
+  // Returns the first eligible member of the ISR in assignment order, or else of the ELR. Among
+  // these, only the brokers in the best Condition count.
   std::optional<BrokerId> CleanCandidate(const Partition& partition) const;
   // Returns the replica with the greatest log end among those that stopped uncleanly. Returns
   // nullopt until all of them are back, and while ISR or ELR has a member.

@@ -67,12 +67,12 @@ class LeadershipPlanTest : public ::testing::Test {
     end->set_topic_id(topic_.ToBytes());
     end->set_last_epoch(last_epoch);
     end->set_log_end_offset(log_end);
-    reports_.Update(BrokerId(broker), heartbeat);
+    reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
   }
   void ReportHangingDisk(int broker, bool hangs) {
     v1::BrokerHeartbeat heartbeat;
     heartbeat.set_disk_hangs(hangs);
-    reports_.Update(BrokerId(broker), heartbeat);
+    reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
   }
   void ReportDamaged(int broker, bool open) {
     v1::BrokerHeartbeat heartbeat;
@@ -80,7 +80,7 @@ class LeadershipPlanTest : public ::testing::Test {
     damaged->set_topic_id(topic_.ToBytes());
     damaged->set_what("00.log, offsets 7 to 9");
     damaged->set_open(open);
-    reports_.Update(BrokerId(broker), heartbeat);
+    reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
   }
   // Fences the brokers one after another. Each plan is based on the result of the previous one.
   void FenceInTurn(const std::vector<int>& brokers) {
@@ -482,7 +482,7 @@ TEST_F(LeadershipPlanTest, TheLastReplicaLeadsAgainOnceItsLogIsRepaired) {
     damaged->set_topic_id(topic_.ToBytes());
     damaged->set_partition(index);
     damaged->set_what("a segment is missing");
-    reports_.Update(BrokerId(1), heartbeat);
+    reports_.Update(BrokerId(1), heartbeat, MonotonicTime());
     LeadershipPlan plan(image_, reports_);
     plan.RemoveDamagedReplicas(BrokerId(1));
     ApplyPlan(plan, {});
@@ -502,7 +502,7 @@ TEST_F(LeadershipPlanTest, TheLastReplicaLeadsAgainOnceItsLogIsRepaired) {
     end->set_topic_id(topic_.ToBytes());
     end->set_partition(index);
     end->set_log_end_offset(100);
-    reports_.Update(BrokerId(1), heartbeat);
+    reports_.Update(BrokerId(1), heartbeat, MonotonicTime());
     LeadershipPlan repaired(image_, reports_);
     repaired.ElectIfLeaderless(Id(index));
     EXPECT_EQ(After(repaired, index).leader, BrokerId(1));
@@ -540,7 +540,7 @@ TEST_F(LeadershipPlanTest, AReadableDamagedReplicaStaysIfNoOtherCouldLead) {
   again.RemoveDamagedReplicas(BrokerId(1));
   EXPECT_EQ(After(again), Now()) << "a repeated report must change nothing";
   // Retention has deleted the damaged records.
-  reports_.Update(BrokerId(1), v1::BrokerHeartbeat());
+  reports_.Update(BrokerId(1), v1::BrokerHeartbeat(), MonotonicTime());
   LeadershipPlan removed(image_, reports_);
   removed.RemoveDamagedReplicas(BrokerId(1));
   EXPECT_EQ(After(removed).note, "");
@@ -566,7 +566,7 @@ TEST_F(LeadershipPlanTest, ABrokerWhoseDiskHangsLeadsOnlyIfNobodyElseCan) {
   Add(alone);
   ReportHangingDisk(1, true);
   LeadershipPlan plan(image_, reports_);
-  plan.MoveLeadersFromHangingDisk(BrokerId(1));
+  plan.MoveLeadersIfImpaired(BrokerId(1));
   EXPECT_EQ(After(plan, 0).leader, BrokerId(2));
   EXPECT_EQ(After(plan, 0).isr, Ids({1, 2, 3}));
   EXPECT_EQ(After(plan, 1), Now(1));
@@ -575,8 +575,31 @@ TEST_F(LeadershipPlanTest, ABrokerWhoseDiskHangsLeadsOnlyIfNobodyElseCan) {
   ReportHangingDisk(2, true);
   ReportHangingDisk(3, true);
   LeadershipPlan unchanged(image_, reports_);
-  unchanged.MoveLeadersFromHangingDisk(BrokerId(1));
+  unchanged.MoveLeadersIfImpaired(BrokerId(1));
   EXPECT_EQ(After(unchanged, 0), Now(0));
+}
+
+TEST_F(LeadershipPlanTest, ALeaderStaysAsLongAsOneFollowerCanReachIt) {
+  Add(PartitionOn({1, 2, 3}));
+  v1::BrokerHeartbeat heartbeat;
+  heartbeat.add_unreachable_brokers(1);
+  for (const int follower : {2, 3}) {
+    reports_.Update(BrokerId(follower), heartbeat, MonotonicTime());
+    LeadershipPlan plan(image_, reports_);
+    plan.MoveLeadersIfImpaired(BrokerId(1));
+    EXPECT_EQ(After(plan).leader, BrokerId(follower == 2 ? 1 : 2));
+  }
+}
+
+TEST_F(LeadershipPlanTest, AFullDiskIsBetterThanAHangingOne) {
+  Add(PartitionOn({1, 2}));
+  ReportHangingDisk(1, true);
+  v1::BrokerHeartbeat heartbeat;
+  heartbeat.set_disk_full(true);
+  reports_.Update(BrokerId(2), heartbeat, MonotonicTime());
+  LeadershipPlan plan(image_, reports_);
+  plan.MoveLeadersIfImpaired(BrokerId(1));
+  EXPECT_EQ(After(plan).leader, BrokerId(2));
 }
 
 TEST_F(LeadershipPlanTest, ThePreferredReplicaDoesNotLeadWhileItsDiskHangs) {

@@ -1,5 +1,6 @@
 #include "controller/core/replica_reports.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -29,7 +30,8 @@ std::optional<PartitionId> IdOf(const Report& report) {
 
 }  // namespace
 
-bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat) {
+bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
+                            MonotonicTime now) {
   BrokerReports reported;
   for (const v1::DamagedReplica& damaged : heartbeat.damaged()) {
     if (const auto id = IdOf(damaged)) {
@@ -42,8 +44,15 @@ bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbea
     }
   }
   reported.disk_hangs = heartbeat.disk_hangs();
-  if (reported.damages.empty() && reported.ends.empty() && !reported.disk_hangs) {
-    return brokers_.erase(broker) > 0;
+  reported.full_disk = FullDiskOf(broker);
+  reported.full_disk.Update(heartbeat.disk_full(), now);
+  for (const int32_t id : heartbeat.unreachable_brokers()) reported.unreachable.emplace(id);
+  if (reported.damages.empty() && reported.ends.empty() && !reported.disk_hangs &&
+      !reported.full_disk.WasRecentlyFull() && reported.unreachable.empty()) {
+    return brokers_.erase(broker) > 0 ||
+           std::any_of(brokers_.begin(), brokers_.end(), [broker](const auto& other) {
+             return other.second.unreachable.contains(broker);
+           });
   }
   brokers_[broker] = std::move(reported);
   return true;
@@ -68,6 +77,16 @@ bool ReplicaReports::IsDamaged(BrokerId broker, const PartitionId& id) const {
 bool ReplicaReports::HasHangingDisk(BrokerId broker) const {
   const auto found = brokers_.find(broker);
   return found != brokers_.end() && found->second.disk_hangs;
+}
+
+FullDiskTimer ReplicaReports::FullDiskOf(BrokerId broker) const {
+  const auto found = brokers_.find(broker);
+  return found == brokers_.end() ? FullDiskTimer() : found->second.full_disk;
+}
+
+bool ReplicaReports::CannotReach(BrokerId follower, BrokerId leader) const {
+  const auto found = brokers_.find(follower);
+  return found != brokers_.end() && found->second.unreachable.contains(leader);
 }
 
 std::optional<ReplicaEnd> ReplicaReports::EndOf(BrokerId broker, const PartitionId& id) const {

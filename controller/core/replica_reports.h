@@ -4,11 +4,14 @@
 #include <compare>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
+#include "common/types/time.h"
 #include "conclave/v1/controller.pb.h"
+#include "controller/core/full_disk_timer.h"
 
 namespace conclave::controller {
 
@@ -35,8 +38,9 @@ class ReplicaReports {
   using Ends = std::map<PartitionId, ReplicaEnd>;
 
   // Replaces the broker's earlier reports with those in the heartbeat. Returns true if there are
-  // any now or were any before, so that the caller has to act on them.
-  bool Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat);
+  // any now or were any before, or if another broker cannot reach this one. The caller then has to
+  // act on the reports.
+  bool Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat, MonotonicTime now);
   // Removes the reports of a broker whose session has ended.
   void Forget(BrokerId broker) { brokers_.erase(broker); }
   void Clear() { brokers_.clear(); }
@@ -46,6 +50,9 @@ class ReplicaReports {
   bool IsDamaged(BrokerId broker, const PartitionId& id) const;
   // Returns true if the broker's disk hangs or has recently hung.
   bool HasHangingDisk(BrokerId broker) const;
+  FullDiskTimer FullDiskOf(BrokerId broker) const;
+  // Returns true if `follower` reports that it cannot reach `leader`.
+  bool CannotReach(BrokerId follower, BrokerId leader) const;
   // Returns nullopt if the broker has not reported the end of this replica.
   std::optional<ReplicaEnd> EndOf(BrokerId broker, const PartitionId& id) const;
 
@@ -54,6 +61,8 @@ class ReplicaReports {
     Damages damages;
     Ends ends;
     bool disk_hangs = false;
+    FullDiskTimer full_disk;
+    std::set<BrokerId> unreachable;
   };
   // The reports of each broker. Brokers that have reported nothing have no entry.
   std::map<BrokerId, BrokerReports> brokers_;

@@ -24,7 +24,9 @@ inline constexpr int kFirstBroker = ControlPlane::kControllers;
 class Scenario : public testing::TestWithParam<int> {
  protected:
   explicit Scenario(int brokers = 3, bool has_journal = true)
-      : cluster_(static_cast<uint64_t>(GetParam()), OptionsOf(brokers, has_journal)) {}
+      : Scenario(OptionsOf(brokers, has_journal)) {}
+  explicit Scenario(const ControlPlane::Options& options)
+      : cluster_(static_cast<uint64_t>(GetParam()), options) {}
 
   ~Scenario() override { EXPECT_EQ(cluster_.violation(), ""); }
 

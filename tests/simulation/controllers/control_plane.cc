@@ -54,6 +54,7 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.replica_lag_time_max = Duration::Seconds(10);
   config.file_delete_delay = Duration::Seconds(60);
   config.retention_check_interval = options.retention_check_interval;
+  config.free_bytes_min = options.free_bytes_min;
   config.tail_bytes = options.tail_bytes;
   for (int i = 0; i < ControlPlane::kControllers; ++i) config.controllers.push_back(EndpointOf(i));
   return config;
@@ -230,7 +231,9 @@ void ControlPlane::StartBroker(int node) {
   MethodTable methods;
   h.broker->AddMethods(methods);
   h.server = *h.transport->Listen(ToString(EndpointOf(node)), methods.ServerMethods());
-  h.executor->Post([raw = h.broker.get(), node] { raw->Start(ToString(EndpointOf(node))); });
+  Endpoint advertised = EndpointOf(node);
+  if (node == options_.broker_with_wrong_address) ++advertised.port;
+  h.executor->Post([raw = h.broker.get(), advertised] { raw->Start(ToString(advertised)); });
 }
 
 void ControlPlane::SetReplicaObserver(std::function<void(int, const broker::Replica&)> observer) {

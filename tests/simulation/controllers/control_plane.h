@@ -56,6 +56,10 @@ class ControlPlane {
     size_t tail_bytes = 512;
     // The smallest size of a broker's journal files. Small files are reused often. 0: no journal.
     uint64_t journal_file_bytes = 32 << 10;
+    // Brokers refuse records while their disks have fewer free bytes.
+    uint64_t free_bytes_min = 0;
+    // This broker advertises an address at which nobody listens. -1: no broker does.
+    int broker_with_wrong_address = -1;
     // The output for a readable trace, or null. Must outlive this object.
     std::ostream* text = nullptr;
   };

@@ -1,0 +1,109 @@
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <limits>
+#include <vector>
+
+#include "tests/simulation/cluster/scenario.h"
+
+namespace conclave::cluster_sim {
+namespace {
+
+constexpr int kPartitions = 3;
+constexpr uint64_t kReserve = 1 << 20;
+
+// A broker keeps its session but cannot serve as a leader. The controller balances the leaders
+// every few seconds, and each broker is the preferred leader of one partition.
+class ImpairedLeaderScenario : public Scenario {
+ protected:
+  explicit ImpairedLeaderScenario(int wrong_address = -1) : Scenario(OptionsWith(wrong_address)) {}
+
+  static ControlPlane::Options OptionsWith(int wrong_address) {
+    ControlPlane::Options options = OptionsOf(3, /*has_journal=*/true);
+    options.leader_balance_interval = Duration::Seconds(3);
+    options.free_bytes_min = kReserve;
+    options.broker_with_wrong_address = wrong_address;
+    return options;
+  }
+
+  void SetUp() override { ASSERT_EQ(cluster_.CreateTopic("t", kPartitions, 3), ""); }
+
+  void FillDisk(int broker) {
+    plane().DiskOf(broker).SetCapacity(plane().DiskOf(broker).used_bytes() + kReserve / 2);
+  }
+  void FreeDisk(int broker) {
+    plane().DiskOf(broker).SetCapacity(std::numeric_limits<uint64_t>::max());
+  }
+
+  bool OthersLeadEverything(int broker) {
+    for (int i = 0; i < kPartitions; ++i) {
+      const int leader = cluster_.LeaderOf("t", i);
+      if (leader < 0 || leader == broker) return false;
+    }
+    return true;
+  }
+
+  std::vector<LeaderEpoch> Epochs() {
+    std::vector<LeaderEpoch> epochs;
+    for (int i = 0; i < kPartitions; ++i) {
+      epochs.push_back(
+          plane().ImageOf(kFirstBroker).FindPartition(cluster_.IdOf("t", i))->leader_epoch);
+    }
+    return epochs;
+  }
+
+  void ExpectNoElectionFor(Duration duration) {
+    const auto before = Epochs();
+    cluster_.RunFor(duration);
+    EXPECT_EQ(Epochs(), before);
+  }
+};
+
+TEST_P(ImpairedLeaderScenario, ABrokerWithAFullDiskLeadsNothingUntilItHasHadSpaceForAMinute) {
+  const int full = cluster_.LeaderOf("t", 0);
+  SendAndWait(full, "before");
+  FillDisk(full);
+  ASSERT_TRUE(cluster_.RunUntil(Duration::Seconds(10), [&] { return OthersLeadEverything(full); }));
+  SendAndWait(cluster_.LeaderOf("t", 0), "meanwhile");
+  EXPECT_EQ(acknowledged_.size(), 2u);
+  ExpectNoElectionFor(Duration::Seconds(90));
+  FreeDisk(full);
+  ExpectNoElectionFor(Duration::Seconds(55));
+  EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == full; }));
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(ImpairedLeaderScenario, NoLeadershipMovesIfAllDisksAreFull) {
+  cluster_.RunFor(Duration::Seconds(10));
+  for (int broker = kFirstBroker; broker < plane().nodes(); ++broker) {
+    FillDisk(broker);
+    ExpectNoElectionFor(Duration::Seconds(1));
+  }
+  ExpectNoElectionFor(Duration::Seconds(90));
+  for (int broker = kFirstBroker; broker < plane().nodes(); ++broker) {
+    FreeDisk(broker);
+    ExpectNoElectionFor(Duration::Seconds(1));
+  }
+  ExpectNoElectionFor(Duration::Seconds(90));
+  ExpectWholeAndNothingLost();
+}
+
+class WrongAddressScenario : public ImpairedLeaderScenario {
+ protected:
+  WrongAddressScenario() : ImpairedLeaderScenario(kFirstBroker) {}
+};
+
+// The broker can follow and therefore stays in the ISR, but balancing must not elect it.
+TEST_P(WrongAddressScenario, ABrokerThatNoFollowerCanReachLeadsNothing) {
+  ASSERT_TRUE(
+      cluster_.RunUntil(Duration::Seconds(10), [&] { return OthersLeadEverything(kFirstBroker); }));
+  cluster_.RunFor(Duration::Seconds(2));
+  ExpectNoElectionFor(Duration::Seconds(180));
+  ExpectWholeAndNothingLost();
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, ImpairedLeaderScenario, testing::Range(1, 6));
+INSTANTIATE_TEST_SUITE_P(Seeds, WrongAddressScenario, testing::Range(1, 6));
+
+}  // namespace
+}  // namespace conclave::cluster_sim
