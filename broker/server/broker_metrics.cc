@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -58,44 +57,30 @@ constexpr const Metric* kAll[] = {&kActive,      &kIndex,      &kFreeBytes,     
 // One task for so many replicas takes a fraction of a millisecond.
 constexpr size_t kReplicasPerTask = 200;
 
-struct TopicValues {
-  double log_bytes = 0;
-  double received_bytes = 0;
-  double received_records = 0;
-  double sent_bytes = 0;
-};
-
-void AddTo(TopicValues& sum, const TopicValues& values) {
-  sum.log_bytes += values.log_bytes;
-  sum.received_bytes += values.received_bytes;
-  sum.received_records += values.received_records;
-  sum.sent_bytes += values.sent_bytes;
-}
-
-void AddTopic(const std::string& topic, const TopicValues& values, MetricSamples& samples) {
+void AddTopic(const std::string& topic, const TopicSeries::Values& values, MetricSamples& samples) {
   samples.Add(kLogBytes, values.log_bytes, {{"topic", topic}});
   samples.Add(kReceivedBytes, values.received_bytes, {{"topic", topic}});
   samples.Add(kReceivedRecords, values.received_records, {{"topic", topic}});
   samples.Add(kSentBytes, values.sent_bytes, {{"topic", topic}});
 }
 
-// Adds the first kMaxTopicSeries topics by name, so that a topic usually keeps its series, and the
-// sum of the others.
-void AddTopics(const std::map<std::string, TopicValues>& topics, MetricSamples& samples) {
-  size_t count = 0;
-  TopicValues others;
-  for (const auto& [topic, values] : topics) {
-    if (++count <= kMaxTopicSeries) {
-      AddTopic(topic, values, samples);
-    } else {
-      AddTo(others, values);
-    }
+// Reads the counters and updates `series` in one task, so that concurrent scrapes cannot apply
+// their values out of order.
+void AddTopics(ReplicaSet& replicas, TopicSeries::ByTopic topics, TopicSeries& series,
+               MetricSamples& samples) {
+  for (const auto& [topic, traffic] : replicas.traffic().All()) {
+    TopicSeries::Values& values = topics[topic];
+    values.received_bytes = static_cast<double>(traffic->received_bytes);
+    values.received_records = static_cast<double>(traffic->received_records);
+    values.sent_bytes = static_cast<double>(traffic->sent_bytes);
   }
-  if (count > kMaxTopicSeries) AddTopic("(other)", others, samples);
+  for (const auto& [topic, values] : series.Update(std::move(topics))) {
+    AddTopic(topic, values, samples);
+  }
 }
 
 struct PartitionSums {
-  std::map<std::string, TopicValues> topics;
+  TopicSeries::ByTopic topics;
   double replicas = 0;
   double led = 0;
   double uncommitted = 0;
@@ -125,26 +110,22 @@ void AddPartitions(const ReplicaSet& replicas, Executor& executor, const Partiti
 
 }  // namespace
 
-void AddBrokerMetrics(ReplicaSet& replicas, Executor& executor, MetricSamples& samples,
-                      std::function<void()> done) {
+void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
+                      MetricSamples& samples, std::function<void()> done) {
   samples.Add(kFreeBytes, static_cast<double>(replicas.space().free_bytes()));
   samples.Add(kFull, replicas.space().Check().ok() ? 0 : 1);
   samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
   samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   const auto sums = std::make_shared<PartitionSums>();
-  for (const auto& [topic, traffic] : replicas.traffic().All()) {
-    sums->topics[topic] = {0, static_cast<double>(traffic->received_bytes),
-                           static_cast<double>(traffic->received_records),
-                           static_cast<double>(traffic->sent_bytes)};
-  }
-  AddPartitions(replicas, executor, PartitionId(), sums, [&samples, sums, done = std::move(done)] {
-    samples.Add(kReplicas, sums->replicas);
-    samples.Add(kLed, sums->led);
-    samples.Add(kUncommitted, sums->uncommitted);
-    AddTopics(sums->topics, samples);
-    done();
-  });
+  AddPartitions(replicas, executor, PartitionId(), sums,
+                [&replicas, &series, &samples, sums, done = std::move(done)] {
+                  samples.Add(kReplicas, sums->replicas);
+                  samples.Add(kLed, sums->led);
+                  samples.Add(kUncommitted, sums->uncommitted);
+                  AddTopics(replicas, std::move(sums->topics), series, samples);
+                  done();
+                });
 }
 
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {

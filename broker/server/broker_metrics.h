@@ -5,6 +5,7 @@
 #include <span>
 
 #include "broker/partition/replica_set.h"
+#include "broker/server/topic_series.h"
 #include "common/executor/executor.h"
 #include "common/metrics/metric_samples.h"
 #include "common/types/ids.h"
@@ -16,8 +17,8 @@ inline constexpr size_t kMaxTopicSeries = 1000;
 
 // Adds the metrics of the broker's partitions and disk. Must be called on `executor`, the executor
 // of the partitions. `done` is called there, too; the references must stay valid until then.
-void AddBrokerMetrics(ReplicaSet& replicas, Executor& executor, MetricSamples& samples,
-                      std::function<void()> done);
+void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
+                      MetricSamples& samples, std::function<void()> done);
 
 // Adds the metrics of the broker's session with the active controller.
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples);

@@ -10,6 +10,7 @@
 #include "broker/partition/sync_pool.h"
 #include "broker/server/broker_metrics.h"
 #include "broker/server/broker_node.h"
+#include "broker/server/topic_series.h"
 #include "common/clock/system_clock.h"
 #include "common/config/broker_config.h"
 #include "common/error/error.h"
@@ -58,10 +59,11 @@ void CloseLogs(BrokerNode& node) {
 
 Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const PosixFileSystem& fs,
                         Executor& executor, Executor& partitions) {
+  const auto series = std::make_shared<TopicSeries>(kMaxTopicSeries);
   return {{{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
            {partitions, [](MetricSamples&) {},
-            [&node, &partitions](MetricSamples& samples, std::function<void()> done) {
-              AddBrokerMetrics(node.replicas(), partitions, samples,
+            [&node, &partitions, series](MetricSamples& samples, std::function<void()> done) {
+              AddBrokerMetrics(node.replicas(), *series, partitions, samples,
                                [&node, &samples, done = std::move(done)] {
                                  node.AddGroupMetrics(samples, done);
                                });
