@@ -2,16 +2,20 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "broker/partition/replica.h"
+#include "common/metrics/node_metrics.h"
 
 namespace conclave::broker {
 namespace {
 
+constexpr Metric kTotalBytes{"conclave_disk_total_bytes", MetricType::kGauge,
+                             "The size of the disk of the data directory, in bytes."};
 constexpr Metric kFreeBytes{"conclave_disk_free_bytes", MetricType::kGauge,
                             "The free bytes on the disk of the data directory."};
 constexpr Metric kFull{"conclave_disk_full", MetricType::kGauge,
@@ -33,6 +37,10 @@ constexpr Metric kUncommitted{
     "conclave_uncommitted_records", MetricType::kGauge,
     "The number of records in partitions that the broker leads that not all in-sync replicas have "
     "yet. It grows if the followers do not keep up."};
+constexpr Metric kReplicationLag{
+    "conclave_replication_lag_records", MetricType::kGauge,
+    "The number of records that connected followers still have to copy from this broker, including "
+    "followers that are not in sync."};
 constexpr Metric kLogBytes{"conclave_log_size_bytes", MetricType::kGauge,
                            "The size of the broker's replicas in bytes, by topic."};
 constexpr Metric kReceivedBytes{
@@ -45,14 +53,11 @@ constexpr Metric kSentBytes{"conclave_sent_bytes_total", MetricType::kCounter,
 
 constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
-constexpr Metric kIndex{"conclave_metadata_index", MetricType::kGauge,
-                        "The index of the last metadata change that the node has applied. A node "
-                        "with a lower value than the others is behind."};
 
-constexpr const Metric* kAll[] = {&kActive,      &kIndex,      &kFreeBytes,     &kFull,
-                                  &kHangs,       &kReplicas,   &kLed,           &kDamaged,
-                                  &kUnreachable, &kLogBytes,   &kReceivedBytes, &kReceivedRecords,
-                                  &kSentBytes,   &kUncommitted};
+constexpr const Metric* kAll[] = {&kActive,      &kTotalBytes,  &kFreeBytes,     &kFull,
+                                  &kHangs,       &kReplicas,    &kLed,           &kDamaged,
+                                  &kUnreachable, &kLogBytes,    &kReceivedBytes, &kReceivedRecords,
+                                  &kSentBytes,   &kUncommitted, &kReplicationLag};
 
 // One task for so many replicas takes a fraction of a millisecond.
 constexpr size_t kReplicasPerTask = 200;
@@ -84,9 +89,10 @@ struct PartitionSums {
   double replicas = 0;
   double led = 0;
   double uncommitted = 0;
+  double replication_lag = 0;
 };
 
-void AddReplica(const Replica& replica, PartitionSums& sums) {
+void AddReplica(const Replica& replica, const MetadataImage& image, PartitionSums& sums) {
   ++sums.replicas;
   sums.topics[replica.identity().topic].log_bytes +=
       static_cast<double>(replica.log().size_bytes());
@@ -94,6 +100,13 @@ void AddReplica(const Replica& replica, PartitionSums& sums) {
   ++sums.led;
   sums.uncommitted +=
       static_cast<double>(replica.log().log_end().value() - replica.high_watermark().value());
+  const Partition* partition = image.FindPartition(replica.id());
+  if (partition == nullptr) return;
+  for (const PartitionReplica& follower : partition->replicas) {
+    if (const auto feed = replica.leader()->FeedOf(follower.broker)) {
+      sums.replication_lag += static_cast<double>(replica.log().log_end() - feed->acknowledged);
+    }
+  }
 }
 
 // Adds all replicas after `after`, in several tasks, so that requests do not wait for thousands of
@@ -101,7 +114,8 @@ void AddReplica(const Replica& replica, PartitionSums& sums) {
 void AddPartitions(const ReplicaSet& replicas, Executor& executor, const PartitionId& after,
                    const std::shared_ptr<PartitionSums>& sums, std::function<void()> done) {
   const auto last = replicas.partitions().VisitSome(
-      after, kReplicasPerTask, [&sums](const Replica& replica) { AddReplica(replica, *sums); });
+      after, kReplicasPerTask,
+      [&](const Replica& replica) { AddReplica(replica, replicas.image(), *sums); });
   if (!last) return done();
   executor.Post([&replicas, &executor, last = *last, sums, done = std::move(done)] {
     AddPartitions(replicas, executor, last, sums, done);
@@ -123,14 +137,21 @@ void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& execu
                   samples.Add(kReplicas, sums->replicas);
                   samples.Add(kLed, sums->led);
                   samples.Add(kUncommitted, sums->uncommitted);
+                  samples.Add(kReplicationLag, sums->replication_lag);
                   AddTopics(replicas, std::move(sums->topics), series, samples);
                   done();
                 });
 }
 
+void AddDiskSize(const std::string& data_dir, MetricSamples& samples) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(data_dir, error);
+  if (!error) samples.Add(kTotalBytes, static_cast<double>(space.capacity));
+}
+
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {
   samples.Add(kActive, is_active ? 1 : 0);
-  samples.Add(kIndex, static_cast<double>(metadata_index.value()));
+  AddMetadataIndex(metadata_index, samples);
 }
 
 std::span<const Metric* const> BrokerMetrics() { return kAll; }

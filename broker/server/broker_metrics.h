@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <span>
+#include <string>
 
 #include "broker/partition/replica_set.h"
 #include "broker/server/topic_series.h"
@@ -19,6 +20,9 @@ inline constexpr size_t kMaxTopicSeries = 1000;
 // of the partitions. `done` is called there, too; the references must stay valid until then.
 void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
                       MetricSamples& samples, std::function<void()> done);
+
+// Adds the size of the disk that contains `data_dir`. Thread-safe.
+void AddDiskSize(const std::string& data_dir, MetricSamples& samples);
 
 // Adds the metrics of the broker's session with the active controller.
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples);

@@ -18,6 +18,7 @@
 #include "common/fs/posix_file_system.h"
 #include "common/identity/identity.h"
 #include "common/metrics/monitoring.h"
+#include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
 #include "common/process/process.h"
 #include "common/process/server_main.h"
@@ -58,18 +59,20 @@ void CloseLogs(BrokerNode& node) {
 }
 
 Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const PosixFileSystem& fs,
+                        const std::string& data_dir, const std::string& listener,
                         Executor& executor, Executor& partitions) {
   const auto series = std::make_shared<TopicSeries>(kMaxTopicSeries);
   return {{{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
-           {partitions, [](MetricSamples&) {},
+           {partitions, [data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); },
             [&node, &partitions, series](MetricSamples& samples, std::function<void()> done) {
               AddBrokerMetrics(node.replicas(), *series, partitions, samples,
                                [&node, &samples, done = std::move(done)] {
                                  node.AddGroupMetrics(samples, done);
                                });
             }}},
-          [&methods, &fs](MetricSamples& samples) {
+          [&methods, &fs, listener](MetricSamples& samples) {
             AddProcessMetrics(samples);
+            AddNodeMetrics(listener, samples);
             AddSyncMetrics("partition", fs.sync_durations(), samples);
             AddRequestMetrics(methods, samples);
           },
@@ -112,7 +115,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   if (!server.ok()) return server.status();
   health = server->get();
   health->SetServing(false);
-  const Monitoring monitoring = MonitoringOf(node, methods, fs, executor, partitions);
+  const Monitoring monitoring = MonitoringOf(node, methods, fs, config->data_dir,
+                                             (*server)->endpoint(), executor, partitions);
   auto http = ServeMonitoring(config->http_listener, config->requires_http, monitoring);
   if (!http.ok()) return http.status();
   const std::string endpoint = AdvertisedEndpoint(config->advertised_listener, **server);

@@ -3,6 +3,7 @@
 #include <map>
 #include <string>
 
+#include "common/metrics/node_metrics.h"
 #include "controller/core/health.h"
 
 namespace conclave::controller {
@@ -11,9 +12,6 @@ namespace {
 constexpr Metric kActive{
     "conclave_controller_active", MetricType::kGauge,
     "1 if this is the active controller. The sum over all controllers must be 1."};
-constexpr Metric kIndex{"conclave_metadata_index", MetricType::kGauge,
-                        "The index of the last metadata change that the node has applied. A node "
-                        "with a lower value than the others is behind."};
 constexpr Metric kBrokers{"conclave_brokers", MetricType::kGauge,
                           "The number of brokers by state: active, fenced or stopping."};
 constexpr Metric kTopics{"conclave_topics", MetricType::kGauge, "The number of topics."};
@@ -34,11 +32,12 @@ constexpr Metric kUnderReplicated{
     "under their minimum."};
 constexpr Metric kElections{"conclave_leader_elections_total", MetricType::kCounter,
                             "The number of elections of partition leaders while this controller "
-                            "was active, by kind. An unclean election may lose records."};
+                            "was active, by kind: clean, preferred (from another leader to the "
+                            "preferred replica) or unclean. An unclean election may lose records."};
 
-constexpr const Metric* kAll[] = {&kActive,          &kIndex,    &kBrokers,      &kTopics,
-                                  &kPartitions,      &kOffline,  &kUnderMinimum, &kAtMinimum,
-                                  &kUnderReplicated, &kElections};
+constexpr const Metric* kAll[] = {&kActive,     &kBrokers,         &kTopics,
+                                  &kPartitions, &kOffline,         &kUnderMinimum,
+                                  &kAtMinimum,  &kUnderReplicated, &kElections};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -72,7 +71,14 @@ void ElectionCounter::Count(const MetadataImage& before, const v1::MetadataBatch
     // The first leader of a new partition is not elected.
     if (partition == nullptr || partition->leader_epoch.value() == record.leader_epoch()) return;
     // Only an unclean election leaves a note for operators although there is a leader.
-    ++(record.note().empty() ? clean_ : unclean_);
+    if (!record.note().empty()) {
+      ++unclean_;
+      return;
+    }
+    const bool moves_back = partition->leader != kNoBroker &&
+                            partition->leader.value() != record.leader() &&
+                            partition->replicas.front().broker.value() == record.leader();
+    ++(moves_back ? preferred_ : clean_);
   };
   for (const v1::MetadataRecord& record : batch.records()) {
     if (record.has_partition()) count(record.partition());
@@ -83,8 +89,9 @@ void ElectionCounter::Count(const MetadataImage& before, const v1::MetadataBatch
 void AddControllerMetrics(const MetadataImage& image, bool is_active,
                           const ElectionCounter& elections, MetricSamples& samples) {
   samples.Add(kActive, is_active ? 1 : 0);
-  samples.Add(kIndex, static_cast<double>(image.position().index.value()));
+  AddMetadataIndex(image.position().index, samples);
   samples.Add(kElections, static_cast<double>(elections.clean()), {{"kind", "clean"}});
+  samples.Add(kElections, static_cast<double>(elections.preferred()), {{"kind", "preferred"}});
   samples.Add(kElections, static_cast<double>(elections.unclean()), {{"kind", "unclean"}});
   if (!is_active) return;
   samples.Add(kTopics, static_cast<double>(image.topics().size()));

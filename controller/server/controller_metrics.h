@@ -17,10 +17,12 @@ class ElectionCounter {
   void Count(const MetadataImage& before, const v1::MetadataBatch& batch);
 
   uint64_t clean() const { return clean_; }
+  uint64_t preferred() const { return preferred_; }
   uint64_t unclean() const { return unclean_; }
 
  private:
   uint64_t clean_ = 0;
+  uint64_t preferred_ = 0;
   uint64_t unclean_ = 0;
 };
 

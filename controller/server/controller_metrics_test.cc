@@ -56,6 +56,8 @@ TEST_F(ControllerMetricsTest, CountsElectionsByKind) {
   EXPECT_EQ(elections_.clean(), 0u) << "a new partition was not elected";
   Elect(2, "");
   Elect(3, "possible loss of acknowledged records");
+  Elect(1, "");
+  EXPECT_EQ(elections_.preferred(), 1u);
   EXPECT_EQ(elections_.clean(), 1u);
   EXPECT_EQ(elections_.unclean(), 1u);
 }

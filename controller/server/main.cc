@@ -12,6 +12,7 @@
 #include "common/fs/posix_file_system.h"
 #include "common/identity/identity.h"
 #include "common/metrics/monitoring.h"
+#include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
 #include "common/process/process.h"
 #include "common/process/server_main.h"
@@ -82,8 +83,9 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   const Monitoring monitoring(
       {{executor, [&node](MetricSamples& samples) { (*node)->AddMetrics(samples); }},
        {storage_executor, [](MetricSamples&) {}}},
-      [&methods, log](MetricSamples& samples) {
+      [&methods, log, listener = (*server)->endpoint()](MetricSamples& samples) {
         AddProcessMetrics(samples);
+        AddNodeMetrics(listener, samples);
         AddSyncMetrics("raft", log->sync_durations(), samples);
         AddRequestMetrics(methods, samples);
       },

@@ -2,12 +2,14 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <set>
 #include <sstream>
 #include <string>
 
 #include "broker/server/broker_metrics.h"
 #include "broker/server/group_lag.h"
 #include "common/metrics/metric_samples.h"
+#include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
 #include "common/rpc/request_metrics.h"
 #include "controller/server/controller_metrics.h"
@@ -26,13 +28,18 @@ std::string Table(std::span<const Metric* const> metrics) {
   return table;
 }
 
-TEST(MetricsDocTest, ListsEveryMetric) {
+TEST(MetricsDocTest, ListsEveryMetricOnce) {
   std::ifstream file("docs/metrics.md");
   std::stringstream text;
   text << file.rdbuf();
   ASSERT_FALSE(text.str().empty());
-  for (const auto metrics : {RequestMetrics(), broker::BrokerMetrics(), broker::GroupMetrics(),
-                             controller::ControllerMetrics(), ProcessMetrics()}) {
+  std::set<std::string> names;
+  for (const auto metrics :
+       {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::GroupMetrics(),
+        controller::ControllerMetrics(), ProcessMetrics()}) {
+    for (const Metric* metric : metrics) {
+      EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
+    }
     const std::string table = Table(metrics);
     EXPECT_NE(text.str().find(table), std::string::npos) << "docs/metrics.md lacks this table:\n\n"
                                                          << table;

@@ -146,6 +146,19 @@ class HealthTest(unittest.TestCase):
         self.assertEqual(active["conclave_brokers", (("state", "active"),)], 3)
         self.assertGreater(active["conclave_sync_duration_seconds_count", (("log", "raft"),)], 0)
 
+    def test_nodes_export_their_version_connections_and_disk_size(self):
+        version = (("version", run(CONCLAVE, "--version").stdout.split()[1]),)
+        self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)
+        for name in ("broker-1", "controller-1"):
+            address = self.http(name)
+            self.assertEqual(metrics(address)["conclave_build_info", version], 1)
+            wait_until(lambda: metrics(address)["conclave_metadata_index", ()] > 0, "metadata")
+            wait_until(lambda: metrics(address)["conclave_connections", ()] > 0, "a connection")
+        broker = metrics(self.http("broker-1"))
+        self.assertEqual(broker["conclave_disk_total_bytes", ()],
+                         shutil.disk_usage(self.cluster.dir).total)
+        self.assertEqual(broker["conclave_replication_lag_records", ()], 0)
+
     def test_group_list_shows_the_other_groups_while_a_broker_does_not_answer(self):
         self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
         self.cluster.must("offsets", "set", "g", "t", "--to", "beginning")

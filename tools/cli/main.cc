@@ -1,15 +1,12 @@
 // The program conclave: administers clusters, produces and consumes records, and runs a whole
 // cluster on this machine.
+#include <string>
+
+#include "common/process/version.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
 #include "tools/cli/stop_signal.h"
 #include "tools/cli/warnings.h"
-
-namespace {
-
-constexpr char kVersion[] = "conclave 0.1.0 (unreleased)";
-
-}  // namespace
 
 int main(int argc, char** argv) {
   using namespace conclave::tools;
@@ -23,7 +20,7 @@ int main(int argc, char** argv) {
       "'produce' exits with 1 if any record fails, whatever the reason. If a signal stops a "
       "command before it is complete, a shell shows 128 plus the number of the "
       "signal.",
-      kVersion);
+      std::string("conclave ") + conclave::kProgramVersion + " (unreleased)");
   Command& root = line.root();
   Globals globals;
   root.AddOption("--bootstrap", globals.bootstrap,

@@ -1,0 +1,66 @@
+#include "common/metrics/node_metrics.h"
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+
+#include "common/config/endpoint.h"
+#include "common/process/version.h"
+
+namespace conclave {
+namespace {
+
+constexpr Metric kBuild{"conclave_build_info", MetricType::kGauge,
+                        "Always 1. The label version is the version of the program."};
+constexpr Metric kConnections{
+    "conclave_connections", MetricType::kGauge,
+    "The number of open connections from clients and other nodes to the node's listener."};
+constexpr Metric kIndex{"conclave_metadata_index", MetricType::kGauge,
+                        "The index of the last metadata change that the node has applied. A node "
+                        "with a lower value than the others is behind."};
+
+constexpr const Metric* kAll[] = {&kBuild, &kConnections, &kIndex};
+
+bool IsConnectionAt(int descriptor, uint16_t port) {
+  union {
+    sockaddr any;
+    sockaddr_in v4;
+    sockaddr_in6 v6;
+  } address{};
+  socklen_t size = sizeof(address);
+  if (getsockname(descriptor, &address.any, &size) != 0) return false;
+  const bool has_port = (address.any.sa_family == AF_INET && ntohs(address.v4.sin_port) == port) ||
+                        (address.any.sa_family == AF_INET6 && ntohs(address.v6.sin6_port) == port);
+  // The listening socket has the same port, but no peer.
+  return has_port && getpeername(descriptor, &address.any, &size) == 0;
+}
+
+// Asks the kernel, because gRPC does not notify a server of its connections.
+void AddConnections(uint16_t port, MetricSamples& samples) {
+  double count = 0;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
+    if (IsConnectionAt(std::atoi(entry.path().filename().c_str()), port)) ++count;
+  }
+  if (!error) samples.Add(kConnections, count);
+}
+
+}  // namespace
+
+void AddNodeMetrics(const std::string& listener, MetricSamples& samples) {
+  samples.Add(kBuild, 1, {{"version", kProgramVersion}});
+  if (const auto endpoint = ParseEndpoint(listener); endpoint.ok()) {
+    AddConnections(endpoint->port, samples);
+  }
+}
+
+void AddMetadataIndex(LogIndex index, MetricSamples& samples) {
+  samples.Add(kIndex, static_cast<double>(index.value()));
+}
+
+std::span<const Metric* const> NodeMetrics() { return kAll; }
+
+}  // namespace conclave

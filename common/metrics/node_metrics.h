@@ -1,0 +1,24 @@
+#ifndef CONCLAVE_COMMON_METRICS_NODE_METRICS_H_
+#define CONCLAVE_COMMON_METRICS_NODE_METRICS_H_
+
+#include <span>
+#include <string>
+
+#include "common/metrics/metric_samples.h"
+#include "common/types/ids.h"
+
+namespace conclave {
+
+// Adds the version, and the number of connections that this process has accepted at `listener`
+// (host:port). Makes a system call for each open file, so do not call it on an executor.
+void AddNodeMetrics(const std::string& listener, MetricSamples& samples);
+
+// Adds the index of the last metadata change that the node has applied.
+void AddMetadataIndex(LogIndex index, MetricSamples& samples);
+
+// Returns the definitions of these metrics, for docs/metrics.md.
+std::span<const Metric* const> NodeMetrics();
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_METRICS_NODE_METRICS_H_
