@@ -10,6 +10,7 @@
 #include "broker/server/partition_lookup.h"
 #include "broker/server/partition_reader.h"
 #include "common/error/error.h"
+#include "common/record/batch_header.h"
 #include "common/rpc/fetch_methods.h"
 
 namespace conclave::broker {
@@ -85,6 +86,20 @@ class Watches {
   ReplicaWatcher* const watcher_;
   std::map<PartitionId, Watch> watches_;
 };
+
+// Leaves `result` unchanged if no committed batch ends after `offset`.
+absl::Status LookUpBatch(const Replica& replica, Offset offset, v1::ListOffsetsResult& result) {
+  const Offset from = std::max(offset, replica.log().log_start());
+  if (from >= replica.high_watermark()) return absl::OkStatus();
+  const auto read = replica.Read(from, /*max_bytes=*/1, replica.high_watermark());
+  if (!read.ok()) return read.status();
+  if (const auto header = ParseBatchHeader(read->batches, 0)) {
+    result.set_offset(header->base_offset.value());
+    result.set_timestamp_ms(header->is_log_append_time() ? header->max_timestamp_ms
+                                                         : header->base_timestamp_ms);
+  }
+  return absl::OkStatus();
+}
 
 }  // namespace
 
@@ -278,7 +293,8 @@ void FetchService::ListOffsets(std::shared_ptr<OffsetListing> listing) {
     const v1::ListOffsetsPartition& asked =
         listing->request.partitions(listing->response.partitions_size());
     ListOffset(asked, *listing->response.add_partitions());
-    if (asked.spec() != v1::OFFSET_SPEC_TIMESTAMP) continue;
+    if (asked.spec() != v1::OFFSET_SPEC_TIMESTAMP && asked.spec() != v1::OFFSET_SPEC_BATCH)
+      continue;
     return executor_.Post([this, listing = std::move(listing)] { ListOffsets(listing); });
   }
   listing->respond(std::move(listing->response));
@@ -321,6 +337,9 @@ absl::Status FetchService::LookUp(const Replica& replica, const v1::ListOffsetsP
   if (asked.spec() == v1::OFFSET_SPEC_LATEST) {
     result.set_offset(leader.high_watermark().value());
     return absl::OkStatus();
+  }
+  if (asked.spec() == v1::OFFSET_SPEC_BATCH) {
+    return LookUpBatch(replica, Offset(asked.offset()), result);
   }
   if (asked.spec() != v1::OFFSET_SPEC_TIMESTAMP) {
     return MakeError(v1::INVALID_REQUEST,

@@ -23,6 +23,9 @@ inline constexpr size_t kMaxGroupSeries = 1000;
 // and waits at most two seconds. A topic of a group is left out if one of its leaders does not
 // answer, because its lag would look too small.
 //
+// For the lag in seconds, a second request asks each leader for the timestamps of the first unread
+// batches, and waits as long. docs/metrics.md describes the limit of these reads.
+//
 // Must be called on `executor`, the executor of the partitions. `done` is called there, too;
 // `samples` and all other references must stay valid until then.
 void AddGroupMetrics(const std::vector<const group::GroupImage*>& images,

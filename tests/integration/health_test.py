@@ -3,6 +3,7 @@
 import json
 import shutil
 import subprocess
+import time
 import unittest
 import urllib.error
 import urllib.request
@@ -158,6 +159,29 @@ class HealthTest(unittest.TestCase):
         self.assertEqual(broker["conclave_disk_total_bytes", ()],
                          shutil.disk_usage(self.cluster.dir).total)
         self.assertEqual(broker["conclave_replication_lag_records", ()], 0)
+
+    def test_group_lag_in_seconds_is_the_age_of_the_first_unread_record(self):
+        self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
+        start = int(time.time())
+        self.cluster.must("offsets", "set", "g", "t", "--to", "beginning")
+        for age in (7200, 3600):
+            record = json.dumps({"value": "v", "timestamp": (start - age) * 1000})
+            subprocess.run(
+                [CONCLAVE, "--bootstrap", self.cluster.bootstrap, "produce", "t", "--format", "json"],
+                input=record, text=True, check=True)
+        addresses = [self.http(f"broker-{i}") for i in (1, 2, 3)]
+
+        def value(name, labels=(("group", "g"), ("topic", "t"))):
+            key = (f"conclave_group_{name}", labels)
+            return wait_until(lambda: [m[key] for m in map(metrics, addresses) if key in m], name)[0]
+
+        self.assertTrue(7200 <= value("lag_seconds") <= 7200 + time.time() - start)
+        self.cluster.must("topic", "delete-records", "t", "--partition", 0, "--before", 1)
+        self.assertTrue(3600 <= value("lag_seconds") <= 3600 + time.time() - start)
+        self.assertEqual(value("unread_deleted_records"), 1)
+        self.cluster.must("offsets", "set", "g", "t", "--to", "end")
+        self.assertEqual(value("lag_seconds"), 0)
+        self.assertGreaterEqual(value("last_commit_timestamp_seconds", (("group", "g"),)), start)
 
     def test_group_list_shows_the_other_groups_while_a_broker_does_not_answer(self):
         self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
