@@ -43,7 +43,9 @@ FollowerReplica::Next FollowerReplica::OnData(FetchSession session, LeaderEpoch 
   if (!data.batches.empty()) {
     if (absl::Status appended = log_.Append(data.batches); !appended.ok()) {
       open_ = false;
-      return Stopped{appended};
+      // The disk may be full. Deleting what the leader has deleted can free the missing space.
+      const absl::Status removed = log_.RemoveBefore(std::min(data.log_start, high_watermark_));
+      return Stopped{removed.ok() ? appended : removed};
     }
     unacknowledged_bytes_ += data.batches.size();
   }

@@ -73,6 +73,19 @@ TEST_P(ImpairedLeaderScenario, ABrokerWithAFullDiskLeadsNothingUntilItHasHadSpac
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(ImpairedLeaderScenario, AFollowerWithAFullDiskStillDeletesOldRecords) {
+  const int leader = cluster_.LeaderOf("t", 0);
+  const int full = Others(leader).front();
+  for (const char* value : {"a", "b", "c"}) SendAndWait(leader, value);
+  FillDisk(full);
+  cluster_.RunFor(Duration::Seconds(2));
+  SendAndWait(leader, "refused by the follower");
+  cluster_.DeleteRecords("t", 0, Offset(2), [](const auto&, const auto&) {});
+  cluster_.RunFor(Duration::Seconds(5));
+  EXPECT_EQ(plane().BrokerAt(full).replicas().Find(cluster_.IdOf("t", 0))->log().log_start(),
+            Offset(2));
+}
+
 TEST_P(ImpairedLeaderScenario, NoLeadershipMovesIfAllDisksAreFull) {
   cluster_.RunFor(Duration::Seconds(10));
   for (int broker = kFirstBroker; broker < plane().nodes(); ++broker) {
