@@ -2,17 +2,20 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "broker/partition/replica.h"
+#include "common/metrics/node_metrics.h"
 
 namespace conclave::broker {
 namespace {
 
+constexpr Metric kTotalBytes{"conclave_disk_total_bytes", MetricType::kGauge,
+                             "The size of the disk of the data directory, in bytes."};
 constexpr Metric kFreeBytes{"conclave_disk_free_bytes", MetricType::kGauge,
                             "The free bytes on the disk of the data directory."};
 constexpr Metric kFull{"conclave_disk_full", MetricType::kGauge,
@@ -34,6 +37,10 @@ constexpr Metric kUncommitted{
     "conclave_uncommitted_records", MetricType::kGauge,
     "The number of records in partitions that the broker leads that not all in-sync replicas have "
     "yet. It grows if the followers do not keep up."};
+constexpr Metric kReplicationLag{
+    "conclave_replication_lag_records", MetricType::kGauge,
+    "The number of records that connected followers still have to copy from this broker, including "
+    "followers that are not in sync."};
 constexpr Metric kLogBytes{"conclave_log_size_bytes", MetricType::kGauge,
                            "The size of the broker's replicas in bytes, by topic."};
 constexpr Metric kReceivedBytes{
@@ -46,62 +53,46 @@ constexpr Metric kSentBytes{"conclave_sent_bytes_total", MetricType::kCounter,
 
 constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
-constexpr Metric kIndex{"conclave_metadata_index", MetricType::kGauge,
-                        "The index of the last metadata change that the node has applied. A node "
-                        "with a lower value than the others is behind."};
 
-constexpr const Metric* kAll[] = {&kActive,      &kIndex,      &kFreeBytes,     &kFull,
-                                  &kHangs,       &kReplicas,   &kLed,           &kDamaged,
-                                  &kUnreachable, &kLogBytes,   &kReceivedBytes, &kReceivedRecords,
-                                  &kSentBytes,   &kUncommitted};
+constexpr const Metric* kAll[] = {&kActive,      &kTotalBytes,  &kFreeBytes,     &kFull,
+                                  &kHangs,       &kReplicas,    &kLed,           &kDamaged,
+                                  &kUnreachable, &kLogBytes,    &kReceivedBytes, &kReceivedRecords,
+                                  &kSentBytes,   &kUncommitted, &kReplicationLag};
 
 // One task for so many replicas takes a fraction of a millisecond.
 constexpr size_t kReplicasPerTask = 200;
 
-struct TopicValues {
-  double log_bytes = 0;
-  double received_bytes = 0;
-  double received_records = 0;
-  double sent_bytes = 0;
-};
-
-void AddTo(TopicValues& sum, const TopicValues& values) {
-  sum.log_bytes += values.log_bytes;
-  sum.received_bytes += values.received_bytes;
-  sum.received_records += values.received_records;
-  sum.sent_bytes += values.sent_bytes;
-}
-
-void AddTopic(const std::string& topic, const TopicValues& values, MetricSamples& samples) {
+void AddTopic(const std::string& topic, const TopicSeries::Values& values, MetricSamples& samples) {
   samples.Add(kLogBytes, values.log_bytes, {{"topic", topic}});
   samples.Add(kReceivedBytes, values.received_bytes, {{"topic", topic}});
   samples.Add(kReceivedRecords, values.received_records, {{"topic", topic}});
   samples.Add(kSentBytes, values.sent_bytes, {{"topic", topic}});
 }
 
-// Adds the first kMaxTopicSeries topics by name, so that a topic usually keeps its series, and the
-// sum of the others.
-void AddTopics(const std::map<std::string, TopicValues>& topics, MetricSamples& samples) {
-  size_t count = 0;
-  TopicValues others;
-  for (const auto& [topic, values] : topics) {
-    if (++count <= kMaxTopicSeries) {
-      AddTopic(topic, values, samples);
-    } else {
-      AddTo(others, values);
-    }
+// Reads the counters and updates `series` in one task, so that concurrent scrapes cannot apply
+// their values out of order.
+void AddTopics(ReplicaSet& replicas, TopicSeries::ByTopic topics, TopicSeries& series,
+               MetricSamples& samples) {
+  for (const auto& [topic, traffic] : replicas.traffic().All()) {
+    TopicSeries::Values& values = topics[topic];
+    values.received_bytes = static_cast<double>(traffic->received_bytes);
+    values.received_records = static_cast<double>(traffic->received_records);
+    values.sent_bytes = static_cast<double>(traffic->sent_bytes);
   }
-  if (count > kMaxTopicSeries) AddTopic("(other)", others, samples);
+  for (const auto& [topic, values] : series.Update(std::move(topics))) {
+    AddTopic(topic, values, samples);
+  }
 }
 
 struct PartitionSums {
-  std::map<std::string, TopicValues> topics;
+  TopicSeries::ByTopic topics;
   double replicas = 0;
   double led = 0;
   double uncommitted = 0;
+  double replication_lag = 0;
 };
 
-void AddReplica(const Replica& replica, PartitionSums& sums) {
+void AddReplica(const Replica& replica, const MetadataImage& image, PartitionSums& sums) {
   ++sums.replicas;
   sums.topics[replica.identity().topic].log_bytes +=
       static_cast<double>(replica.log().size_bytes());
@@ -109,6 +100,13 @@ void AddReplica(const Replica& replica, PartitionSums& sums) {
   ++sums.led;
   sums.uncommitted +=
       static_cast<double>(replica.log().log_end().value() - replica.high_watermark().value());
+  const Partition* partition = image.FindPartition(replica.id());
+  if (partition == nullptr) return;
+  for (const PartitionReplica& follower : partition->replicas) {
+    if (const auto feed = replica.leader()->FeedOf(follower.broker)) {
+      sums.replication_lag += static_cast<double>(replica.log().log_end() - feed->acknowledged);
+    }
+  }
 }
 
 // Adds all replicas after `after`, in several tasks, so that requests do not wait for thousands of
@@ -116,7 +114,8 @@ void AddReplica(const Replica& replica, PartitionSums& sums) {
 void AddPartitions(const ReplicaSet& replicas, Executor& executor, const PartitionId& after,
                    const std::shared_ptr<PartitionSums>& sums, std::function<void()> done) {
   const auto last = replicas.partitions().VisitSome(
-      after, kReplicasPerTask, [&sums](const Replica& replica) { AddReplica(replica, *sums); });
+      after, kReplicasPerTask,
+      [&](const Replica& replica) { AddReplica(replica, replicas.image(), *sums); });
   if (!last) return done();
   executor.Post([&replicas, &executor, last = *last, sums, done = std::move(done)] {
     AddPartitions(replicas, executor, last, sums, done);
@@ -125,31 +124,34 @@ void AddPartitions(const ReplicaSet& replicas, Executor& executor, const Partiti
 
 }  // namespace
 
-void AddBrokerMetrics(ReplicaSet& replicas, Executor& executor, MetricSamples& samples,
-                      std::function<void()> done) {
+void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
+                      MetricSamples& samples, std::function<void()> done) {
   samples.Add(kFreeBytes, static_cast<double>(replicas.space().free_bytes()));
   samples.Add(kFull, replicas.space().Check().ok() ? 0 : 1);
   samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
   samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   const auto sums = std::make_shared<PartitionSums>();
-  for (const auto& [topic, traffic] : replicas.traffic().All()) {
-    sums->topics[topic] = {0, static_cast<double>(traffic->received_bytes),
-                           static_cast<double>(traffic->received_records),
-                           static_cast<double>(traffic->sent_bytes)};
-  }
-  AddPartitions(replicas, executor, PartitionId(), sums, [&samples, sums, done = std::move(done)] {
-    samples.Add(kReplicas, sums->replicas);
-    samples.Add(kLed, sums->led);
-    samples.Add(kUncommitted, sums->uncommitted);
-    AddTopics(sums->topics, samples);
-    done();
-  });
+  AddPartitions(replicas, executor, PartitionId(), sums,
+                [&replicas, &series, &samples, sums, done = std::move(done)] {
+                  samples.Add(kReplicas, sums->replicas);
+                  samples.Add(kLed, sums->led);
+                  samples.Add(kUncommitted, sums->uncommitted);
+                  samples.Add(kReplicationLag, sums->replication_lag);
+                  AddTopics(replicas, std::move(sums->topics), series, samples);
+                  done();
+                });
+}
+
+void AddDiskSize(const std::string& data_dir, MetricSamples& samples) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(data_dir, error);
+  if (!error) samples.Add(kTotalBytes, static_cast<double>(space.capacity));
 }
 
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {
   samples.Add(kActive, is_active ? 1 : 0);
-  samples.Add(kIndex, static_cast<double>(metadata_index.value()));
+  AddMetadataIndex(metadata_index, samples);
 }
 
 std::span<const Metric* const> BrokerMetrics() { return kAll; }

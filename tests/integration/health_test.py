@@ -3,6 +3,7 @@
 import json
 import shutil
 import subprocess
+import time
 import unittest
 import urllib.error
 import urllib.request
@@ -145,6 +146,60 @@ class HealthTest(unittest.TestCase):
                          active["conclave_partitions", ()])
         self.assertEqual(active["conclave_brokers", (("state", "active"),)], 3)
         self.assertGreater(active["conclave_sync_duration_seconds_count", (("log", "raft"),)], 0)
+
+    def test_nodes_export_their_version_connections_and_disk_size(self):
+        version = (("version", run(CONCLAVE, "--version").stdout.split()[1]),)
+        self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)
+        for name in ("broker-1", "controller-1"):
+            address = self.http(name)
+            self.assertEqual(metrics(address)["conclave_build_info", version], 1)
+            wait_until(lambda: metrics(address)["conclave_metadata_index", ()] > 0, "metadata")
+            wait_until(lambda: metrics(address)["conclave_connections", ()] > 0, "a connection")
+        broker = metrics(self.http("broker-1"))
+        self.assertEqual(broker["conclave_disk_total_bytes", ()],
+                         shutil.disk_usage(self.cluster.dir).total)
+        self.assertEqual(broker["conclave_replication_lag_records", ()], 0)
+
+    def test_group_lag_in_seconds_is_the_age_of_the_first_unread_record(self):
+        self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
+        start = int(time.time())
+        self.cluster.must("offsets", "set", "g", "t", "--to", "beginning")
+        for age in (7200, 3600):
+            record = json.dumps({"value": "v", "timestamp": (start - age) * 1000})
+            subprocess.run(
+                [CONCLAVE, "--bootstrap", self.cluster.bootstrap, "produce", "t", "--format", "json"],
+                input=record, text=True, check=True)
+        addresses = [self.http(f"broker-{i}") for i in (1, 2, 3)]
+
+        def value(name, labels=(("group", "g"), ("topic", "t"))):
+            key = (f"conclave_group_{name}", labels)
+            return wait_until(lambda: [m[key] for m in map(metrics, addresses) if key in m], name)[0]
+
+        self.assertTrue(7200 <= value("lag_seconds") <= 7200 + time.time() - start)
+        self.cluster.must("topic", "delete-records", "t", "--partition", 0, "--before", 1)
+        self.assertTrue(3600 <= value("lag_seconds") <= 3600 + time.time() - start)
+        self.assertEqual(value("unread_deleted_records"), 1)
+        self.cluster.must("offsets", "set", "g", "t", "--to", "end")
+        self.assertEqual(value("lag_seconds"), 0)
+        self.assertGreaterEqual(value("last_commit_timestamp_seconds", (("group", "g"),)), start)
+
+    def test_group_list_shows_the_other_groups_while_a_broker_does_not_answer(self):
+        self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
+        self.cluster.must("offsets", "set", "g", "t", "--to", "beginning")
+        self.cluster.kill("broker-3")
+        # No server can listen on port 1 without privileges.
+        self.cluster.configure("broker-3", "broker.id",
+                               'advertised.listener = "127.0.0.1:1"\nbroker.id')
+        self.cluster.restart("broker-3")
+        self.cluster.wait_until_active()
+
+        def listing():
+            result = self.command("group", "list")
+            return result if result[1] and result[1]["groups"] else None
+        code, listed, error = wait_until(listing, "the groups of the other brokers")
+        self.assertEqual([group["group"] for group in listed["groups"]], ["g"])
+        self.assertEqual((code, listed["missing_brokers"]), (3, [3]))
+        self.assertIn("broker 3 did not return", error)
 
     def test_readiness_follows_the_state_of_the_node(self):
         self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)
