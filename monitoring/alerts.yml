@@ -171,6 +171,14 @@ groups:
             nothing. Run 'conclave cluster health' to see what is damaged. If the only replica is
             damaged, see 'A disk is damaged' in docs/operations.md. Replace a disk that does this
             repeatedly.
+      - alert: ConclaveCompactionFails
+        expr: conclave_compaction_failing_replicas > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Replicas that {{ $labels.instance }} cannot compact: {{ $value }}"
+          description: >-
+            The logs of these replicas grow until compaction works again. Run 'conclave cluster
+            health' to see the partitions and the cause. The broker tries again by itself.
 
       # --- Requests
       - alert: ConclaveSlowProduce

@@ -171,6 +171,7 @@ tests:
       - {series: 'conclave_disk_full{job="conclave", instance="b1"}', values: 0x3 1x4 0x10}
       - {series: 'conclave_disk_hangs{job="conclave", instance="b2"}', values: 0x3 1x4 0x10}
       - {series: 'conclave_damaged_replicas{job="conclave", instance="b3"}', values: 0x3 5x4 0x10}
+      - {series: 'conclave_compaction_failing_replicas{job="conclave", instance="b3"}', values: 0x3 2x4 0x10}
     promql_expr_test:
       - {expr: *firing, eval_time: 45s, exp_samples: []}
       - expr: *firing
@@ -179,6 +180,7 @@ tests:
           - {labels: '{alertname="ConclaveDiskFull", instance="b1"}', value: 1}
           - {labels: '{alertname="ConclaveDiskHangs", instance="b2"}', value: 1}
           - {labels: '{alertname="ConclaveDamagedReplicas", instance="b3"}', value: 1}
+          - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}
       - {expr: *firing, eval_time: 3m, exp_samples: []}
 
   - name: A disk that fills within a day, but not one that fills slowly or receives a copy

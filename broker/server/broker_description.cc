@@ -7,7 +7,8 @@
 
 namespace conclave::broker {
 
-v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_logs) {
+v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_logs,
+                                          MonotonicTime now) {
   v1::DescribeBrokerResponse response;
   response.set_broker_id(replicas.self().value());
   response.set_disk_free_bytes(replicas.space().free_bytes());
@@ -16,6 +17,15 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
     v1::UnreachableLeader& unreachable = *response.add_unreachable_leaders();
     unreachable.set_broker_id(leader.value());
     unreachable.set_error(std::string(why.message()));
+  }
+  for (const auto& [id, failure] : replicas.compactor().failures()) {
+    const Replica* replica = replicas.Find(id);
+    if (replica == nullptr) continue;
+    v1::CompactionFailure& described = *response.add_compaction_failures();
+    described.set_topic(replica->identity().topic);
+    described.set_partition(id.index.value());
+    described.set_error(std::string(failure.error.message()));
+    described.set_failing_for_ms((now - failure.since).milliseconds());
   }
   if (!with_logs) return response;
   replicas.partitions().ForEachReplica([&response](const Replica& replica) {

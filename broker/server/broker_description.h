@@ -2,12 +2,14 @@
 #define CONCLAVE_BROKER_SERVER_BROKER_DESCRIPTION_H_
 
 #include "broker/partition/replica_set.h"
+#include "common/types/time.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {
 
 // Describes this broker for DescribeBroker. Must be called on the executor of the partitions.
-v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_logs);
+v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_logs,
+                                          MonotonicTime now);
 
 }  // namespace conclave::broker
 

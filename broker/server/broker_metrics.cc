@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "broker/partition/replica.h"
+#include "common/error/error.h"
 #include "common/metrics/node_metrics.h"
 
 namespace conclave::broker {
@@ -51,13 +52,44 @@ constexpr Metric kReceivedRecords{"conclave_received_records_total", MetricType:
 constexpr Metric kSentBytes{"conclave_sent_bytes_total", MetricType::kCounter,
                             "The bytes of the batches that consumers have received, by topic."};
 
+constexpr Metric kCompactions{
+    "conclave_compactions_total", MetricType::kCounter,
+    "The number of passes of compaction that have ended without an error."};
+constexpr Metric kCompactionRead{"conclave_compaction_read_bytes_total", MetricType::kCounter,
+                                 "The bytes that compaction has read."};
+constexpr Metric kCompactionWritten{"conclave_compaction_written_bytes_total", MetricType::kCounter,
+                                    "The bytes that compaction has written."};
+constexpr Metric kCompactionFailures{"conclave_compaction_failing_replicas", MetricType::kGauge,
+                                     "The number of replicas whose last compaction has failed."};
+constexpr Metric kCompactionFailsFor{
+    "conclave_compaction_failing_seconds", MetricType::kGauge,
+    "The time since compaction of a replica first failed, by topic, partition and error code. At "
+    "most 100 replicas have a series."};
+constexpr size_t kMaxFailureSeries = 100;
+
 constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
 
-constexpr const Metric* kAll[] = {&kActive,      &kTotalBytes,  &kFreeBytes,     &kFull,
-                                  &kHangs,       &kReplicas,    &kLed,           &kDamaged,
-                                  &kUnreachable, &kLogBytes,    &kReceivedBytes, &kReceivedRecords,
-                                  &kSentBytes,   &kUncommitted, &kReplicationLag};
+constexpr const Metric* kAll[] = {&kActive,
+                                  &kTotalBytes,
+                                  &kFreeBytes,
+                                  &kFull,
+                                  &kHangs,
+                                  &kReplicas,
+                                  &kLed,
+                                  &kDamaged,
+                                  &kUnreachable,
+                                  &kLogBytes,
+                                  &kReceivedBytes,
+                                  &kReceivedRecords,
+                                  &kSentBytes,
+                                  &kUncommitted,
+                                  &kReplicationLag,
+                                  &kCompactions,
+                                  &kCompactionRead,
+                                  &kCompactionWritten,
+                                  &kCompactionFailures,
+                                  &kCompactionFailsFor};
 
 // One task for so many replicas takes a fraction of a millisecond.
 constexpr size_t kReplicasPerTask = 200;
@@ -82,6 +114,23 @@ void AddTopics(ReplicaSet& replicas, TopicSeries::ByTopic topics, TopicSeries& s
   for (const auto& [topic, values] : series.Update(std::move(topics))) {
     AddTopic(topic, values, samples);
   }
+}
+
+void AddCompaction(const ReplicaSet& replicas, MonotonicTime now, MetricSamples& samples) {
+  const Compactor::Totals& totals = replicas.compactor().totals();
+  samples.Add(kCompactions, static_cast<double>(totals.passes));
+  samples.Add(kCompactionRead, static_cast<double>(totals.read_bytes));
+  samples.Add(kCompactionWritten, static_cast<double>(totals.written_bytes));
+  size_t count = 0;
+  for (const auto& [id, failure] : replicas.compactor().failures()) {
+    const Replica* replica = replicas.Find(id);
+    if (replica == nullptr || ++count > kMaxFailureSeries) continue;
+    samples.Add(kCompactionFailsFor, (now - failure.since).seconds(),
+                {{"topic", replica->identity().topic},
+                 {"partition", ToString(id.index)},
+                 {"code", v1::ErrorCode_Name(ErrorCodeOf(failure.error))}});
+  }
+  samples.Add(kCompactionFailures, static_cast<double>(count));
 }
 
 struct PartitionSums {
@@ -131,6 +180,7 @@ void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& execu
   samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
   samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
+  AddCompaction(replicas, executor.clock().Now(), samples);
   const auto sums = std::make_shared<PartitionSums>();
   AddPartitions(replicas, executor, PartitionId(), sums,
                 [&replicas, &series, &samples, sums, done = std::move(done)] {

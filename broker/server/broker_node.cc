@@ -263,7 +263,8 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
         if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
           return respond(ours);
         }
-        respond(DescribeBroker(replicas_, request.with_logs()));
+        respond(
+            DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now()));
       });
 }
 

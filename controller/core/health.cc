@@ -185,6 +185,7 @@ class HealthAssessment {
       return AddUnreachable(broker,
                             absl::StrCat("broker ", description.broker_id(), " answers there"));
     }
+    AddCompactionFailures(broker, description);
     if (description.disk_problem().empty()) return;
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK,
         absl::StrCat("has a full disk and refuses new records; it leads ",
@@ -192,6 +193,30 @@ class HealthAssessment {
         description.disk_problem(),
         "Free some space, or shorten the retention of topics with 'conclave topic alter NAME --set "
         "retention.ms=…'");
+  }
+
+  // Adds one finding for the broker, with the cause of the oldest failure.
+  void AddCompactionFailures(const Broker& broker, const v1::DescribeBrokerResponse& description) {
+    Partitions partitions;
+    const v1::CompactionFailure* oldest = nullptr;
+    for (const v1::CompactionFailure& failure : description.compaction_failures()) {
+      partitions[failure.topic()].push_back(failure.partition());
+      if (oldest == nullptr || failure.failing_for_ms() > oldest->failing_for_ms()) {
+        oldest = &failure;
+      }
+    }
+    if (oldest == nullptr) return;
+    AddPartitions({v1::HEALTH_PROBLEM_COMPACTION_FAILS,
+                   absl::StrCat(oldest->topic(), "-", oldest->partition(), " has been failing for ",
+                                oldest->failing_for_ms() / 1000, " s: ", oldest->error()),
+                   "Remove the cause, because the logs grow meanwhile. The broker tries again "
+                   "within five minutes, and its log has the error of each partition"},
+                  partitions);
+    v1::HealthFinding& finding = *response_.mutable_findings()->rbegin();
+    finding.set_broker_id(broker.id.value());
+    finding.set_what(
+        absl::StrCat("broker ", broker.id.value(), " cannot compact ",
+                     Count(static_cast<size_t>(description.compaction_failures_size()))));
   }
 
   void AddDown(const Broker& broker) {

@@ -129,12 +129,14 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
                                  "See below for the forms of TIME")
                       ->Transform(TimeToMilliseconds())
                       ->ValueName("TIME");
-  Option* tail = consume
-                     .AddOption("--tail", arguments.tail,
-                                "Print the last N records of each partition and exit. --key and "
-                                "--header select from these records")
-                     ->Check(WholeNumber(0))
-                     ->ValueName("N");
+  Option* tail =
+      consume
+          .AddOption(
+              "--tail", arguments.tail,
+              "Print the last N records of each partition and exit. --key and "
+              "--header select from these records. Records that compaction has removed count, too")
+          ->Check(WholeNumber(0))
+          ->ValueName("N");
   beginning->Excludes(offset)->Excludes(since)->Excludes(tail);
   offset->Excludes(since)->Excludes(tail);
   since->Excludes(tail);

@@ -1,0 +1,86 @@
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <string>
+
+#include "tests/simulation/cluster/changelog_workload.h"
+#include "tests/simulation/cluster/cluster.h"
+
+namespace conclave::cluster_sim {
+namespace {
+
+using control_sim::ControlPlane;
+
+// A follower of a compacted topic is away while keys are set and deleted. The invariants of the
+// cluster check the records. The parameter is the seed.
+class CompactionScenario : public testing::TestWithParam<uint64_t> {
+ protected:
+  static ControlPlane::Options Options() {
+    ControlPlane::Options options;
+    options.compaction.check_interval = Duration::Milliseconds(500);
+    return options;
+  }
+  ~CompactionScenario() override { cluster_.executor().Stop(); }
+
+  void StartLoad(const std::string& delete_retention_ms) {
+    ASSERT_EQ(cluster_.CreateTopic("t", 1, 3,
+                                   {{"cleanup.policy", "compact"},
+                                    {"segment.bytes", "1024"},
+                                    {"min.cleanable.dirty.ratio", "0"},
+                                    {"delete.retention.ms", delete_retention_ms}}),
+              "");
+    load_.emplace(cluster_, Random(GetParam()), "t");
+    load_->Start();
+    cluster_.RunFor(Duration::Seconds(10));
+    follower_ = ControlPlane::kControllers;
+    if (follower_ == cluster_.LeaderOf("t", 0)) ++follower_;
+  }
+  void StopFollowerFor(Duration duration) {
+    cluster_.plane().Crash(follower_);
+    cluster_.RunFor(duration);
+    cluster_.plane().Start(follower_);
+  }
+  void ExpectLatestValues() {
+    cluster_.RunFor(Duration::Seconds(20));
+    load_->Stop();
+    EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(60),
+                                  [this] { return load_->idle() && cluster_.IsWhole("t"); }));
+    EXPECT_EQ(load_->CheckFinal(), "");
+    EXPECT_EQ(cluster_.violation(), "");
+  }
+  uint64_t CopiesOfFollower() {
+    const auto& replicas = cluster_.plane().BrokerAt(follower_).replicas();
+    return replicas.Find(cluster_.IdOf("t", 0))->log().resets();
+  }
+
+  Cluster cluster_{GetParam(), Options()};
+  std::optional<ChangelogWorkload> load_;
+  int follower_ = -1;
+};
+
+TEST_P(CompactionScenario, AFollowerThatMissedTombstonesCopiesTheLogOnce) {
+  StartLoad("1000");
+  StopFollowerFor(Duration::Seconds(25));
+  ExpectLatestValues();
+  EXPECT_EQ(CopiesOfFollower(), 1u);
+}
+
+TEST_P(CompactionScenario, AFollowerContinuesInsideARemovedRange) {
+  StartLoad("3600000");
+  StopFollowerFor(Duration::Seconds(40));
+  ExpectLatestValues();
+  EXPECT_EQ(CopiesOfFollower(), 0u);
+}
+
+TEST_P(CompactionScenario, ADamagedCompactedLogIsReplaced) {
+  StartLoad("1000");
+  ASSERT_TRUE(
+      cluster_.RunUntil(Duration::Seconds(30), [this] { return cluster_.RotAtLeader("t", 0); }));
+  ExpectLatestValues();
+  EXPECT_EQ(cluster_.counters().replaced, 1u);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, CompactionScenario, testing::Range<uint64_t>(1, 6));
+
+}  // namespace
+}  // namespace conclave::cluster_sim
