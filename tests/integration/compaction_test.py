@@ -61,4 +61,4 @@ class CompactionTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    test_main.main()
+    test_main.main(__name__)
