@@ -59,9 +59,11 @@ bool GroupReplayer::MatchesLog(const Replica& replica) const {
   if (log.resets() != resets_ || position_ < log.log_start()) return false;
   // The high watermark falls only if committed records were truncated.
   if (position_ > replica.high_watermark()) return false;
-  // The image may contain a key whose tombstone was removed before this object has read it.
-  const Offset removed_below = log.tombstones_removed_below();
-  return removed_below == tombstones_removed_below_ || removed_below <= position_;
+  if (position_ >= log.tombstones_removed_below()) return true;
+  // The image may contain a key whose tombstone was removed before this object has read it. A
+  // follower adopts that offset from its leader, so its own compaction may not change it any more.
+  return log.tombstones_removed_below() == tombstones_removed_below_ &&
+         log.compaction().clean_end == clean_end_;
 }
 
 void GroupReplayer::RestartUnlessMatching(const Replica& replica) {
@@ -72,6 +74,7 @@ void GroupReplayer::RestartUnlessMatching(const Replica& replica) {
   }
   resets_ = replica.log().resets();
   tombstones_removed_below_ = replica.log().tombstones_removed_below();
+  clean_end_ = replica.log().compaction().clean_end;
 }
 
 void GroupReplayer::Step() {

@@ -65,6 +65,7 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
   // The values that the log had when the image was last compared with it.
   uint64_t resets_ = 0;
   Offset tombstones_removed_below_;
+  Offset clean_end_;
 };
 
 }  // namespace conclave::broker
