@@ -112,12 +112,11 @@ TEST_F(GroupReplayerTest, StartsAgainOnlyIfUnreadTombstonesWereRemoved) {
 }
 
 TEST_F(GroupReplayerTest, StartsAgainAfterACompactionBelowTheRemovedTombstonesOfTheLeader) {
-  ASSERT_TRUE(replica_.log().ExpectRemovedTombstones(Offset(5)).ok());
   Receive(CommitOf("a"), 1);
+  ASSERT_TRUE(replica_.log().ExpectRemovedTombstones(Offset(5)).ok());
   ASSERT_EQ(Groups(), "a");
-  Receive(group::OffsetTombstone("a", PartitionWorld::Id(0)), 2);
   CompactionState state = replica_.log().compaction();
-  state.end = state.clean_end = Offset(2);
+  state.end = state.clean_end = Offset(1);
   ASSERT_TRUE(replica_.log().StoreCompaction(state).ok());
   replayer_->Update();
   EXPECT_EQ(replayer_->position(), Offset(0));
