@@ -111,6 +111,17 @@ TEST_F(GroupReplayerTest, StartsAgainOnlyIfUnreadTombstonesWereRemoved) {
   EXPECT_EQ(Groups(), "a");
 }
 
+TEST_F(GroupReplayerTest, StartsAgainAfterACompactionBelowTheRemovedTombstonesOfTheLeader) {
+  Receive(CommitOf("a"), 1);
+  ASSERT_TRUE(replica_.log().ExpectRemovedTombstones(Offset(5)).ok());
+  ASSERT_EQ(Groups(), "a");
+  CompactionState state = replica_.log().compaction();
+  state.end = state.clean_end = Offset(1);
+  ASSERT_TRUE(replica_.log().StoreCompaction(state).ok());
+  replayer_->Update();
+  EXPECT_EQ(replayer_->position(), Offset(0));
+}
+
 TEST_F(GroupReplayerTest, SkipsUnknownKeysButStopsAtAnInvalidValue) {
   Receive({"junk", "junk"}, 1);
   Receive(CommitOf("a"), 2);
