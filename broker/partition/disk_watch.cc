@@ -10,7 +10,8 @@ void DiskWatch::Check(MonotonicTime now) {
   if (!syncs_hang && !partitions_hang) return;
   if (!last_hang_ || now - *last_hang_ >= kProbation) {
     LOG(ERROR) << "the disk has not finished any work for " << kHang.milliseconds()
-               << " ms. This broker leads no partition that another in-sync replica can lead, until "
+               << " ms, or the process was paused. This broker leads no partition that another "
+                  "in-sync replica can lead, until "
                << "the disk has worked for " << kProbation.milliseconds() / 1000 << " s";
   }
   last_hang_ = now;

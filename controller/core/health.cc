@@ -174,7 +174,7 @@ class HealthAssessment {
           "within the last minute its disk hung, its process was paused, or the machine was "
           "overloaded",
           "If it happens again, check the disk and the kernel's log on that machine. Other brokers "
-          "lead its partitions until it has worked for a minute");
+          "lead its partitions until it has worked for a minute; then this entry disappears");
     }
     const auto answer = in_.answers.find(broker.id);
     if (answer == in_.answers.end()) return;
@@ -227,14 +227,16 @@ class HealthAssessment {
                                   : reason->second;
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DOWN, "is not active",
         broker.stopping ? "it has been stopped" : cause,
-        "Start it. If it is running, read its log; if its process is paused or hangs, continue or "
-        "restart it. If it will not return, move its replicas with "
+        "If its process has ended, read the end of its log and start it. If the process is paused "
+        "or hangs, continue or restart it; if it runs, read its log. If it will not return, move "
+        "its replicas with "
         "'conclave topic reassign' and remove it with 'conclave broker unregister'");
   }
 
   void AddUnreachable(const Broker& broker, const std::string& error) {
     Add(broker, v1::HEALTH_PROBLEM_BROKER_UNREACHABLE, "cannot be reached at its address", error,
-        "Clients and other brokers use this address. Check that the process still works, and that "
+        "Clients and other brokers use this address. Check that the process is not paused or "
+        "overloaded, and that "
         "`advertised.listener` in its configuration is an address that other machines can reach");
   }
 
