@@ -75,8 +75,20 @@ TEST_P(Scenario, R14AFollowerDoesNotTruncateToItsOwnHighWatermark) {
   ExpectWholeAndNothingLost();
 }
 
+// An isolated leader shrinks its ISR before its followers report it as unreachable.
+class ShortLagScenario : public Scenario {
+ protected:
+  ShortLagScenario() : Scenario(ShortLagOptions()) {}
+
+  static ControlPlane::Options ShortLagOptions() {
+    ControlPlane::Options options = OptionsOf(3, /*has_journal=*/true);
+    options.replica_lag_time_max = Duration::Seconds(3);
+    return options;
+  }
+};
+
 // R18 (Jepsen on Kafka 0.8): a leader that has lost its followers must not acknowledge records.
-TEST_P(Scenario, R18NoAcknowledgementBelowTheMinimumIsr) {
+TEST_P(ShortLagScenario, R18NoAcknowledgementBelowTheMinimumIsr) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
   const int leader = cluster_.LeaderOf("t", 0);
   SendAndWait(leader, "before");
@@ -103,7 +115,7 @@ TEST_P(Scenario, R18NoAcknowledgementBelowTheMinimumIsr) {
 
 // The controllers can reach the leader, but the followers cannot. Without another leader, the
 // partition would accept no records.
-TEST_P(Scenario, ALeaderWithoutReachableFollowersHandsOver) {
+TEST_P(ShortLagScenario, ALeaderWithoutReachableFollowersHandsOver) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
   const int leader = cluster_.LeaderOf("t", 0);
   SendAndWait(leader, "before");
@@ -452,6 +464,7 @@ TEST_P(Scenario, ACleanStopMovesLeadershipFirst) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Scenario, testing::Range(1, 21));
+INSTANTIATE_TEST_SUITE_P(Seeds, ShortLagScenario, testing::Range(1, 21));
 
 }  // namespace
 }  // namespace conclave::cluster_sim

@@ -51,7 +51,7 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.listener = EndpointOf(node);
   config.data_dir = kDataDir;
   config.heartbeat_interval = Duration::Milliseconds(500);
-  config.replica_lag_time_max = Duration::Seconds(10);
+  config.replica_lag_time_max = options.replica_lag_time_max;
   config.file_delete_delay = Duration::Seconds(60);
   config.retention_check_interval = options.retention_check_interval;
   config.free_bytes_min = options.free_bytes_min;

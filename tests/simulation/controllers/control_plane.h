@@ -58,6 +58,8 @@ class ControlPlane {
     size_t tail_bytes = 512;
     // The smallest size of a broker's journal files. Small files are reused often. 0: no journal.
     uint64_t journal_file_bytes = 32 << 10;
+    // A leader removes a follower from the ISR after it has not caught up for this time.
+    Duration replica_lag_time_max = Duration::Seconds(10);
     // Brokers refuse records while their disks have fewer free bytes.
     uint64_t free_bytes_min = 0;
     // This broker advertises an address at which nobody listens. -1: no broker does.
