@@ -95,8 +95,9 @@ absl::Status LookUpBatch(const Replica& replica, Offset offset, v1::ListOffsetsR
   if (!read.ok()) return read.status();
   if (const auto header = ParseBatchHeader(read->batches, 0)) {
     result.set_offset(header->base_offset.value());
-    result.set_timestamp_ms(header->is_log_append_time() ? header->max_timestamp_ms
-                                                         : header->base_timestamp_ms);
+    // A batch that compaction has emptied keeps only its greatest timestamp.
+    const bool has_first = header->count > 0 && !header->is_log_append_time();
+    result.set_timestamp_ms(has_first ? header->base_timestamp_ms : header->max_timestamp_ms);
   }
   return absl::OkStatus();
 }

@@ -21,6 +21,8 @@ constexpr Duration kTimeout = Duration::Seconds(2);
 // Each timestamp costs its leader the read of one batch. The lagging series of a scrape share this
 // number of reads, but each series gets at least one.
 constexpr size_t kTimestampReads = 1000;
+// Producers wait for the same executor. A task for so many offsets takes less than a millisecond.
+constexpr size_t kCommitsPerTask = 200;
 constexpr char kOther[] = "(other)";
 
 constexpr Metric kMembers{"conclave_group_members", MetricType::kGauge,
@@ -53,14 +55,12 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
         done_(std::move(done)) {}
 
   void Run(const std::vector<const group::GroupImage*>& images) {
-    for (const group::GroupImage* image : images) {
-      for (const auto& [name, group] : image->groups()) Add(name, group);
-    }
-    AskLeaders(RangeQueries(), [this] {
-      AddGroups();
-      AskLeaders(TimestampQueries(), [this] {
-        AddLags();
-        done_();
+    AddGroups(images);
+    ForEachCommit(&GroupSurvey::FindRange, [this] {
+      AskLeaders(range_queries_, [this] {
+        ForEachCommit(&GroupSurvey::NoteUnknownRange, [this] {
+          ForEachCommit(&GroupSurvey::AddToLag, [this] { FindTimestamps(); });
+        });
       });
     });
   }
@@ -71,22 +71,51 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     Offset start;
     Offset end;
   };
-  struct GroupState {
-    double members = 0;
-    WallTime last_commit;
-    std::map<PartitionId, Offset> committed;
+  struct Commit {
+    // The index of the group in `groups_`.
+    size_t group = 0;
+    PartitionId id;
+    Offset offset;
   };
   // The requests by the address of the leader.
   using Requests = std::map<std::string, v1::ListOffsetsRequest>;
 
-  void Add(const std::string& name, const group::Group& group) {
-    GroupState& state = groups_[name];
-    state.members = static_cast<double>(group.members.size());
-    for (const auto& [id, offset] : group.offsets) {
-      state.committed[id] = offset.offset;
-      state.last_commit = std::max(state.last_commit, offset.committed_at);
-      ranges_.emplace(id, std::nullopt);
+  // Adds the metrics that need no leader, and copies the committed offsets.
+  void AddGroups(const std::vector<const group::GroupImage*>& images) {
+    std::map<std::string, const group::Group*> sorted;
+    for (const group::GroupImage* image : images) {
+      for (const auto& [name, group] : image->groups()) sorted[name] = &group;
     }
+    double other_members = 0;
+    for (const auto& [name, group] : sorted) {
+      WallTime last_commit;
+      for (const auto& [id, offset] : group->offsets) {
+        commits_.push_back({groups_.size(), id, offset.offset});
+        last_commit = std::max(last_commit, offset.committed_at);
+      }
+      groups_.push_back(name);
+      const auto members = static_cast<double>(group->members.size());
+      if (groups_.size() > kMaxGroupSeries) {
+        other_members += members;
+        continue;
+      }
+      samples_.Add(kMembers, members, {{"group", name}});
+      if (group->offsets.empty()) continue;
+      samples_.Add(kLastCommit, static_cast<double>(last_commit.unix_millis()) / 1000,
+                   {{"group", name}});
+    }
+    if (sorted.size() > kMaxGroupSeries) samples_.Add(kMembers, other_members, {{"group", kOther}});
+  }
+
+  // Calls `visit` for the commits from index `from` on, in short tasks. Then calls `next`.
+  void ForEachCommit(void (GroupSurvey::*visit)(const Commit&), std::function<void()> next,
+                     size_t from = 0) {
+    if (from == commits_.size()) return next();
+    executor_.Post([self = shared_from_this(), visit, next = std::move(next), from]() mutable {
+      const size_t end = std::min(from + kCommitsPerTask, self->commits_.size());
+      for (size_t i = from; i < end; ++i) std::invoke(visit, *self, self->commits_[i]);
+      self->ForEachCommit(visit, std::move(next), end);
+    });
   }
 
   // Does nothing if the partition has no leader.
@@ -103,18 +132,23 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     asked.set_offset(offset.value());
   }
 
-  // Fills in the partitions that this broker leads. Returns a request for each other leader.
-  Requests RangeQueries() {
-    Requests requests;
-    for (auto& [id, range] : ranges_) {
-      const Replica* replica = replicas_.Find(id);
-      if (replica != nullptr && replica->leader() != nullptr) {
-        range = Range{replica->log().log_start(), replica->high_watermark()};
-      } else {
-        AddQuery(id, v1::OFFSET_SPEC_LATEST, Offset(), requests);
-      }
+  // Fills in the range if this broker leads the partition. Otherwise adds a query for its leader.
+  void FindRange(const Commit& commit) {
+    const auto [range, is_new] = ranges_.try_emplace(commit.id);
+    if (!is_new) return;
+    const Replica* replica = replicas_.Find(commit.id);
+    if (replica != nullptr && replica->leader() != nullptr) {
+      range->second = Range{replica->log().log_start(), replica->high_watermark()};
+    } else {
+      AddQuery(commit.id, v1::OFFSET_SPEC_LATEST, Offset(), range_queries_);
     }
-    return requests;
+  }
+
+  void FindTimestamps() {
+    AskLeaders(TimestampQueries(), [this] {
+      AddLags();
+      done_();
+    });
   }
 
   // This broker gets a request, too, because its fetch service lets other work run between reads.
@@ -165,36 +199,17 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     }
   }
 
-  void AddGroups() {
-    size_t count = 0;
-    double other_members = 0;
-    for (const auto& [name, group] : groups_) {
-      const bool has_series = ++count <= kMaxGroupSeries;
-      ComputeLags(name, group, has_series);
-      if (!has_series) {
-        other_members += group.members;
-        continue;
-      }
-      samples_.Add(kMembers, group.members, {{"group", name}});
-      if (group.committed.empty()) continue;
-      samples_.Add(kLastCommit, static_cast<double>(group.last_commit.unix_millis()) / 1000,
-                   {{"group", name}});
-    }
-    if (count > kMaxGroupSeries) samples_.Add(kMembers, other_members, {{"group", kOther}});
+  void NoteUnknownRange(const Commit& commit) {
+    if (!ranges_.at(commit.id)) unknown_.emplace(commit.group, commit.id.topic);
   }
 
-  void ComputeLags(const std::string& name, const GroupState& group, bool has_series) {
-    std::set<TopicId> unknown;
-    for (const auto& [id, committed] : group.committed) {
-      if (!ranges_.at(id)) unknown.insert(id.topic);
-    }
-    for (const auto& [id, committed] : group.committed) {
-      const Topic* topic = replicas_.image().FindTopic(id.topic);
-      if (topic == nullptr || unknown.contains(id.topic)) continue;
-      TopicLag& lag = has_series ? lags_[{name, topic->name}] : lags_[{kOther, kOther}];
-      const Range& range = *ranges_.at(id);
-      lag.Add(id, committed, range.start, range.end);
-    }
+  void AddToLag(const Commit& commit) {
+    const Topic* topic = replicas_.image().FindTopic(commit.id.topic);
+    if (topic == nullptr || unknown_.contains({commit.group, commit.id.topic})) return;
+    TopicLag& lag = commit.group < kMaxGroupSeries ? lags_[{groups_[commit.group], topic->name}]
+                                                   : lags_[{kOther, kOther}];
+    const Range& range = *ranges_.at(commit.id);
+    lag.Add(commit.id, commit.offset, range.start, range.end);
   }
 
   void AddLags() {
@@ -213,7 +228,12 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   Executor& executor_;
   MetricSamples& samples_;
   const std::function<void()> done_;
-  std::map<std::string, GroupState> groups_;
+  // The names of the groups, sorted.
+  std::vector<std::string> groups_;
+  std::vector<Commit> commits_;
+  Requests range_queries_;
+  // The groups and topics that have a partition whose leader has not answered.
+  std::set<std::pair<size_t, TopicId>> unknown_;
   // The records of each partition; nullopt if the leader has not answered yet.
   std::map<PartitionId, std::optional<Range>> ranges_;
   // The lags by group and topic.
