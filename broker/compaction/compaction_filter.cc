@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/record/batch_builder.h"
 #include "common/record/batch_filter.h"
 #include "common/record/batch_header.h"
 
@@ -28,6 +29,7 @@ absl::StatusOr<bool> CompactionFilter::AddKeys(const StoredBatch& batch) {
   }
   std::optional<Offset> full_at;
   const absl::Status status = VisitRecords(batch.bytes, [&](const RecordView& record) {
+    decoded_bytes_ += BatchBuilder::RecordBytesAtMost(record);
     if (full_at || record.offset < keys_end_ || !record.key) return;
     if (!keys_.Put(*record.key, record.offset)) {
       full_at = record.offset;
@@ -52,9 +54,11 @@ bool CompactionFilter::NeedsSequences(const BatchHeader& header) const {
   return producer != producers_.end() && header.base_offset >= producer->second.needed_from;
 }
 
-absl::StatusOr<bool> CompactionFilter::Apply(StoredBatch& batch) const {
-  auto filtered =
-      FilterBatch(batch.bytes, [this](const RecordView& record) { return Keeps(record); });
+absl::StatusOr<bool> CompactionFilter::Apply(StoredBatch& batch) {
+  auto filtered = FilterBatch(batch.bytes, [this](const RecordView& record) {
+    decoded_bytes_ += BatchBuilder::RecordBytesAtMost(record);
+    return Keeps(record);
+  });
   if (!filtered.ok()) return filtered.status();
   std::optional<Buffer>& changed = *filtered;
   BatchHeader header = changed ? *ParseBatchHeader(*changed, 0) : batch.header;

@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_COMPACTION_COMPACTION_FILTER_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 
@@ -43,7 +44,10 @@ class CompactionFilter {
   // Removes replaced records and expired tombstones from `batch`. Records without a key stay. An
   // empty batch keeps its producer only if replicas need it to detect duplicates (KIP-98). Returns
   // true if the batch has changed.
-  absl::StatusOr<bool> Apply(StoredBatch& batch) const;
+  absl::StatusOr<bool> Apply(StoredBatch& batch);
+
+  // The approximate size of all records that AddKeys() and Apply() have read, without compression.
+  uint64_t decoded_bytes() const { return decoded_bytes_; }
 
  private:
   struct Producer {
@@ -60,6 +64,7 @@ class CompactionFilter {
   const Offset tombstones_end_;
   LatestOffsets keys_;
   Offset keys_end_;
+  uint64_t decoded_bytes_ = 0;
   std::optional<Offset> new_tombstones_end_;
   std::map<ProducerId, Producer> producers_;
 };

@@ -36,7 +36,10 @@ void CompactionPass::Work(size_t max_bytes) {
 
 absl::Status CompactionPass::ReadBatches(size_t max_bytes) {
   const uint64_t limit = statistics_.read_bytes + max_bytes;
-  while (!is_phase_complete_ && statistics_.read_bytes < limit) {
+  // A small batch may decompress to hundreds of megabytes.
+  const uint64_t decoded_limit = filter_.decoded_bytes() + 4 * max_bytes;
+  while (!is_phase_complete_ && statistics_.read_bytes < limit &&
+         filter_.decoded_bytes() < decoded_limit) {
     auto batch = reader_->Next();
     if (!batch.ok()) return batch.status();
     const auto needs_more = *batch ? HandleBatch(**batch) : false;

@@ -50,6 +50,8 @@ class CompactionPass {
   const Statistics& statistics() const { return statistics_; }
   const CompactionFilter& filter() const { return filter_; }
   bool is_writing() const { return phase_ == Phase::kWrite; }
+  // The size of the segment that is being written. Requires is_writing().
+  uint64_t replacement_bytes() const { return writer_->size_bytes(); }
 
  private:
   enum class Phase {

@@ -11,6 +11,8 @@
 #include "broker/log/testing/keyed_records.h"
 #include "common/fs/sim_file_system.h"
 #include "common/random/random.h"
+#include "common/sim/sim_clock.h"
+#include "common/sim/sim_scheduler.h"
 
 namespace conclave {
 namespace {
@@ -129,6 +131,29 @@ TEST_F(CompactionPassTest, DoesNotRewriteUnchangedSegments) {
   ASSERT_TRUE(Compact().ok());
   EXPECT_EQ(RecordsOf(*log_), kAfter);
   EXPECT_EQ(written_bytes_, kBatchHeaderBytes);
+}
+
+TEST_F(CompactionPassTest, RecordsWithoutTimestampsAreNotMergedWithNewerOnesUnderRetention) {
+  SimScheduler scheduler;
+  const SimClock clock(scheduler);
+  log_.reset();
+  fs_ = std::make_unique<SimFileSystem>(SimFileSystem::Options{.clock = &clock});
+  config_.retention_age = Duration::Seconds(60);
+  Reopen();
+  for (const char* records : {"a=1", "b=1"}) {
+    AddSegment(records, {.timestamp_ms = -1});
+    ASSERT_TRUE(Compact().ok());
+  }
+  EXPECT_EQ(log_->segment_count(), 3u);
+}
+
+TEST_F(CompactionPassTest, AStepEndsEarlyIfItsBatchesAreHighlyCompressed) {
+  for (int i = 0; i < 3; ++i) {
+    AddSegment("e=" + std::string(100'000, 'x'), {.codec = Compression::kZstd});
+  }
+  auto pass = CompactionPass::Begin(*log_, {Offset(10), Offset()}, Offset(10), 1024, kNow).value();
+  pass->Work(10'000);
+  EXPECT_EQ(pass->filter().keys_end(), Offset(8));
 }
 
 TEST_F(CompactionPassTest, ProducersCanBeRebuiltFromBatchesWithoutRecords) {

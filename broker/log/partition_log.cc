@@ -629,6 +629,13 @@ std::vector<ClosedSegment> PartitionLog::ClosedSegments(Offset limit, WallTime n
                       PlausibleTime(segment->first_timestamp_ms(), *segment, now),
                       PlausibleTime(segment->max_timestamp_ms(), *segment, now),
                       segment->Files(/*with_indexes=*/false).front()});
+    // Compaction renews the time of the last write, so the first batch may have any age. Otherwise
+    // old records without timestamps would be merged with new ones again and again.
+    ClosedSegment& added = closed.back();
+    if (added.end <= compaction_.clean_end &&
+        added.first_time.unix_millis() != segment->first_timestamp_ms()) {
+      added.first_time = WallTime();
+    }
   }
   return closed;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "broker/compaction/compaction_pass.h"
 #include "broker/compaction/compaction_plan.h"
 #include "broker/log/log_damage.h"
@@ -15,6 +16,19 @@ namespace {
 
 constexpr uint64_t kMaxStepBytes = 1 << 20;
 constexpr Duration kMaxRetryPause = Duration::Seconds(300);
+constexpr uint64_t kSmallSegmentBytes = 16 << 20;
+
+// A small segment may use a part of the disk's reserve, so that compaction can free a full disk. A
+// large one stops as early as the copy of a new replica, so that producers are not refused.
+absl::Status CheckSpace(const FreeSpace& space, uint64_t written_bytes) {
+  const bool has_room = written_bytes <= kSmallSegmentBytes ? space.HasRoomForCompaction()
+                                                            : space.CheckForNewReplica().ok();
+  if (has_room) return absl::OkStatus();
+  return MakeError(v1::OUT_OF_RESOURCES,
+                   absl::StrCat("the disk has only ", space.free_bytes(),
+                                " bytes free. Compaction needs space for one more segment "
+                                "(segment.bytes) and four times log.dir.free.bytes.min"));
+}
 
 }  // namespace
 
@@ -133,7 +147,8 @@ absl::StatusOr<bool> Compactor::Advance(Job& job, Replica& replica) {
   const auto continues = pass.Advance(replica.log(), executor_.clock().WallNow());
   if (!continues.ok()) return continues;
   if (*continues) {
-    if (pass.is_writing() && !space_.HasRoomForCompaction()) return space_.Check();
+    if (!pass.is_writing()) return true;
+    if (absl::Status room = CheckSpace(space_, pass.replacement_bytes()); !room.ok()) return room;
     return true;
   }
   ++totals_.passes;

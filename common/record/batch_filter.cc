@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
 #include "common/record/batch_reader.h"
 #include "common/record/compression.h"
 
@@ -12,6 +14,8 @@ namespace conclave {
 namespace {
 
 constexpr uint16_t kCodecBits = 0x07;
+// The greatest value of max.message.bytes. A larger batch might not fit into a message.
+constexpr size_t kMaxBatchBytes = size_t{32} << 20;
 
 // Writes `header` to the front of `bytes`, with the length and the CRC of these bytes.
 Buffer FinishBatch(BatchHeader header, std::string bytes) {
@@ -66,6 +70,14 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
   status =
       Compress(*header.compression(), std::string_view(kept).substr(kBatchHeaderBytes), packed);
   if (!status.ok()) return status;
+  if (packed.size() > kMaxBatchBytes) {
+    return MakeError(
+        v1::MESSAGE_TOO_LARGE,
+        absl::StrCat("the batch at offset ", header.base_offset.value(), " would grow from ",
+                     batch.size(), " to ", packed.size(),
+                     " bytes, because its producer compressed it better than the broker can. "
+                     "Send the latest values of its keys again, in smaller batches"));
+  }
   return FinishBatch(header, std::move(packed));
 }
 

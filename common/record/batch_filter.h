@@ -21,7 +21,8 @@ absl::Status VisitRecords(const Buffer& batch, const std::function<void(const Re
 
 // Returns `batch` with only the records for which `keep` returns true; nullopt if it keeps all. The
 // result has the same offset range, leader epoch, producer and codec, but an empty batch is never
-// compressed. Returns the errors of BatchReader.
+// compressed. Returns the errors of BatchReader, and MESSAGE_TOO_LARGE if the records that stay
+// exceed 32 MiB after they are compressed again.
 absl::StatusOr<std::optional<Buffer>> FilterBatch(
     const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
 

@@ -1,10 +1,13 @@
 #include "common/record/batch_filter.h"
 
 #include <gtest/gtest.h>
+#include <zstd.h>
 
+#include <random>
 #include <string>
 #include <vector>
 
+#include "common/error/error.h"
 #include "common/record/batch_builder.h"
 #include "common/record/batch_check.h"
 
@@ -48,6 +51,32 @@ TEST(FilterBatch, LeavesOnlyAHeaderIfNoRecordStays) {
   EXPECT_EQ(batch.size(), kBatchHeaderBytes);
   EXPECT_EQ(CheckBatch(batch)->compression(), Compression::kNone);
   EXPECT_EQ(CheckBatch(batch)->next_offset(), Offset(14));
+}
+
+TEST(FilterBatch, RefusesABatchThatWouldGrowBeyondTheSizeOfAMessage) {
+  // Only a window that is larger than the default finds the repetitions of this value.
+  std::string value(3 << 20, '\0');
+  std::mt19937 random(1);
+  for (char& byte : value) byte = static_cast<char>(random());
+  BatchBuilder builder;
+  for (int i = 0; i < 13; ++i) builder.Add({Offset(), 100, "key", value, {}});
+  const std::string plain = builder.Finish()->ToString();
+  std::string packed(8 << 20, '\0');
+  ZSTD_CCtx* context = ZSTD_createCCtx();
+  ZSTD_CCtx_setParameter(context, ZSTD_c_enableLongDistanceMatching, 1);
+  const size_t size =
+      ZSTD_compress2(context, &packed[kBatchHeaderBytes], packed.size() - kBatchHeaderBytes,
+                     &plain[kBatchHeaderBytes], plain.size() - kBatchHeaderBytes);
+  ZSTD_freeCCtx(context);
+  ASSERT_FALSE(ZSTD_isError(size));
+  packed.resize(kBatchHeaderBytes + size);
+  BatchHeader header = ParseBatchHeader(plain);
+  header.attributes = static_cast<uint16_t>(Compression::kZstd);
+  header.length = static_cast<int32_t>(packed.size() - kBatchOverheadBytes);
+  WriteBatchHeader(header, packed.data());
+
+  const auto keep = [](const RecordView& record) { return record.offset > Offset(0); };
+  EXPECT_EQ(ErrorCodeOf(FilterBatch(Buffer(packed), keep).status()), v1::MESSAGE_TOO_LARGE);
 }
 
 TEST(CutEmptyBatch, ShortensOnlyAnEmptyFirstBatch) {

@@ -18,7 +18,7 @@ namespace {
 // Why a replica is not in sync, and what an operator can do about it. If a partition has several
 // reasons, the operator gets the advice for the first one in the order of `Step`.
 struct Reason {
-  enum class Step { kSeeBroker, kRepair, kWait };
+  enum class Step { kSeeBroker, kCheckNetwork, kRepair, kWait };
   Step step;
   std::string text;
 
@@ -29,6 +29,8 @@ std::string NextStep(Reason::Step step) {
   switch (step) {
     case Reason::Step::kSeeBroker:
       return "See the entry of this broker below";
+    case Reason::Step::kCheckNetwork:
+      return "Check the network between the two brokers, and `advertised.listener` of the leader";
     case Reason::Step::kRepair:
       return "Nothing, if another replica is in sync: the broker copies all records from it. "
              "'conclave topic describe' shows the details";
@@ -136,8 +138,8 @@ class HealthAssessment {
     if (answer == nullptr) return {Reason::Step::kSeeBroker, name + " does not answer"};
     for (const v1::UnreachableLeader& unreachable : answer->unreachable_leaders()) {
       if (unreachable.broker_id() != leader.value()) continue;
-      return {Reason::Step::kSeeBroker, absl::StrCat(name, " cannot reach the leader, broker ",
-                                                     leader.value(), ": ", unreachable.error())};
+      return {Reason::Step::kCheckNetwork, absl::StrCat(name, " cannot reach the leader, broker ",
+                                                        leader.value(), ": ", unreachable.error())};
     }
     if (!answer->disk_problem().empty()) {
       return {Reason::Step::kSeeBroker, absl::StrCat("the disk of ", name, " is full")};

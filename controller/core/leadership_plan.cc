@@ -108,6 +108,9 @@ std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partitio
       if (condition == Condition::kHealthy) return broker;
       if (!best || condition < ConditionOf(*best, partition)) best = broker;
     }
+    // A member of the ELR may lack records that were sent with acks=1. A full disk is no reason to
+    // lose them.
+    if (best && ConditionOf(*best, partition) == Condition::kLowOnSpace) break;
   }
   return best;
 }

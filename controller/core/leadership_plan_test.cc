@@ -591,6 +591,21 @@ TEST_F(LeadershipPlanTest, ALeaderStaysAsLongAsOneFollowerCanReachIt) {
   }
 }
 
+TEST_F(LeadershipPlanTest, AFullDiskDoesNotMoveTheLeadershipOutOfTheIsr) {
+  Partition partition = PartitionOn({1, 2});
+  partition.isr = Ids({1});
+  partition.elr = Ids({2});
+  Add(partition);
+  v1::BrokerHeartbeat heartbeat;
+  heartbeat.set_disk_full(true);
+  for (const int seconds : {0, 10}) {
+    reports_.Update(BrokerId(1), heartbeat, MonotonicTime() + Duration::Seconds(seconds));
+  }
+  LeadershipPlan plan(image_, reports_);
+  plan.MoveLeadersIfImpaired(BrokerId(1));
+  EXPECT_EQ(After(plan), Now());
+}
+
 TEST_F(LeadershipPlanTest, AFullDiskIsBetterThanAHangingOne) {
   Add(PartitionOn({1, 2}));
   ReportHangingDisk(1, true);
