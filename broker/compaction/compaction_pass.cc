@@ -52,12 +52,14 @@ absl::Status CompactionPass::ReadBatches(size_t max_bytes) {
 absl::StatusOr<bool> CompactionPass::HandleBatch(StoredBatch& batch) {
   statistics_.read_bytes += batch.bytes.size();
   if (phase_ == Phase::kReadKeys) return filter_.AddKeys(batch);
+  const int32_t records = batch.header.count;
   const auto changed = filter_.Apply(batch);
   if (!changed.ok()) return changed;
   if (phase_ == Phase::kFindChange) {
     has_found_change_ = *changed;
     return !has_found_change_;
   }
+  statistics_.removed_records += static_cast<uint64_t>(records - batch.header.count);
   writer_->Add(batch);
   return true;
 }

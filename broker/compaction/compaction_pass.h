@@ -46,6 +46,7 @@ class CompactionPass {
     uint64_t written_bytes = 0;
     // The size of the segments that the pass has replaced.
     uint64_t replaced_bytes = 0;
+    uint64_t removed_records = 0;
   };
   const Statistics& statistics() const { return statistics_; }
   const CompactionFilter& filter() const { return filter_; }

@@ -468,7 +468,8 @@ absl::Status GroupCoordinator::UnknownMember(const MemberName& name) const {
       v1::UNKNOWN_MEMBER_ID,
       absl::StrCat("group ", name.first, " has no member ", name.second,
                    removal == removals_.end() ? "" : absl::StrCat(": ", removal->second),
-                   ". Stop reading all partitions and rejoin with epoch 0"));
+                   ". The client must give up its partitions and rejoin with epoch 0, which "
+                   "Conclave's clients do by themselves"));
 }
 
 void GroupCoordinator::RememberRemoval(const MemberName& name, const std::string& reason) {

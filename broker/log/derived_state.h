@@ -63,7 +63,7 @@ class DerivedState {
   // makes durable. Nothing else may be called in between.
   absl::Status BeginStore(std::vector<std::shared_ptr<File>>& files);
   absl::Status FinishStore();
-  // Returns the offset up to which both files are complete.
+  // Returns the offset up to which the files `leader-epochs` and `producers` are complete.
   Offset stored_through() const;
 
   const EpochCache& epochs() const { return epochs_; }

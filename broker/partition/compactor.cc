@@ -155,11 +155,13 @@ absl::StatusOr<bool> Compactor::Advance(Job& job, Replica& replica) {
   has_compacted_ = true;
   failures_.erase(job.id);
   LOG(INFO) << replica.name() << ": compacted up to offset " << pass.filter().keys_end() << " in "
-            << (Now() - job.started_at).milliseconds() << " ms; read "
-            << pass.statistics().read_bytes << " bytes, replaced "
-            << pass.statistics().replaced_bytes << " bytes by " << pass.statistics().written_bytes
-            << ", and used " << pass.filter().keys().bytes() << " bytes of memory for "
-            << pass.filter().keys().size() << " keys";
+            << (Now() - job.started_at).milliseconds()
+            << " ms. Records removed: " << pass.statistics().removed_records
+            << ", bytes read: " << pass.statistics().read_bytes
+            << ", replaced: " << pass.statistics().replaced_bytes
+            << ", written: " << pass.statistics().written_bytes
+            << ", keys in memory: " << pass.filter().keys().size() << " ("
+            << pass.filter().keys().bytes() << " bytes)";
   return false;
 }
 

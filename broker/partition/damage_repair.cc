@@ -14,8 +14,8 @@ bool DamageRepair::IsCountedOn(const Partition& partition) const {
   return partition.InIsr(self_) || partition.InElr(self_) || partition.HasStoppedUncleanly(self_);
 }
 
-// This also marks partitions whose topics were deleted while the broker was stopped.
-// PartitionRemover::RemoveAllUnassigned() removes them later.
+// Marks partitions with a missing log as damaged, even if their topics were deleted while the
+// broker was stopped. PartitionRemover::RemoveAllUnassigned() removes them later.
 void DamageRepair::FindMissingLogs() {
   for (const DataDirectory::Missing& missing : parts_.directory.missing()) {
     const PartitionId id{missing.identity.topic_id, missing.identity.partition};
@@ -108,8 +108,8 @@ void DamageRepair::RemoveDamagedLog(const PartitionId& id) {
   // If the damaged records have been deleted meanwhile, the replica keeps its log.
   if (partition == nullptr || replica == nullptr || !NeedsFullCopy(*partition, *replica)) return;
   LOG(WARNING) << replica->name() << ": this replica is damaged. It copies all records from broker "
-               << partition->leader
-               << ", so nothing else needs to be done. The damage was: " << *replica->damage();
+               << partition->leader << ", so nothing else needs to be done. The damage was: "
+               << *replica->damage(/*with_advice=*/false);
   parts_.remover.Remove(id, FolderForReplaced(*partition));
 }
 

@@ -141,11 +141,12 @@ absl::StatusOr<std::optional<TimestampedOffset>> Replica::FindTimestamp(int64_t 
   return found;
 }
 
-std::optional<std::string> Replica::damage() const {
+std::optional<std::string> Replica::damage(bool with_advice) const {
   if (!damage_) return std::nullopt;
   // The end offset may come from a damaged batch header, so assume at least one damaged record.
   const Offset end = std::max(damage_->end_missing, damage_->first_missing + 1);
   if (log_->log_start() >= end || log_->log_end() <= damage_->first_missing) return std::nullopt;
+  if (!with_advice) return DescribeDamage(*damage_);
   return absl::StrCat(DescribeDamage(*damage_), ". ", RepairAdvice(*damage_));
 }
 

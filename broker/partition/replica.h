@@ -82,8 +82,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestamp(int64_t timestamp_ms,
                                                                  Offset limit) const;
   // Describes the damaged records of the log to an operator; nullopt if none are known. Damage
-  // disappears when the damaged records have been deleted or truncated.
-  std::optional<std::string> damage() const;
+  // disappears when the damaged records have been deleted or truncated. `with_advice` adds how to
+  // repair the log by hand.
+  std::optional<std::string> damage(bool with_advice = true) const;
   // Sets whether this follower must replace its damaged log by a full copy of the leader's log.
   void SetNeedsFullCopy(bool needs_full_copy) { needs_full_copy_ = needs_full_copy; }
   bool needs_full_copy() const override { return needs_full_copy_; }

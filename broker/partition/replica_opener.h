@@ -64,8 +64,8 @@ class ReplicaOpener {
   // PartitionLog::Open() on a worker. Then call Add() on the executor of the partitions.
   PartitionLog::OpenOptions OptionsFor(const PartitionId& id, Origin origin);
   // Adds the partition to the PartitionStates: as a replica, or as a damaged log if `log` is an
-  // error or lacks committed records at its end. Adds nothing and returns the error if it is
-  // OUT_OF_RESOURCES, which is temporary, or if the log is new.
+  // error or lacks committed records at its end. Two errors are returned instead, and add nothing:
+  // OUT_OF_RESOURCES, which is temporary, and any error in the creation of a new log.
   absl::Status Add(const std::string& directory, const PartitionIdentity& identity, OpenedLog log,
                    Origin origin);
   // Opens and adds a log on this thread.

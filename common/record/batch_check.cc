@@ -90,12 +90,15 @@ absl::Status CheckKind(const BatchHeader& header) {
 absl::Status CheckKeys(const RecordSummary& records, const BatchHeader& header,
                        const ProduceLimits& limits) {
   if (!limits.requires_keys || !records.first_without_key) return absl::OkStatus();
+  const std::string what =
+      header.count == 1
+          ? "the record has no key"
+          : absl::StrCat("record ", *records.first_without_key + 1, " of ", header.count,
+                         " in the batch has no key. The batch was not stored");
   return MakeError(
       v1::INVALID_RECORD,
-      absl::StrCat("topic \"", std::string(limits.topic), "\" is compacted, but record ",
-                   *records.first_without_key + 1, " of ", header.count,
-                   " in the batch has no key. The batch was not stored. Give every record a key, "
-                   "or use a topic with cleanup.policy=delete"));
+      absl::StrCat("topic \"", std::string(limits.topic), "\" is compacted, but ", what,
+                   ". Give every record a key, or use a topic with cleanup.policy=delete"));
 }
 
 absl::Status CheckTimestamps(const RecordSummary& records, const ProduceLimits& limits) {

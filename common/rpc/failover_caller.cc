@@ -29,11 +29,12 @@ absl::Status FailoverCaller::FinalError(const absl::Status& status, const absl::
 }
 
 absl::Status FailoverCaller::InDoubt(const absl::Status& status, int attempts) {
-  return MakeError(v1::REQUEST_TIMED_OUT,
-                   absl::StrCat("no answer shows the outcome after ", attempts,
-                                " attempts. The request may have been done, or may still be "
-                                "executed. Check the result before you retry. Last error: ",
-                                Describe(status)));
+  return MakeError(
+      v1::REQUEST_TIMED_OUT,
+      absl::StrCat("no answer shows the outcome after ", attempts,
+                   " attempts. If the request is a change, it may have been done, or may still be "
+                   "executed; check the result before you retry. Last error: ",
+                   Describe(status)));
 }
 
 }  // namespace conclave

@@ -237,8 +237,8 @@ class HealthAssessment {
 
   void AddUnreachable(const Broker& broker, const std::string& error) {
     Add(broker, v1::HEALTH_PROBLEM_BROKER_UNREACHABLE, "cannot be reached at its address", error,
-        "Clients and other brokers use this address. Check that the process is not paused or "
-        "overloaded, and that "
+        "Clients and other brokers use this address. Check that the process runs and is not paused "
+        "or overloaded, and that "
         "`advertised.listener` in its configuration is an address that other machines can reach");
   }
 

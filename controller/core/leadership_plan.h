@@ -124,8 +124,8 @@ class LeadershipPlan {
   bool IsUncleanAllowed(const PartitionId& id) const;
   size_t MinimumOf(const PartitionId& id) const;
   Partition& Edit(const PartitionId& id);
-  // Returns the first eligible member of the ISR in assignment order, or else of the ELR. Among
-  // these, only the brokers in the best Condition count.
+  // Returns the eligible member of the ISR in the best Condition, the first in assignment order. A
+  // member of the ELR is chosen if there is none, or if only the member of the ELR is responsive.
   std::optional<BrokerId> CleanCandidate(const Partition& partition) const;
   // Returns the replica with the greatest log end among those that stopped uncleanly. Returns
   // nullopt until all of them are back, and while ISR or ELR has a member.

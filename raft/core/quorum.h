@@ -36,8 +36,8 @@ T ReachedBy(std::vector<T> values, size_t count) {
 }
 
 // Returns the greatest value that a majority has reached. `values` has one value for each voter and
-// must not be empty. This ignores who is joining, so it is for times only, such as the last contact
-// with a majority.
+// must not be empty. Joining voters count like all others, which would be unsafe for log positions.
+// Use this only for times, such as the last contact with a majority.
 template <typename T>
 T ReachedByMajority(std::vector<T> values) {
   const size_t majority = MajorityOf(values.size());

@@ -220,7 +220,7 @@ class MemberCommand {
     if (!finder_ || session_.clock().Now() < find_topics_at_) return;
     const auto found = finder_->Find();
     find_topics_at_ = session_.clock().Now() + kNewTopicsInterval;
-    // The member continues after an error, because the next attempt may succeed.
+    // If the search for topics fails, the member keeps its subscription until the next search.
     if (!found.ok() || found->empty() || *found == topics_) return;
     topics_ = *found;
     session_.Run([this] { consumer_.Subscribe(topics_); });

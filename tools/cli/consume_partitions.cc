@@ -286,7 +286,7 @@ class ConsumeRun {
     for (const auto& [topic, count] : topics_) names.push_back(topic);
     const size_t before = assigned_.size();
     for (const auto& [topic, partitions] : session_.PartitionsOf(consumer_, names, kLookTimeout)) {
-      // The command continues after an error, because the next attempt may succeed.
+      // If the lookup fails, the command reads the known partitions until the next lookup.
       if (!partitions.ok()) continue;
       for (size_t& i = topics_[topic]; i < partitions->size(); ++i) {
         AddPartition({topic, (*partitions)[i]}, StartAt::Earliest());

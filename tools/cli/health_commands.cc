@@ -120,7 +120,8 @@ int CheckStop(const Globals& globals, const v1::CheckStopRequest& request, const
 void AddHealthCommand(Command& cluster, const Globals& globals, Run& run) {
   Command* health = cluster.AddCommand(
       "health",
-      "Show everything that does not work as it should, with its cause and the next step. The exit "
+      "Show every problem of brokers, controllers and partitions, with its cause and the next "
+      "step. For consumer groups, use 'group list'. The exit "
       "code is 0 if the cluster is healthy, 1 if not, and 3 if no controller answers");
   auto wait = std::make_shared<bool>(false);
   health->AddFlag("--wait", *wait, "Wait until the cluster is healthy, at most for --timeout");

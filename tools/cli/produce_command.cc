@@ -17,12 +17,12 @@ std::function<void()> AddInputOptions(Command& produce, ProduceArguments& argume
   produce.AddOption("--file", arguments.file, "Read this file instead of stdin")
       ->Suggest(Suggestion::kFiles);
   produce
-      .AddOption(
-          "--format", arguments.format,
-          "lines: each line is a value. json: each line is an object with the optional "
-          "members key, value, headers and timestamp, as 'consume --format json' prints it; "
-          "headers may also be an object, such as {\"a\": \"1\"}. raw: the whole input is the "
-          "value of one record")
+      .AddOption("--format", arguments.format,
+                 "lines: each line is a value. json: each line is an object with the optional "
+                 "members key, value, headers and timestamp, as 'consume --format json' prints it; "
+                 "headers may also be an object, such as {\"a\": \"1\"}. In a compacted topic, a "
+                 "missing or null value deletes the key. raw: the whole input is the "
+                 "value of one record")
       ->Check(OneOf({"lines", "json", "raw"}))
       ->ShowDefault();
   Option* key = produce.AddOption("--key", arguments.key, "Key of all records");

@@ -141,8 +141,9 @@ absl::StatusOr<ProducerRecord> RecordFromLine(std::string line,
   }
   const size_t at = line.find(*key_separator);
   if (at == std::string::npos) {
-    return Bad(absl::StrCat("the line has no key separator \"", *key_separator,
-                            "\"; use --format json for records without a key"));
+    return Bad(absl::StrCat(
+        "the line has no key separator \"", *key_separator,
+        "\"; add a key, or use --format json if the topic accepts records without a key"));
   }
   record.key = line.substr(0, at);
   record.value = line.substr(at + key_separator->size());
