@@ -269,7 +269,7 @@ class DataCliTest(unittest.TestCase):
             self.assertEqual((sent["sent"], sent["acknowledged"]), (1, 0))
             self.assertIn(b"SENT", self.cli("produce", "none", "--acks", "0", "--file",
                                             file.name).stdout)
-        self.assertEqual(self.consume(), 5 * (b"x" * 1000 + b"\n"))
+        self.assertEqual(self.consume(), 7 * (b"x" * 1000 + b"\n"))
         self.assertIn(b"/no/such", self.cli("produce", "one", "--file", "/no/such", code=1).stderr)
 
     def test_where_consume_begins_and_ends(self):
