@@ -13,6 +13,7 @@
 #include "broker/log/partition_log.h"
 #include "common/error/error.h"
 #include "common/identity/identity.h"
+#include "common/snapshot/snapshot_directory.h"
 
 namespace conclave::broker {
 namespace {
@@ -90,7 +91,7 @@ std::optional<OffsetCheckpoint::Offsets> ReadCheckpoint(FileSystem& fs, const st
 
 bool IsPartOfDataDirectory(const std::string& name) {
   return name == kNew || name == kDeleted || name == kDamaged || name == kStray ||
-         name == kJournal || IsIgnoredEntry(name);
+         name == kJournal || name == kSnapshotDirectoryName || IsIgnoredEntry(name);
 }
 
 Offset OffsetIn(const OffsetCheckpoint::Offsets& offsets, const PartitionId& id) {

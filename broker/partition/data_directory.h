@@ -33,6 +33,7 @@ namespace conclave::broker {
 //               records, for example because the metadata does not know their topic; the broker
 //               never deletes them
 //   journal/    records that are not yet synced in the logs; see Journal
+//   snapshots/  the broker's copy of the metadata; see MetadataStore
 //   recovery-points, high-watermarks, partitions, clean-stop, boot
 //
 // Thread-safe except for Open().

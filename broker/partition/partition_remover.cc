@@ -48,7 +48,7 @@ void PartitionRemover::RemoveAllUnassigned() {
   bool has_removed = false;
   for (const PartitionId& id : partitions_.Ids()) {
     if (IsAssigned(id) || !HasLog(id)) continue;
-    Remove(id, FolderForUnassigned(id));
+    Remove(id, FolderAtStart(id));
     has_removed = true;
   }
   if (has_removed) logs_.SyncDeleted();
@@ -65,6 +65,18 @@ Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
   const bool is_metadata_older =
       replica != nullptr && replica->log().last_epoch() > partition->leader_epoch;
   return is_metadata_older ? Folder::kStray : Folder::kDeleted;
+}
+
+// A recovery of the quorum may have lost the change that moved the partition to this broker. A log
+// from before the recovery may then be the last copy.
+Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
+  const Partition* partition = image_.FindPartition(id);
+  if (partition == nullptr || image_.recovered_from().empty()) return FolderForUnassigned(id);
+  const Replica* replica = partitions_.FindReplica(id);
+  const int32_t last_epoch = replica == nullptr ? 0 : replica->log().last_epoch().value();
+  const bool is_older =
+      last_epoch / kRecoveryEpochStep < partition->leader_epoch.value() / kRecoveryEpochStep;
+  return is_older ? Folder::kStray : FolderForUnassigned(id);
 }
 
 bool PartitionRemover::IsAssigned(const PartitionId& id) const {

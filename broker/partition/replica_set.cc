@@ -124,7 +124,7 @@ bool ReplicaSet::SkipUnassignedLog(const DataDirectory::Found& found) {
   const PartitionId id{found.identity.topic_id, found.identity.partition};
   const Partition* partition = image_.FindPartition(id);
   if (partition != nullptr && partition->HasReplica(options_.self)) return false;
-  logs_.MoveAway(id, found.directory, remover_.FolderForUnassigned(id));
+  logs_.MoveAway(id, found.directory, remover_.FolderAtStart(id));
   return true;
 }
 

@@ -34,6 +34,13 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   return texts;
 }
 
+std::set<TopicId> TopicsIn(const DataDirectory& directory) {
+  std::set<TopicId> topics;
+  for (const DataDirectory::Found& found : directory.found())
+    topics.insert(found.identity.topic_id);
+  return topics;
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfig& config,
@@ -41,8 +48,12 @@ absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfi
                                                                Environment environment) {
   auto directory = DataDirectory::Open(environment.fs, config.data_dir, environment.journal);
   if (!directory.ok()) return directory.status();
-  return std::unique_ptr<BrokerNode>(
+  std::unique_ptr<BrokerNode> node(
       new BrokerNode(config, identity, std::move(environment), *std::move(directory)));
+  if (absl::Status loaded = node->stored_metadata_.Load(); !loaded.ok()) return loaded;
+  const std::vector<std::string>& voters = node->stored_metadata_.controllers();
+  if (!voters.empty()) node->active_controller_->SetLearned(voters);
+  return node;
 }
 
 BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
@@ -59,8 +70,12 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
            .broker_id = config.broker_id,
            .controllers = active_controller_->endpoints()},
           {.on_change = [this](const v1::WatchMetadataResponse& update) { OnMetadata(update); },
-           .on_corrupt = [this](const absl::Status& why) { Fail(why); }},
+           .on_corrupt = [this](const absl::Status& why) { Fail(why); },
+           .on_voters = [this] { OnVoters(); }},
           environment_.transport, executor_, environment_.random.Fork("metadata")),
+      stored_metadata_(metadata_.image(), environment_.fs, config.data_dir, executor_,
+                       environment_.background),
+      found_topics_(TopicsIn(*directory)),
       clean_stop_(directory->clean_stop()),
       replicas_(ReplicaOptions(), ReplicaEnvironment(), std::move(directory)),
       producer_ids_(
@@ -128,8 +143,9 @@ void BrokerNode::AddMethods(MethodTable& table) {
       [this](v1::GetMetadataRequest request, RequestContext,
              Responder<v1::GetMetadataResponse> respond) {
         if (image().position().index == LogIndex()) {
-          return respond(
-              MakeError(v1::NOT_READY, "this broker has not received the metadata yet; try again"));
+          return respond(MakeError(v1::NOT_READY,
+                                   "this broker has not received the metadata yet; " +
+                                       (fenced_reason_.empty() ? "try again" : fenced_reason_)));
         }
         respond(ClusterMetadata(image(), request));
       });
@@ -142,17 +158,14 @@ void BrokerNode::Start(const std::string& endpoint) {
       ControllerSession::Events{
           .metadata_index = [this] { return image().position().index; },
           .disk_hangs = [this] { return !replicas_.disk().IsHealthy(executor_.clock().Now()); },
-          .on_registered =
-              [this](BrokerEpoch) {
-                image_has_registration_ = false;
-                UpdateBrokerEpoch();
-              },
+          .on_registered = [this](BrokerEpoch) { OnRegistered(); },
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
-          .on_refused = [this](const absl::Status& why) { Fail(why); }},
+          .on_refused = [this](const absl::Status& why) { Fail(why); },
+          .history = [this] { return stored_metadata_.history().ToProto(); },
+          .on_other_history = [this](const std::string& why) { OnOtherHistory(why); }},
       *active_controller_, environment_.transport, executor_,
       environment_.random.Fork("controller session"));
   session_->Start();
-  metadata_.Start();
   environment_.partitions.Post(
       [this] { replicas_.Recover([this] { executor_.Post([this] { session_->SetReady(); }); }); });
   environment_.partitions.Post([this] { ReportProblems(); });
@@ -198,6 +211,7 @@ v1::RegisterBrokerRequest BrokerNode::Registration(const std::string& endpoint) 
   registration.add_directory_ids(identity_.directory_id.ToBytes());
   registration.set_rack(config_.rack);
   registration.set_clean_stop_epoch(clean_stop_.value_or(BrokerEpoch()).value());
+  for (const TopicId topic : found_topics_) registration.add_topic_ids(topic.ToBytes());
   return registration;
 }
 
@@ -208,8 +222,10 @@ void BrokerNode::Shutdown(std::function<void()> done) {
 }
 
 void BrokerNode::Close(std::function<void(const absl::Status&)> done) {
-  environment_.partitions.Post(
-      [this, done = std::move(done)]() mutable { replicas_.Close(std::move(done)); });
+  executor_.Post([this, done = std::move(done)] {
+    stored_metadata_.Flush(
+        [this, done] { environment_.partitions.Post([this, done] { replicas_.Close(done); }); });
+  });
 }
 
 absl::Status BrokerNode::CheckCluster(const std::string& bytes) const {
@@ -254,6 +270,8 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   Forward(table, admin_methods::kDescribeTopics, Repeatable::kYes);
   Forward(table, admin_methods::kDescribeCluster, Repeatable::kYes);
   Forward(table, admin_methods::kDescribeQuorum, Repeatable::kYes);
+  Forward(table, admin_methods::kChangeVoters, Repeatable::kYes);
+  Forward(table, admin_methods::kTransferLeader, Repeatable::kYes);
   Forward(table, admin_methods::kGetHealth, Repeatable::kYes);
   Forward(table, admin_methods::kCheckStop, Repeatable::kYes);
   table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
@@ -268,7 +286,26 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
       });
 }
 
+void BrokerNode::OnRegistered() {
+  // The registration has confirmed that the controllers continue the history of this broker.
+  if (!std::exchange(follows_metadata_, true))
+    metadata_.Start(stored_metadata_.history(), stored_metadata_.controllers());
+  image_has_registration_ = false;
+  UpdateBrokerEpoch();
+}
+
+void BrokerNode::OnOtherHistory(const std::string& why) {
+  if (std::exchange(fenced_reason_, why) != why) LOG(ERROR) << why;
+  if (std::exchange(serving_, false)) environment_.on_serving(false);
+}
+
+void BrokerNode::OnVoters() {
+  active_controller_->SetLearned(metadata_.voters());
+  stored_metadata_.Update(metadata_.voters());
+}
+
 void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
+  stored_metadata_.Update(metadata_.voters());
   // The partitions have their own copy of the image, because they run on another executor.
   environment_.partitions.Post([this, update] { replicas_.OnMetadata(update); });
   UpdateBrokerEpoch();

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "absl/status/status.h"
@@ -18,6 +19,7 @@
 #include "broker/server/group_lag.h"
 #include "broker/server/group_service.h"
 #include "broker/server/metadata_follower.h"
+#include "broker/server/metadata_store.h"
 #include "broker/server/produce_service.h"
 #include "broker/server/producer_ids.h"
 #include "broker/server/unreachable_brokers.h"
@@ -114,6 +116,9 @@ class BrokerNode {
   ReplicaSet::Options ReplicaOptions() const;
   ReplicaSet::Environment ReplicaEnvironment();
   v1::RegisterBrokerRequest Registration(const std::string& endpoint);
+  void OnRegistered();
+  void OnOtherHistory(const std::string& why);
+  void OnVoters();
   void OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply);
   void OnMetadata(const v1::WatchMetadataResponse& update);
   // Passes a new broker epoch to the partitions as soon as the image contains the registration.
@@ -135,6 +140,9 @@ class BrokerNode {
   FailoverCaller controllers_;
   FailoverCaller partition_controllers_;
   MetadataFollower metadata_;
+  MetadataStore stored_metadata_;
+  // The topics whose logs were in the data directory at the start.
+  const std::set<TopicId> found_topics_;
   // The broker epoch in the marker of the last clean stop; nullopt if the stop was not clean.
   const std::optional<BrokerEpoch> clean_stop_;
   ReplicaSet replicas_;
@@ -147,6 +155,7 @@ class BrokerNode {
   std::unique_ptr<ControllerSession> session_;
   // True if the image contains the current registration of this broker.
   bool image_has_registration_ = false;
+  bool follows_metadata_ = false;
   bool serving_ = false;
   bool failed_ = false;
   std::string fenced_reason_;

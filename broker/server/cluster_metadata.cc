@@ -36,7 +36,7 @@ v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
     endpoint->set_endpoint(broker.endpoint);
   }
   if (request.all_topics()) {
-    for (const auto& [id, topic] : image.topics()) FillTopic(topic, response.add_topics());
+    for (const auto& [id, topic] : image.topics()) FillTopic(*topic, response.add_topics());
     return response;
   }
   for (const std::string& name : request.topics()) {

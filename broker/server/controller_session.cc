@@ -75,8 +75,12 @@ void ControllerSession::RequestShutdown() {
 // --- Registration
 
 void ControllerSession::Register() {
+  v1::RegisterBrokerRequest request = options_.registration;
+  *request.mutable_history() = events_.history();
+  // Once the broker follows the metadata, its history accounts for all its logs.
+  if (was_registered_) request.clear_topic_ids();
   CallMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
-      transport_, endpoint_, controller_methods::kRegisterBroker, options_.registration,
+      transport_, endpoint_, controller_methods::kRegisterBroker, request,
       {.deadline = executor_.clock().Now() + kRegistrationTimeout}, executor_,
       [this](absl::StatusOr<v1::RegisterBrokerResponse> response) {
         OnRegistered(std::move(response));
@@ -85,11 +89,16 @@ void ControllerSession::Register() {
 
 void ControllerSession::OnRegistered(absl::StatusOr<v1::RegisterBrokerResponse> response) {
   if (!response.ok()) {
+    if (ErrorCodeOf(response.status()) == v1::BROKER_FENCED) {
+      events_.on_other_history(std::string(response.status().message()));
+      has_other_history_ = true;
+    }
     if (IsFinal(response.status())) return events_.on_refused(response.status());
     return HandleFailure(response.status());
   }
   epoch_ = BrokerEpoch(response->broker_epoch());
   was_registered_ = true;
+  has_other_history_ = false;
   logged_failure_.clear();
   LOG(INFO) << "registered with the controller at " << endpoint_ << "; the broker epoch is "
             << *epoch_;
@@ -140,7 +149,8 @@ void ControllerSession::HandleFailure(const absl::Status& why) {
   const bool may_be_back = std::exchange(stream_accepted_, false) &&
                            ErrorCodeOf(why) != v1::REQUEST_TIMED_OUT &&
                            !ErrorFromStatus(why).has_hint();
-  if (const std::string failure = Describe(why); failure != logged_failure_) {
+  if (const std::string failure = Describe(why);
+      failure != logged_failure_ && !has_other_history_) {
     LOG(WARNING) << "no session with the controller at " << endpoint_
                  << "; the broker tries again: " << failure;
     logged_failure_ = failure;
@@ -169,6 +179,7 @@ void ControllerSession::SendHeartbeat() {
   heartbeat.set_broker_id(options_.registration.broker_id());
   heartbeat.set_broker_epoch(epoch_->value());
   heartbeat.set_metadata_index(events_.metadata_index().value());
+  *heartbeat.mutable_history() = events_.history();
   heartbeat.set_ready(ready_);
   heartbeat.set_disk_hangs(events_.disk_hangs());
   heartbeat.set_disk_full(disk_full_);

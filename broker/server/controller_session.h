@@ -44,6 +44,11 @@ class ControllerSession : private SessionStream::Handler {
     std::function<void(const v1::BrokerHeartbeatReply&)> on_reply;
     // Called when the controllers refuse this broker permanently. The process must end.
     std::function<void(const absl::Status&)> on_refused;
+    // Returns the newest metadata that the broker has applied.
+    std::function<v1::HistoryMark()> history = [] { return v1::HistoryMark(); };
+    // Called with the reason when the controllers refuse the registration because they have another
+    // history. The session keeps trying.
+    std::function<void(const std::string&)> on_other_history = [](const std::string&) {};
   };
 
   // `controllers` chooses the controller. Other callers may share it. `random` varies the pauses
@@ -92,6 +97,8 @@ class ControllerSession : private SessionStream::Handler {
 
   std::optional<BrokerEpoch> epoch_;
   bool was_registered_ = false;
+  // While this is true, further failures are not logged, so that they do not hide the reason.
+  bool has_other_history_ = false;
   // The controller to which the broker is connected, or tries to connect.
   std::string endpoint_;
   // True if the controller has answered a heartbeat on the current stream.

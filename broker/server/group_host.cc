@@ -16,7 +16,7 @@ std::vector<group::GroupCoordinator::TopicChange> AllTopics(const MetadataImage&
   std::vector<group::GroupCoordinator::TopicChange> topics;
   for (const auto& [id, topic] : image.topics()) {
     topics.push_back(
-        {topic.name, group::TopicInfo{id, static_cast<int32_t>(topic.partitions.size())}});
+        {topic->name, group::TopicInfo{id, static_cast<int32_t>(topic->partitions.size())}});
   }
   return topics;
 }

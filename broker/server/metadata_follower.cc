@@ -22,7 +22,12 @@ MetadataFollower::MetadataFollower(Options options, Events events, Transport& tr
 
 MetadataFollower::~MetadataFollower() = default;
 
-void MetadataFollower::Start() { OnMayOpen(); }
+void MetadataFollower::Start(const HistoryMark& applied, std::vector<std::string> voters) {
+  applied_ = applied;
+  voters_ = std::move(voters);
+  if (!voters_.empty()) controllers_.SetLearned(voters_);
+  OnMayOpen();
+}
 
 void MetadataFollower::SetActiveCommitIndex(LogIndex index) {
   active_commit_index_ = std::max(active_commit_index_, index);
@@ -36,6 +41,7 @@ void MetadataFollower::OnMayOpen() {
   request.set_broker_id(options_.broker_id.value());
   request.mutable_position()->set_index(image_.position().index.value());
   request.mutable_position()->set_term(image_.position().term.value());
+  *request.mutable_history() = applied_.ToProto();
   watch_.Send(request);
   watch_.HalfClose();
 }
@@ -48,7 +54,14 @@ void MetadataFollower::OnMessage(v1::WatchMetadataResponse response) {
     return events_.on_corrupt(applied);
   }
   UpdateBehindTimer();
-  if (image_.position().index != before) events_.on_change(response);
+  if (image_.position().index != before) {
+    applied_ = image_.history();
+    events_.on_change(response);
+  }
+  if (response.controllers().empty() || std::ranges::equal(response.controllers(), voters_)) return;
+  voters_.assign(response.controllers().begin(), response.controllers().end());
+  controllers_.SetLearned(voters_);
+  if (events_.on_voters) events_.on_voters();
 }
 
 void MetadataFollower::OnClosed(absl::Status status) { LeaveController(status); }

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "common/executor/executor.h"
+#include "common/metadata/history_mark.h"
 #include "common/metadata/image.h"
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"
@@ -34,7 +35,7 @@ class MetadataFollower : private MetadataWatch::Handler {
   struct Options {
     ClusterId cluster_id;
     BrokerId broker_id;
-    // The endpoints of all controllers.
+    // The configured endpoints of controllers.
     std::vector<std::string> controllers;
   };
 
@@ -44,6 +45,8 @@ class MetadataFollower : private MetadataWatch::Handler {
     // Called when an update is malformed, contradicts the image, or has a record type that this
     // version does not know. The process must end.
     std::function<void(const absl::Status&)> on_corrupt;
+    // Called when the addresses of the voters have changed. May be empty.
+    std::function<void()> on_voters = {};
   };
 
   // The broker switches to the next controller if the current one sends nothing for this time.
@@ -59,7 +62,12 @@ class MetadataFollower : private MetadataWatch::Handler {
                    const Random& random);
   ~MetadataFollower() override;
 
-  void Start();
+  // `applied` is the newest metadata that an earlier process has applied; the first image includes
+  // it. `voters` are the addresses that it knew.
+  void Start(const HistoryMark& applied = {}, std::vector<std::string> voters = {});
+
+  // The addresses of the voters, as the controllers have last reported them.
+  const std::vector<std::string>& voters() const { return voters_; }
   const MetadataImage& image() const { return image_; }
   // Reports the commit index of the active controller, which heartbeats return.
   void SetActiveCommitIndex(LogIndex index);
@@ -81,6 +89,8 @@ class MetadataFollower : private MetadataWatch::Handler {
   // The controller to watch. It is not shared with callers that need the active controller.
   EndpointChooser controllers_;
   MetadataWatch watch_;
+  HistoryMark applied_;
+  std::vector<std::string> voters_;
   MetadataImage image_;
   LogIndex active_commit_index_;
   // Set while the watch is open and the image is behind `active_commit_index_`.

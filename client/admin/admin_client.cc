@@ -129,6 +129,16 @@ void AdminClient::DescribeQuorum(v1::DescribeQuorumRequest request,
   Call(admin_methods::kDescribeQuorum, std::move(request), Repeatable::kYes, std::move(done));
 }
 
+void AdminClient::ChangeVoters(v1::ChangeVotersRequest request,
+                               Done<v1::ChangeVotersResponse> done) {
+  Call(admin_methods::kChangeVoters, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::TransferLeader(v1::TransferLeaderRequest request,
+                                 Done<v1::TransferLeaderResponse> done) {
+  Call(admin_methods::kTransferLeader, std::move(request), Repeatable::kYes, std::move(done));
+}
+
 void AdminClient::DescribeCluster(v1::DescribeClusterRequest request,
                                   Done<v1::DescribeClusterResponse> done) {
   Call(admin_methods::kDescribeCluster, std::move(request), Repeatable::kYes, std::move(done));

@@ -73,6 +73,9 @@ class AdminClient {
   void DeleteRecords(v1::DeleteRecordsRequest request, Done<v1::DeleteRecordsResponse> done);
   void DescribeQuorum(v1::DescribeQuorumRequest request, Done<v1::DescribeQuorumResponse> done);
   void DescribeCluster(v1::DescribeClusterRequest request, Done<v1::DescribeClusterResponse> done);
+  // These two requests take one step each. Repeat them until the response has no `waiting_for`.
+  void ChangeVoters(v1::ChangeVotersRequest request, Done<v1::ChangeVotersResponse> done);
+  void TransferLeader(v1::TransferLeaderRequest request, Done<v1::TransferLeaderResponse> done);
   // Asks all active brokers about themselves; see health.proto. A broker that does not answer has
   // an error in the result.
   void DescribeBrokers(v1::DescribeBrokerRequest request, Done<BrokerAnswers> done);

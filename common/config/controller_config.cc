@@ -28,9 +28,10 @@ const SettingsSchema& ControllerSettings() {
               "Address on which the controller serves /metrics, /livez and /readyz to "
               "monitoring systems. Without this setting, the controller also starts if the port "
               "is in use, and then serves none of them."),
-          RequiredPath("data.dir", "Directory for the metadata log."),
+          RequiredPath("data.dir", "Directory for the metadata log and its snapshots."),
           OptionalText("controller.bootstrap", "none",
-                       "Controllers from which a node that is not a voter fetches the log. Write "
+                       "Addresses of other controllers. A new controller needs at least one. "
+                       "Voters need them if all their addresses have changed. Write "
                        "id@host:port, several separated by commas."),
           MillisecondsSetting(
               "quorum.heartbeat.interval.ms", 200, 10, 60000,
@@ -41,6 +42,20 @@ const SettingsSchema& ControllerSettings() {
           MillisecondsSetting("quorum.election.timeout.max.ms", 1000, 50, 600000,
                               "Maximum of that time. Each controller chooses a random time between "
                               "the minimum and the maximum."),
+          IntegerSetting("metadata.log.max.record.bytes.between.snapshots",
+                         static_cast<int64_t>(ControllerConfig().snapshot_bytes), 1, 1 << 30,
+
+                         "The controller writes a snapshot of the metadata when the log has grown "
+                         "by this many bytes since the last one."),
+          MillisecondsSetting("metadata.log.max.snapshot.interval.ms",
+                              ControllerConfig().snapshot_interval.milliseconds(), 100, 604800000,
+                              "The controller also writes a snapshot when a change has been in no "
+                              "snapshot for this long."),
+          IntegerSetting("metadata.log.retained.entries",
+                         static_cast<int64_t>(ControllerConfig().retained_entries), 0, 1000000,
+
+                         "The log keeps at least this many entries before the newest snapshot, so "
+                         "that nodes that reconnect need no complete copy."),
           MillisecondsSetting("broker.session.timeout.ms", 6000, 100, 3600000,
                               "The controller fences a broker from which it has received no "
                               "heartbeat for this long."),
@@ -103,6 +118,11 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
   config.broker_session_timeout = settings.Milliseconds("broker.session.timeout.ms");
   config.broker_session_grace = settings.Milliseconds("broker.session.grace.ms");
   config.leader_balance_interval = settings.Milliseconds("leader.balance.interval.ms");
+  config.snapshot_bytes =
+      static_cast<uint64_t>(settings.Integer("metadata.log.max.record.bytes.between.snapshots"));
+  config.snapshot_interval = settings.Milliseconds("metadata.log.max.snapshot.interval.ms");
+  config.retained_entries =
+      static_cast<uint64_t>(settings.Integer("metadata.log.retained.entries"));
   if (config.election_timeout_min < config.heartbeat_interval * 2) {
     return MakeError(
         v1::INVALID_CONFIG,

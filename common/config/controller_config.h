@@ -31,8 +31,7 @@ struct ControllerConfig {
   // True if the node must not start without that address, because the user has set it.
   bool requires_http = false;
   std::string data_dir;
-  // The controllers to which a node that is not a voter announces itself, so that the leader sends
-  // it the log.
+  // Addresses of other controllers, in addition to those in the log.
   std::vector<BootstrapController> bootstrap;
   Duration heartbeat_interval;
   // Each election timeout is a random value between these two.
@@ -42,6 +41,13 @@ struct ControllerConfig {
   Duration broker_session_grace;
   // How often the controller moves leaderships back to the preferred replicas. Zero: never.
   Duration leader_balance_interval;
+
+  // The controller writes a snapshot when the entries since the last one have this size, or the
+  // first of them has this age.
+  uint64_t snapshot_bytes = 4 << 20;
+  Duration snapshot_interval = Duration::Seconds(3600);
+  // The log keeps at least this many entries before the newest snapshot.
+  uint64_t retained_entries = 1000;
 };
 
 // Converts the settings into typed fields. `settings` must have the schema ControllerSettings() and

@@ -67,12 +67,12 @@ MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& aft
   ForEachDifference(before.broker_configs(), after.broker_configs(),
                     [&](const std::string& name) { delta.broker_configs.insert(name); });
   for (const auto& [id, topic] : before.topics()) {
-    if (after.FindTopic(id) == nullptr) delta.TopicDeleted(id, topic.name);
+    if (after.FindTopic(id) == nullptr) delta.TopicDeleted(id, topic->name);
   }
   for (const auto& [id, topic] : after.topics()) {
     const Topic* old = before.FindTopic(id);
-    if (old == nullptr) delta.TopicCreated(id, topic.name);
-    CompareTopics(old, topic, delta);
+    if (old == nullptr) delta.TopicCreated(id, topic->name);
+    CompareTopics(old, *topic, delta);
   }
   return delta;
 }

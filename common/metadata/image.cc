@@ -27,13 +27,13 @@ void EraseFrom(std::map<BrokerId, std::set<PartitionId>>& sets, BrokerId broker,
 }  // namespace
 
 const Broker* MetadataImage::FindBroker(BrokerId id) const {
-  const auto found = brokers_.find(id);
-  return found == brokers_.end() ? nullptr : &found->second;
+  const auto found = contents_.brokers.find(id);
+  return found == contents_.brokers.end() ? nullptr : &found->second;
 }
 
 const Topic* MetadataImage::FindTopic(TopicId id) const {
-  const auto found = topics_.find(id);
-  return found == topics_.end() ? nullptr : &found->second;
+  const auto found = topics().find(id);
+  return found == topics().end() ? nullptr : &*found->second;
 }
 
 const Topic* MetadataImage::FindTopic(std::string_view name) const {
@@ -62,18 +62,15 @@ const std::set<PartitionId>& MetadataImage::PartitionsLedBy(BrokerId broker) con
 }
 
 bool operator==(const MetadataImage& a, const MetadataImage& b) {
-  return a.position_ == b.position_ && a.cluster_id_ == b.cluster_id_ &&
-         a.next_producer_id_ == b.next_producer_id_ && a.brokers_ == b.brokers_ &&
-         a.topics_ == b.topics_ && a.deleted_topics_ == b.deleted_topics_ &&
-         a.broker_configs_ == b.broker_configs_;
+  return a.contents_ == b.contents_;
 }
 
 void MetadataImage::PutBroker(Broker broker) {
   const BrokerId id = broker.id;
-  brokers_.insert_or_assign(id, std::move(broker));
+  contents_.brokers.insert_or_assign(id, std::move(broker));
 }
 
-void MetadataImage::RemoveBroker(BrokerId id) { brokers_.erase(id); }
+void MetadataImage::RemoveBroker(BrokerId id) { contents_.brokers.erase(id); }
 
 void MetadataImage::PutTopic(Topic topic) {
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
@@ -82,11 +79,11 @@ void MetadataImage::PutTopic(Topic topic) {
   partition_count_ += topic.partitions.size();
   topic_by_canonical_name_.emplace(CanonicalTopicName(topic.name), topic.id);
   const TopicId id = topic.id;
-  topics_.emplace(id, std::move(topic));
+  contents_.topics.Edit().emplace(id, std::move(topic));
 }
 
 Topic MetadataImage::TakeTopic(TopicId id) {
-  Topic topic = std::move(topics_.extract(id).mapped());
+  Topic topic = std::move(contents_.topics.Edit().extract(id).mapped().Edit());
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     Unindex({id, PartitionIndex(static_cast<int32_t>(i))}, topic.partitions[i]);
   }
@@ -96,7 +93,7 @@ Topic MetadataImage::TakeTopic(TopicId id) {
 }
 
 void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
-  std::vector<Partition>& partitions = topics_.at(id.topic).partitions;
+  std::vector<Partition>& partitions = EditTopic(id.topic).partitions;
   const auto index = static_cast<size_t>(id.index.value());
   if (index == partitions.size()) {
     partitions.emplace_back();
@@ -109,7 +106,7 @@ void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
 }
 
 void MetadataImage::RemoveLastPartition(TopicId id) {
-  std::vector<Partition>& partitions = topics_.at(id).partitions;
+  std::vector<Partition>& partitions = EditTopic(id).partitions;
   Unindex({id, PartitionIndex(static_cast<int32_t>(partitions.size()) - 1)}, partitions.back());
   partitions.pop_back();
   --partition_count_;

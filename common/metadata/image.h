@@ -6,12 +6,15 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/metadata/broker.h"
+#include "common/metadata/contents.h"
 #include "common/metadata/deleted_topics.h"
 #include "common/metadata/delta.h"
+#include "common/metadata/history_mark.h"
 #include "common/metadata/partition.h"
 #include "common/metadata/position.h"
 #include "common/metadata/topic.h"
@@ -40,25 +43,36 @@ class MetadataImage {
                      MetadataDelta* delta = nullptr);
 
   // Converts the image without its position. Equal images give equal messages.
-  v1::MetadataImageProto ToProto() const;
+  v1::MetadataImageProto ToProto() const { return contents_.ToProto(); }
   // Reads an image and checks it like Apply() checks records.
   static absl::StatusOr<MetadataImage> FromProto(const v1::MetadataImageProto& proto,
                                                  MetadataPosition position);
 
-  // The position of the last applied batch. Index 0: no batch has been applied.
-  MetadataPosition position() const { return position_; }
-  // The id of the cluster; none before the first batch of the log has been applied.
-  ClusterId cluster_id() const { return cluster_id_; }
-  // All producer ids below this one have been given to brokers.
-  ProducerId next_producer_id() const { return next_producer_id_; }
+  // Reads a serialized v1::MetadataSnapshot, with the same checks.
+  static absl::StatusOr<MetadataImage> FromSnapshot(const std::string& data);
 
-  const std::map<BrokerId, Broker>& brokers() const { return brokers_; }
-  const std::map<TopicId, Topic>& topics() const { return topics_; }
+  // The values without the indexes. A copy of them is cheap, and another thread may read it.
+  const MetadataContents& contents() const { return contents_; }
+  // Identifies this state of the metadata.
+  const HistoryMark& history() const { return contents_.history; }
+  // The metadata from which each recovery of the quorum started, the oldest first.
+  const std::vector<HistoryMark>& recovered_from() const { return contents_.recovered_from; }
+  // The position of the last applied batch. Index 0: no batch has been applied.
+  MetadataPosition position() const { return history().position; }
+  // The id of the cluster; none before the first batch of the log has been applied.
+  ClusterId cluster_id() const { return contents_.cluster_id; }
+  // All producer ids below this one have been given to brokers.
+  ProducerId next_producer_id() const { return contents_.next_producer_id; }
+
+  const std::map<BrokerId, Broker>& brokers() const { return contents_.brokers; }
+  const TopicMap& topics() const { return *contents_.topics; }
   // Settings of brokers. The key is the broker's id in decimal, or "" for the defaults of all
   // brokers.
-  const std::map<std::string, ConfigMap>& broker_configs() const { return broker_configs_; }
+  const std::map<std::string, ConfigMap>& broker_configs() const {
+    return contents_.broker_configs;
+  }
   // The topics that were deleted last. No new topic can get one of their ids.
-  const DeletedTopics& deleted_topics() const { return deleted_topics_; }
+  const DeletedTopics& deleted_topics() const { return *contents_.deleted_topics; }
   size_t partition_count() const { return partition_count_; }
 
   // Return nullptr if the item does not exist. The pointers are valid until the image changes.
@@ -84,6 +98,7 @@ class MetadataImage {
   void RemoveBroker(BrokerId id);
   void PutTopic(Topic topic);
   Topic TakeTopic(TopicId id);
+  Topic& EditTopic(TopicId id) { return contents_.topics.Edit().at(id).Edit(); }
   // Replaces a partition. If `id.index` equals the number of partitions of the topic, adds a new
   // one. It must not be greater.
   void PutPartition(const PartitionId& id, Partition partition);
@@ -92,15 +107,9 @@ class MetadataImage {
   void Index(const PartitionId& id, const Partition& partition);
   void Unindex(const PartitionId& id, const Partition& partition);
 
-  MetadataPosition position_;
-  ClusterId cluster_id_;
-  ProducerId next_producer_id_;
-  std::map<BrokerId, Broker> brokers_;
-  std::map<TopicId, Topic> topics_;
-  DeletedTopics deleted_topics_;
-  std::map<std::string, ConfigMap> broker_configs_;
+  MetadataContents contents_;
 
-  // Indexes that are computed from the members above.
+  // Indexes that are computed from the contents.
   std::map<std::string, TopicId> topic_by_canonical_name_;
   std::map<BrokerId, std::set<PartitionId>> partitions_on_;
   std::map<BrokerId, std::set<PartitionId>> partitions_led_by_;

@@ -22,6 +22,7 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
   v1::MetadataRecord record;
   if (!proto.cluster_id().empty()) {
     record.mutable_cluster()->set_cluster_id(proto.cluster_id());
+    record.mutable_cluster()->set_quorum_id(proto.quorum_id());
     if (auto status = visit(record); !status.ok()) return status;
   }
   for (const v1::TopicRecord& topic : proto.topics()) {
@@ -43,16 +44,6 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
   return absl::OkStatus();
 }
 
-v1::ConfigRecord MakeConfigRecord(v1::ConfigResource resource, const std::string& name,
-                                  const std::string& key, const std::string& value) {
-  v1::ConfigRecord record;
-  record.set_resource(resource);
-  record.set_resource_name(name);
-  record.set_key(key);
-  record.set_value(value);
-  return record;
-}
-
 // An image contains each partition only once. Replay alone would not notice a duplicate, because it
 // would treat it as a change.
 absl::Status CheckNoPartitionTwice(const v1::MetadataImageProto& proto,
@@ -67,12 +58,13 @@ absl::Status CheckNoPartitionTwice(const v1::MetadataImageProto& proto,
 
 absl::Status MetadataImage::Apply(MetadataPosition position, const v1::MetadataBatch& batch,
                                   MetadataDelta* delta) {
-  if (position.index <= position_.index || position.term < position_.term) {
+  if (position.index <= history().position.index || position.term < history().position.term) {
     return InBatch(
         position, "",
-        MakeError(v1::CORRUPT_MESSAGE,
-                  absl::StrCat("this image is at index ", position_.index.value(), " (term ",
-                               position_.term.value(), "), and positions must increase")));
+        MakeError(
+            v1::CORRUPT_MESSAGE,
+            absl::StrCat("this image is at index ", history().position.index.value(), " (term ",
+                         history().position.term.value(), "), and positions must increase")));
   }
   MetadataReplay replay(*this, position);
   for (int i = 0; i < batch.records_size(); ++i) {
@@ -85,34 +77,18 @@ absl::Status MetadataImage::Apply(MetadataPosition position, const v1::MetadataB
     replay.RollBack();
     return InBatch(position, " as a whole", status);
   }
+  contents_.history.changed_unix_ms = batch.appended_unix_ms();
   if (delta != nullptr) delta->Merge(replay.delta());
   return absl::OkStatus();
 }
 
-v1::MetadataImageProto MetadataImage::ToProto() const {
-  v1::MetadataImageProto proto;
-  if (!cluster_id_.IsNone()) proto.set_cluster_id(cluster_id_.ToBytes());
-  for (const auto& [id, broker] : brokers_) *proto.add_brokers() = ToState(broker);
-  for (const auto& [id, topic] : topics_) {
-    v1::TopicRecord* record = proto.add_topics();
-    record->set_name(topic.name);
-    record->set_topic_id(id.ToBytes());
-    for (size_t i = 0; i < topic.partitions.size(); ++i) {
-      *proto.add_partitions() =
-          ToRecord({id, PartitionIndex(static_cast<int32_t>(i))}, topic.partitions[i]);
-    }
-    for (const auto& [key, value] : topic.configs) {
-      *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_TOPIC, id.ToString(), key, value);
-    }
+absl::StatusOr<MetadataImage> MetadataImage::FromSnapshot(const std::string& data) {
+  v1::MetadataSnapshot snapshot;
+  if (!snapshot.ParseFromString(data)) {
+    return MakeError(v1::CORRUPT_MESSAGE, "the metadata in the snapshot cannot be parsed");
   }
-  for (const auto& [name, configs] : broker_configs_) {
-    for (const auto& [key, value] : configs) {
-      *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_BROKER, name, key, value);
-    }
-  }
-  proto.set_next_producer_id(next_producer_id_.value());
-  for (const TopicId& id : deleted_topics_.in_order()) proto.add_deleted_topic_ids(id.ToBytes());
-  return proto;
+  return FromProto(snapshot.image(),
+                   {LogIndex(snapshot.position().index()), Term(snapshot.position().term())});
 }
 
 absl::StatusOr<MetadataImage> MetadataImage::FromProto(const v1::MetadataImageProto& proto,
@@ -136,6 +112,10 @@ absl::StatusOr<MetadataImage> MetadataImage::FromProto(const v1::MetadataImagePr
     return MakeError(ErrorCodeOf(status),
                      absl::StrCat("metadata image at index ", position.index.value(),
                                   " refused: ", std::string(status.message())));
+  }
+  image.contents_.history.changed_unix_ms = proto.changed_unix_ms();
+  for (const v1::HistoryMark& mark : proto.recovered_from()) {
+    image.contents_.recovered_from.push_back(HistoryMark::FromProto(mark));
   }
   return image;
 }

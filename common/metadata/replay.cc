@@ -81,7 +81,7 @@ absl::Status MetadataReplay::Restore(const v1::BrokerState& state) {
 absl::Status MetadataReplay::RestoreDeleted(const std::string& topic_id) {
   const auto id = TopicId::FromBytes(topic_id);
   if (!id || id->IsNone()) return Refused("the id of a deleted topic is invalid");
-  if (image_.FindTopic(*id) != nullptr || image_.deleted_topics_.Contains(*id)) {
+  if (image_.FindTopic(*id) != nullptr || image_.deleted_topics().Contains(*id)) {
     return Refused(absl::StrCat("deleted topic ", id->ToString(), " occurs twice"));
   }
   RememberDeleted(*id);
@@ -103,8 +103,10 @@ absl::Status MetadataReplay::Finish() {
   for (const PartitionId& id : delta_.partitions) {
     if (auto status = CheckLeader(id); !status.ok()) return status;
   }
-  undo_.push_back([this, before = image_.position_] { image_.position_ = before; });
-  image_.position_ = position_;
+  undo_.push_back([this, before = image_.contents_.history.position] {
+    image_.contents_.history.position = before;
+  });
+  image_.contents_.history.position = position_;
   return absl::OkStatus();
 }
 
@@ -117,12 +119,21 @@ void MetadataReplay::RollBack() {
 absl::Status MetadataReplay::Replay(const v1::ClusterRecord& record) {
   const auto id = ClusterId::FromBytes(record.cluster_id());
   if (!id || id->IsNone()) return Refused("the cluster id is invalid");
-  if (!image_.cluster_id_.IsNone() && image_.cluster_id_ != *id) {
+  if (!image_.contents_.cluster_id.IsNone() && image_.contents_.cluster_id != *id) {
     return Refused(absl::StrCat("cluster id ", id->ToString(), " would replace ",
-                                image_.cluster_id_.ToString()));
+                                image_.contents_.cluster_id.ToString()));
   }
-  undo_.push_back([this, before = image_.cluster_id_] { image_.cluster_id_ = before; });
-  image_.cluster_id_ = *id;
+  if (!record.quorum_id().empty()) {
+    const auto quorum = QuorumId::FromBytes(record.quorum_id());
+    if (!quorum || !image_.history().quorum.IsNone()) {
+      return Refused("the quorum id is invalid, or the quorum has an id already");
+    }
+    undo_.push_back([this] { image_.contents_.history.quorum = QuorumId(); });
+    image_.contents_.history.quorum = *quorum;
+  }
+  undo_.push_back(
+      [this, before = image_.contents_.cluster_id] { image_.contents_.cluster_id = before; });
+  image_.contents_.cluster_id = *id;
   delta_.cluster_changed = true;
   return absl::OkStatus();
 }
@@ -184,7 +195,7 @@ absl::Status MetadataReplay::Replay(const v1::TopicRecord& record) {
   if (image_.FindTopic(*id) != nullptr) {
     return Refused(absl::StrCat("topic id ", id->ToString(), " is already in use"));
   }
-  if (image_.deleted_topics_.Contains(*id)) {
+  if (image_.deleted_topics().Contains(*id)) {
     return Refused(absl::StrCat("topic id ", id->ToString(), " belongs to a deleted topic"));
   }
   if (const Topic* other = image_.FindColliding(record.name()); other != nullptr) {
@@ -265,15 +276,14 @@ absl::Status MetadataReplay::Replay(const v1::ConfigRecord& record) {
 
 absl::Status MetadataReplay::ReplayTopicConfig(const v1::ConfigRecord& record) {
   const auto id = TopicId::Parse(record.resource_name());
-  const auto found = id ? image_.topics_.find(*id) : image_.topics_.end();
-  if (found == image_.topics_.end()) {
+  if (!id || image_.FindTopic(*id) == nullptr) {
     return Refused(
         absl::StrCat("a setting of topic ", record.resource_name(), ", which does not exist"));
   }
   const std::string& key = record.key();
-  auto before = SetConfig(found->second.configs, key, ValueOf(record));
+  auto before = SetConfig(image_.EditTopic(*id).configs, key, ValueOf(record));
   undo_.push_back([this, id = *id, key, before = std::move(before)] {
-    SetConfig(image_.topics_.at(id).configs, key, before);
+    SetConfig(image_.EditTopic(id).configs, key, before);
   });
   delta_.topic_configs.insert(*id);
   return absl::OkStatus();
@@ -284,9 +294,9 @@ absl::Status MetadataReplay::ReplayBrokerConfig(const v1::ConfigRecord& record) 
   const std::string& key = record.key();
   const auto set = [this](const std::string& name, const std::string& key,
                           std::optional<std::string> value) {
-    ConfigMap& configs = image_.broker_configs_[name];
+    ConfigMap& configs = image_.contents_.broker_configs[name];
     auto before = SetConfig(configs, key, std::move(value));
-    if (configs.empty()) image_.broker_configs_.erase(name);
+    if (configs.empty()) image_.contents_.broker_configs.erase(name);
     return before;
   };
   auto before = set(name, key, ValueOf(record));
@@ -297,12 +307,14 @@ absl::Status MetadataReplay::ReplayBrokerConfig(const v1::ConfigRecord& record) 
 
 absl::Status MetadataReplay::Replay(const v1::ProducerIdsRecord& record) {
   const ProducerId next(record.next_producer_id());
-  if (next <= image_.next_producer_id_) {
+  if (next <= image_.contents_.next_producer_id) {
     return Refused(absl::StrCat("next producer id ", next.value(), " is not greater than ",
-                                image_.next_producer_id_.value()));
+                                image_.contents_.next_producer_id.value()));
   }
-  undo_.push_back([this, before = image_.next_producer_id_] { image_.next_producer_id_ = before; });
-  image_.next_producer_id_ = next;
+  undo_.push_back([this, before = image_.contents_.next_producer_id] {
+    image_.contents_.next_producer_id = before;
+  });
+  image_.contents_.next_producer_id = next;
   delta_.producer_ids_changed = true;
   return absl::OkStatus();
 }
@@ -319,8 +331,8 @@ void MetadataReplay::PutBroker(Broker broker) {
 }
 
 void MetadataReplay::RememberDeleted(TopicId id) {
-  const auto forgotten = image_.deleted_topics_.Add(id);
-  undo_.push_back([this, forgotten] { image_.deleted_topics_.UndoAdd(forgotten); });
+  const auto forgotten = image_.contents_.deleted_topics.Edit().Add(id);
+  undo_.push_back([this, forgotten] { image_.contents_.deleted_topics.Edit().UndoAdd(forgotten); });
 }
 
 absl::Status MetadataReplay::CheckReplicasAreRegistered(const Partition& partition) const {

@@ -26,6 +26,10 @@ inline constexpr Method<v1::ElectLeadersRequest, v1::ElectLeadersResponse> kElec
     "/conclave.v1.AdminService/ElectLeaders"};
 inline constexpr Method<v1::DescribeQuorumRequest, v1::DescribeQuorumResponse> kDescribeQuorum{
     "/conclave.v1.AdminService/DescribeQuorum"};
+inline constexpr Method<v1::ChangeVotersRequest, v1::ChangeVotersResponse> kChangeVoters{
+    "/conclave.v1.AdminService/ChangeVoters"};
+inline constexpr Method<v1::TransferLeaderRequest, v1::TransferLeaderResponse> kTransferLeader{
+    "/conclave.v1.AdminService/TransferLeader"};
 inline constexpr Method<v1::DescribeClusterRequest, v1::DescribeClusterResponse> kDescribeCluster{
     "/conclave.v1.AdminService/DescribeCluster"};
 inline constexpr Method<v1::GetHealthRequest, v1::GetHealthResponse> kGetHealth{

@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/error/error.h"
@@ -9,7 +10,7 @@
 namespace conclave {
 
 EndpointChooser::EndpointChooser(std::vector<std::string> endpoints)
-    : endpoints_(std::move(endpoints)) {
+    : endpoints_(std::move(endpoints)), candidates_(endpoints_) {
   CHECK(!endpoints_.empty()) << "at least one endpoint is required";
   current_ = endpoints_[0];
 }
@@ -28,8 +29,19 @@ void EndpointChooser::Failed(const std::string& endpoint, const absl::Status& st
     current_ = hint;
     return;
   }
-  next_ = (next_ + 1) % endpoints_.size();
-  current_ = endpoints_[next_];
+  next_ = (next_ + 1) % candidates_.size();
+  current_ = candidates_[next_];
+}
+
+void EndpointChooser::SetLearned(const std::vector<std::string>& learned) {
+  const std::lock_guard lock(mutex_);
+  candidates_ = learned;
+  for (const std::string& endpoint : endpoints_) {
+    if (std::ranges::count(learned, endpoint) == 0) candidates_.push_back(endpoint);
+  }
+  // The next failure leads to the learned endpoint after the current one, or to the first one.
+  const auto at = static_cast<size_t>(std::ranges::find(learned, current_) - learned.begin());
+  next_ = at < learned.size() ? at : candidates_.size() - 1;
 }
 
 }  // namespace conclave

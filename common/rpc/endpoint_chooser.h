@@ -23,6 +23,10 @@ class EndpointChooser {
 
   std::string current() const;
   const std::vector<std::string>& endpoints() const { return endpoints_; }
+  // Sets further endpoints, which the chooser tries before those of the constructor. Replaces the
+  // endpoints of the previous call.
+  void SetLearned(const std::vector<std::string>& learned);
+
   // Reports that a request to `endpoint` has failed. Does nothing if the chooser has already
   // switched to another endpoint.
   void Failed(const std::string& endpoint, const absl::Status& status);
@@ -30,6 +34,8 @@ class EndpointChooser {
  private:
   const std::vector<std::string> endpoints_;
   mutable std::mutex mutex_;
+  // The learned endpoints, followed by `endpoints_`.
+  std::vector<std::string> candidates_;
   size_t next_ = 0;
   std::string current_;
 };

@@ -232,7 +232,8 @@ TEST_F(BrokersTest, RestoreLoadsASnapshot) {
   for (int broker : {1, 2}) Start(broker);
   Create("t", {{1, 2}});
   ControllerCore other(ControllerCore::Options(), Random(2));
-  ASSERT_TRUE(other.Restore(core.committed().ToProto(), core.committed().position()).ok());
+  other.Restore(
+      *MetadataImage::FromSnapshot(core.committed().contents().ToSnapshot().SerializeAsString()));
   EXPECT_TRUE(other.committed() == core.committed());
 }
 

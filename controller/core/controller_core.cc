@@ -9,6 +9,7 @@
 #include "common/error/error.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
+#include "controller/core/history_check.h"
 #include "controller/core/isr_changes.h"
 #include "controller/core/leader_election.h"
 #include "controller/core/partition_creation.h"
@@ -39,13 +40,9 @@ const MetadataImage& ControllerCore::speculative() const {
 
 // --- Committed metadata
 
-absl::Status ControllerCore::Restore(const v1::MetadataImageProto& proto,
-                                     MetadataPosition position) {
+void ControllerCore::Restore(MetadataImage image) {
   CHECK(!active_) << "an active controller must not load a snapshot";
-  auto image = MetadataImage::FromProto(proto, position);
-  if (!image.ok()) return image.status();
-  committed_ = *std::move(image);
-  return absl::OkStatus();
+  committed_ = std::move(image);
 }
 
 absl::Status ControllerCore::Committed(MetadataPosition position, const v1::MetadataBatch& batch,
@@ -84,6 +81,7 @@ void ControllerCore::Deactivate() {
   reports_.Clear();
   fenced_reasons_.clear();
   waiting_reasons_.clear();
+  other_histories_.clear();
 }
 
 void ControllerCore::Appended(MetadataPosition position, const v1::MetadataBatch& batch,
@@ -96,6 +94,7 @@ void ControllerCore::Appended(MetadataPosition position, const v1::MetadataBatch
     const Broker* broker = speculative_.FindBroker(id);
     if (broker == nullptr) {
       sessions_.Forget(id);
+      other_histories_.erase(id);
       reports_.Forget(id);
       fenced_reasons_.erase(id);
     } else if (broker->epoch.value() == static_cast<int64_t>(position.index.value())) {
@@ -111,8 +110,8 @@ void ControllerCore::Appended(MetadataPosition position, const v1::MetadataBatch
 absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now now) {
   if (auto status = CheckActive(); !status.ok()) return status;
   const ClusterId known = speculative_.cluster_id();
-  if (known == id) return Change<NoResponse>();
-  if (!known.IsNone()) {
+  if (known == id && !speculative_.history().quorum.IsNone()) return Change<NoResponse>();
+  if (known != id && !known.IsNone()) {
     return MakeError(v1::INCONSISTENT_CLUSTER_ID,
                      absl::StrCat("this controller was formatted for cluster ", id.ToString(),
                                   ", but its log belongs to cluster ", known.ToString(),
@@ -121,6 +120,9 @@ absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now n
   BatchBuilder builder(now.wall);
   v1::MetadataRecord record;
   record.mutable_cluster()->set_cluster_id(id.ToBytes());
+  Random random = random_.Fork(absl::StrCat("quorum id of term ", term_.value()));
+  const uint64_t high = random.Next();
+  record.mutable_cluster()->set_quorum_id(QuorumId::FromRandom(high, random.Next()).ToBytes());
   builder.Add(std::move(record));
   return Change<NoResponse>{builder.Take(), {}};
 }
@@ -128,8 +130,17 @@ absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now n
 // --- Brokers
 
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroker(
-    const v1::RegisterBrokerRequest& request, Now now) {
+    const v1::RegisterBrokerRequest& request, Now now, const std::optional<HistoryMark>& logged) {
   if (auto status = CheckActive(); !status.ok()) return status;
+  if (auto status = CheckClusterId(speculative_, request.cluster_id()); !status.ok()) return status;
+  const BrokerId broker(request.broker_id());
+  other_histories_.erase(broker);
+  if (auto status = CheckBrokerHistory(speculative_, request, logged); !status.ok()) {
+    constexpr size_t kMaxRemembered = 1000;
+    if (other_histories_.size() < kMaxRemembered)
+      other_histories_.emplace(broker, status.message());
+    return status;
+  }
   return controller::RegisterBroker(speculative_, sessions_, reports_, request, random_, now);
 }
 

@@ -2,6 +2,7 @@
 #define CONCLAVE_CONTROLLER_CORE_CONTROLLER_CORE_H_
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -55,7 +56,7 @@ class ControllerCore {
   // --- Committed metadata
 
   // Replaces the committed image with a snapshot. The core must not be active.
-  absl::Status Restore(const v1::MetadataImageProto& proto, MetadataPosition position);
+  void Restore(MetadataImage image);
   // Applies a committed batch and adds the changes to `*delta`, if it is not null. An error means
   // that this node's log is damaged or was written by a newer version: the process must end.
   absl::Status Committed(MetadataPosition position, const v1::MetadataBatch& batch,
@@ -77,14 +78,17 @@ class ControllerCore {
   // Applies an appended batch to the speculative image.
   void Appended(MetadataPosition position, const v1::MetadataBatch& batch, MonotonicTime now);
 
-  // Returns the first batch of a new cluster's log, which contains the cluster id. Returns no batch
-  // if the log has this id already, and INCONSISTENT_CLUSTER_ID if it has another one.
+  // Returns the first batch of a new cluster's log, which contains the cluster id and a new quorum
+  // id. Returns no batch if the log has both already, and INCONSISTENT_CLUSTER_ID if it belongs to
+  // another cluster.
   absl::StatusOr<Change<NoResponse>> Bootstrap(ClusterId id, Now now);
 
   // --- Brokers
 
+  // See history_check.h for `logged`.
   absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
-      const v1::RegisterBrokerRequest& request, Now now);
+      const v1::RegisterBrokerRequest& request, Now now,
+      const std::optional<HistoryMark>& logged = std::nullopt);
   absl::StatusOr<Change<NoResponse>> UnregisterBroker(BrokerId broker, Now now);
 
   // Starts or continues the session of a broker. Call it with the broker and epoch of the first
@@ -108,6 +112,8 @@ class ControllerCore {
   // Returns the time of the next call of Tick(); Never() if the core is not active.
   MonotonicTime NextDeadline() const;
 
+  // The brokers whose last registration was refused because of their history, with the reasons.
+  const std::map<BrokerId, std::string>& other_histories() const { return other_histories_; }
   // What the brokers have reported; empty if the core is not active.
   const ReplicaReports& reports() const { return reports_; }
   // Returns why each fenced broker is fenced, as text for operators. Brokers that have not
@@ -165,6 +171,7 @@ class ControllerCore {
   std::map<BrokerId, std::string> fenced_reasons_;
   // Why brokers that are fenced but send heartbeats are still fenced.
   std::map<BrokerId, std::string> waiting_reasons_;
+  std::map<BrokerId, std::string> other_histories_;
 };
 
 }  // namespace conclave::controller

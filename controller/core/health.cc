@@ -75,6 +75,7 @@ class HealthAssessment {
   v1::GetHealthResponse Run() {
     AssessPartitions();
     for (const auto& [id, broker] : in_.image.brokers()) AssessBroker(broker);
+    for (const auto& [id, why] : in_.other_histories) AddOtherHistory(id, why);
     for (v1::HealthFinding& finding : FindQuorumProblems(in_.quorum, in_.voter_silence)) {
       *response_.add_findings() = std::move(finding);
     }
@@ -94,10 +95,10 @@ class HealthAssessment {
   void AssessPartitions() {
     std::map<Group, Partitions> groups;
     for (const auto& [topic_id, topic] : in_.image.topics()) {
-      for (size_t i = 0; i < topic.partitions.size(); ++i) {
+      for (size_t i = 0; i < topic->partitions.size(); ++i) {
         const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
-        if (const auto group = GroupOf(topic, id, topic.partitions[i])) {
-          groups[*group][topic.name].push_back(id.index.value());
+        if (const auto group = GroupOf(*topic, id, topic->partitions[i])) {
+          groups[*group][topic->name].push_back(id.index.value());
         }
       }
     }
@@ -169,6 +170,7 @@ class HealthAssessment {
   }
 
   void AssessBroker(const Broker& broker) {
+    if (broker.fenced && in_.other_histories.contains(broker.id)) return;
     if (broker.fenced) return AddDown(broker);
     AddDamage(broker);
     if (in_.reports.HasHangingDisk(broker.id)) {
@@ -219,6 +221,16 @@ class HealthAssessment {
     finding.set_what(
         absl::StrCat("broker ", broker.id.value(), " cannot compact ",
                      Count(static_cast<size_t>(description.compaction_failures_size()))));
+  }
+
+  // The metadata may not know this broker at all.
+  void AddOtherHistory(BrokerId id, const std::string& why) {
+    v1::HealthFinding& finding = *response_.add_findings();
+    finding.set_problem(v1::HEALTH_PROBLEM_BROKER_DOWN);
+    finding.set_broker_id(id.value());
+    finding.set_what(absl::StrCat("broker ", id.value(), " cannot register"));
+    finding.set_cause(why);
+    finding.set_next_step("Follow 'The quorum is lost' in docs/operations.md");
   }
 
   void AddDown(const Broker& broker) {

@@ -29,6 +29,8 @@ struct HealthInputs {
   // See VoterSilence().
   Duration voter_silence;
   const BrokerAnswers& answers;
+  // See ControllerCore::other_histories().
+  std::map<BrokerId, std::string> other_histories = {};
 };
 
 // Returns one of the HEALTH_PROBLEM_PARTITIONS_… values, or HEALTH_PROBLEM_UNSPECIFIED if all

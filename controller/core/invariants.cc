@@ -85,9 +85,9 @@ absl::Status CheckReassignment(const MetadataImage& image, const PartitionId& id
 template <class Visit>
 absl::Status ForEachPartition(const MetadataImage& image, Visit visit) {
   for (const auto& [topic_id, topic] : image.topics()) {
-    for (size_t i = 0; i < topic.partitions.size(); ++i) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
-      if (auto status = visit(id, topic.partitions[i]); !status.ok()) return status;
+      if (auto status = visit(id, topic->partitions[i]); !status.ok()) return status;
     }
   }
   return absl::OkStatus();

@@ -10,6 +10,7 @@
 #include "common/config/offsets_topic.h"
 #include "common/config/topic_config.h"
 #include "controller/core/reassignment.h"
+#include "controller/core/recovered_metadata.h"
 
 namespace conclave::controller {
 namespace {
@@ -136,6 +137,10 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   // A replica that is being added may have hardly any records yet. Only an election that an
   // operator requested may choose it.
   const bool may_be_added = unclean_once_.contains(id);
+  // A topic's setting must not let the first broker that reconnects after a recovery win.
+  if (!may_be_added && partition.note == kRecoveryNote) return std::nullopt;
+  // If the brokers have reported their log ends, the one with the most records is the best.
+  std::optional<BrokerId> best;
   std::optional<BrokerId> damaged;
   std::optional<BrokerId> added;
   for (const PartitionReplica& replica : partition.replicas) {
@@ -145,10 +150,11 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
       if (!added && may_be_added) added = broker;
     } else if (reports_.IsDamaged(broker, id)) {
       if (!damaged) damaged = broker;
-    } else {
-      return broker;
+    } else if (!best || reports_.EndOf(*best, id) < reports_.EndOf(broker, id)) {
+      best = broker;
     }
   }
+  if (best) return best;
   return damaged ? damaged : added;
 }
 
@@ -172,10 +178,11 @@ void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
     partition.leader = *clean;
     partition.note.clear();
   } else if (const auto furthest = FurthestCandidate(id, partition);
-             furthest && partition.flush_policy == v1::FLUSH_POLICY_FSYNC) {
+             furthest && (partition.flush_policy == v1::FLUSH_POLICY_FSYNC ||
+                          partition.note == kRecoveryNote)) {
     // With FLUSH_POLICY_FSYNC an unclean stop loses no records. The replica was in
     // `stopped_uncleanly` only because its log was damaged. The log is repaired now and has every
-    // acknowledged record again.
+    // acknowledged record again. A recovery of the quorum does not change any log either.
     partition.leader = *furthest;
     partition.isr = {*furthest};
     partition.stopped_uncleanly.clear();
@@ -204,6 +211,12 @@ void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
     partition.note = why_none;
   }
   partition.leader_epoch = image_.FindPartition(id)->leader_epoch + 1;
+  // After a recovery of the quorum, a log may have an epoch that the metadata has lost.
+  for (const PartitionReplica& replica : partition.replicas) {
+    const auto end = reports_.EndOf(replica.broker, id);
+    if (end && !image_.recovered_from().empty() && end->last_epoch < LeaderEpoch(INT32_MAX))
+      partition.leader_epoch = std::max(partition.leader_epoch, end->last_epoch + 1);
+  }
 }
 
 void LeadershipPlan::ElectIfLeaderless(const PartitionId& id) {
@@ -278,7 +291,7 @@ void LeadershipPlan::RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker,
 void LeadershipPlan::RemoveUncleanReplica(const PartitionId& id, BrokerId broker) {
   const Partition& current = Current(id);
   if (current.flush_policy != v1::FLUSH_POLICY_REPLICATED) return;
-  if (!current.InIsr(broker) && !current.InElr(broker)) return;
+  if (!current.InIsr(broker) && !current.InElr(broker) && current.note != kRecoveryNote) return;
   Partition& partition = Edit(id);
   Erase(partition.isr, broker);
   Erase(partition.elr, broker);

@@ -14,7 +14,8 @@ bool IsDown(const v1::QuorumMember& voter, Duration silence) {
 }
 
 bool IsBehind(const v1::DescribeQuorumResponse& quorum, const v1::QuorumMember& voter) {
-  return voter.last_index() + kVoterLag < quorum.commit_index();
+  return voter.state() == v1::QUORUM_MEMBER_STATE_COPYING_SNAPSHOT ||
+         voter.last_index() + kVoterLag < quorum.commit_index();
 }
 
 int Majority(const v1::DescribeQuorumResponse& quorum) { return quorum.voters_size() / 2 + 1; }
@@ -57,7 +58,9 @@ std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumRespon
     if (IsDown(voter, silence)) {
       findings.push_back(
           Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DOWN, "does not answer", Silence(voter),
-                  absl::StrCat("Start it, or read its log if it is running", warning)));
+                  absl::StrCat("Start it, or read its log if it is running. If its disk is lost, "
+                               "see 'conclave quorum replace-voter --help'",
+                               warning)));
     } else if (IsBehind(quorum, voter)) {
       findings.push_back(Finding(
           voter, v1::HEALTH_PROBLEM_CONTROLLER_BEHIND, "is behind",

@@ -35,9 +35,18 @@ constexpr Metric kElections{"conclave_leader_elections_total", MetricType::kCoun
                             "was active, by kind: clean, preferred (from another leader to the "
                             "preferred replica) or unclean. An unclean election may lose records."};
 
-constexpr const Metric* kAll[] = {&kActive,     &kBrokers,         &kTopics,
-                                  &kPartitions, &kOffline,         &kUnderMinimum,
-                                  &kAtMinimum,  &kUnderReplicated, &kElections};
+constexpr Metric kLogEntries{
+    "conclave_metadata_log_entries", MetricType::kGauge,
+    "The number of entries in the controller's log. Snapshots keep it bounded."};
+constexpr Metric kSnapshotIndex{"conclave_metadata_snapshot_index", MetricType::kGauge,
+                                "The last index that the controller's newest snapshot covers."};
+constexpr Metric kSnapshotFailures{
+    "conclave_metadata_snapshot_failures_total", MetricType::kCounter,
+    "The number of snapshots that the controller could not write. Its log names the cause."};
+
+constexpr const Metric* kAll[] = {&kActive,    &kBrokers,      &kTopics,        &kPartitions,
+                                  &kOffline,   &kUnderMinimum, &kAtMinimum,     &kUnderReplicated,
+                                  &kElections, &kLogEntries,   &kSnapshotIndex, &kSnapshotFailures};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -50,7 +59,7 @@ void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
 void AddPartitions(const MetadataImage& image, MetricSamples& samples) {
   std::map<v1::HealthProblem, double> problems;
   for (const auto& [id, topic] : image.topics()) {
-    for (const Partition& partition : topic.partitions) ++problems[ProblemOf(topic, partition)];
+    for (const Partition& partition : topic->partitions) ++problems[ProblemOf(*topic, partition)];
   }
   const double under_minimum = problems[v1::HEALTH_PROBLEM_PARTITIONS_UNDER_MINIMUM];
   const double at_minimum = problems[v1::HEALTH_PROBLEM_PARTITIONS_AT_MINIMUM];
@@ -98,6 +107,13 @@ void AddControllerMetrics(const MetadataImage& image, bool is_active,
   samples.Add(kPartitions, static_cast<double>(image.partition_count()));
   AddBrokers(image, samples);
   AddPartitions(image, samples);
+}
+
+void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,
+                   MetricSamples& samples) {
+  samples.Add(kLogEntries, static_cast<double>(entries));
+  samples.Add(kSnapshotIndex, static_cast<double>(snapshot_index.value()));
+  samples.Add(kSnapshotFailures, static_cast<double>(snapshot_failures));
 }
 
 std::span<const Metric* const> ControllerMetrics() { return kAll; }

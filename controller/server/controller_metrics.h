@@ -31,6 +31,10 @@ class ElectionCounter {
 void AddControllerMetrics(const MetadataImage& image, bool is_active,
                           const ElectionCounter& elections, MetricSamples& samples);
 
+// Adds the metrics of the metadata log and its snapshots.
+void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,
+                   MetricSamples& samples);
+
 // The definitions of these metrics, for docs/metrics.md.
 std::span<const Metric* const> ControllerMetrics();
 

@@ -5,13 +5,14 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/error/error.h"
+#include "controller/core/history_check.h"
+#include "controller/server/metadata_log.h"
+#include "controller/server/quorum_requests.h"
 
 namespace conclave::controller {
 namespace {
-
-// If a watcher lacks more entries than this, it gets the complete image instead.
-constexpr uint64_t kMaxResumeEntries = 10'000;
 
 raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identity& identity) {
   raft::RaftNode::Options options;
@@ -21,19 +22,22 @@ raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identi
   options.config.heartbeat_interval = config.heartbeat_interval;
   options.config.election_timeout_min = config.election_timeout_min;
   options.config.election_timeout_max = config.election_timeout_max;
+  options.config.retained_entries = config.retained_entries;
+  options.snapshot_limits = {config.snapshot_bytes, config.snapshot_interval};
   for (const BootstrapController& controller : config.bootstrap) {
     options.config.bootstrap_nodes.push_back(controller.node_id);
-    options.endpoints[controller.node_id] = ToString(controller.endpoint);
+    options.endpoints.emplace(controller.node_id, ToString(controller.endpoint));
   }
   return options;
 }
 
-v1::CommittedBatch CommittedBatchOf(const raft::Entry& entry, v1::MetadataBatch batch) {
-  v1::CommittedBatch committed;
-  committed.mutable_position()->set_index(entry.index.value());
-  committed.mutable_position()->set_term(entry.term.value());
-  *committed.mutable_batch() = std::move(batch);
-  return committed;
+void LogVoters(const raft::Entry& entry) {
+  const raft::VoterSet voters = *raft::VoterSet::Parse(*entry.data);
+  LOG(INFO) << "The voters from index " << entry.index << " on are "
+            << absl::StrJoin(voters.members(), ", ", [](std::string* out, const auto& voter) {
+                 absl::StrAppend(out, voter.key.node.value(), "@", voter.endpoint, "#",
+                                 voter.key.directory.ToString());
+               });
 }
 
 }  // namespace
@@ -44,6 +48,7 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       identity_(identity),
       environment_(std::move(environment)),
       executor_(environment_.executor),
+      snapshots_(environment_.fs, config.data_dir),
       raft_transport_(environment_.transport, executor_,
                       environment_.random.Fork("raft transport")),
       core_({.broker_session_timeout = config.broker_session_timeout,
@@ -52,18 +57,15 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
             environment_.random.Fork("controller")),
       watches_(identity.cluster_id,
                {.image = [this]() -> const MetadataImage& { return core_.committed(); },
-                .since = [this](MetadataPosition from) { return BatchesSince(from); },
-                .commit_index = [this] { return core_.committed().position().index; }}),
-      sessions_({.opened = [this](const v1::BrokerHeartbeat& first) -> absl::Status {
-                   // A broker of another cluster may have the same id as one of this cluster.
-                   if (absl::Status ours = CheckCluster(first.cluster_id()); !ours.ok()) {
-                     return ours;
-                   }
-                   const absl::Status opened = core_.StreamOpened(
-                       BrokerId(first.broker_id()), BrokerEpoch(first.broker_epoch()), Now());
-                   ArmCoreTimer();
-                   return WithLeader(opened);
-                 },
+                .since =
+                    [this](MetadataPosition from) {
+                      return BatchesSince(raft_->core().log(), from,
+                                          core_.committed().position().index);
+                    },
+                .commit_index = [this] { return core_.committed().position().index; },
+                .continues = [this](const v1::HistoryMark& seen) { return Continues(seen); },
+                .controllers = [this] { return VoterAddresses(*raft_); }}),
+      sessions_({.opened = [this](const v1::BrokerHeartbeat& first) { return OpenSession(first); },
                  .heartbeat = [this](const v1::BrokerHeartbeat& heartbeat)
                      -> absl::StatusOr<v1::BrokerHeartbeatReply> {
                    auto change = core_.Heartbeat(heartbeat, Now());
@@ -86,9 +88,14 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
   std::unique_ptr<ControllerNode> node(
       new ControllerNode(config, identity, std::move(environment)));
   auto raft = raft::RaftNode::Create(RaftOptions(config, identity), std::move(recovered),
-                                     std::move(storage), node->raft_transport_, node->executor_,
-                                     node->environment_.storage_executor,
-                                     node->environment_.random.Fork("raft"), *node);
+                                     std::move(storage),
+                                     {.port = node->raft_transport_,
+                                      .executor = node->executor_,
+                                      .storage_executor = node->environment_.storage_executor,
+                                      .snapshot_executor = node->environment_.snapshot_executor,
+                                      .snapshots = node->snapshots_,
+                                      .listener = *node},
+                                     node->environment_.random.Fork("raft"));
   if (!raft.ok()) return raft.status();
   node->raft_ = *std::move(raft);
   node->raft_transport_.SetReceiver(
@@ -102,11 +109,15 @@ void ControllerNode::AddMethods(MethodTable& table) {
   raft_transport_.AddMethods(table);
   AddAdminMethods(table);
   AddControllerMethods(table);
+  AddQuorumMethods(table);
   AddHealthMethods(table);
 }
 
 void ControllerNode::Start(const std::string& endpoint) {
   leaderless_since_ = Now().time;
+  LOG_IF(WARNING, raft_->core().log().voters().empty() && config_.bootstrap.empty())
+      << "This controller is not a voter and knows no other controller. Set controller.bootstrap "
+         "and restart it";
   raft_->Start(endpoint);
   OnWatchTimer();
 }
@@ -114,14 +125,11 @@ void ControllerNode::Start(const std::string& endpoint) {
 void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
   std::vector<v1::CommittedBatch> batches;
   for (const raft::Entry& entry : entries) {
+    if (entry.kind == raft::EntryKind::kVoters) LogVoters(entry);
     if (entry.kind != raft::EntryKind::kData) continue;
-    v1::MetadataBatch batch;
-    if (!batch.ParseFromString(*entry.data)) {
-      return Fail(MakeError(v1::CORRUPT_MESSAGE,
-                            absl::StrCat("entry ", entry.index.value(),
-                                         " of the metadata log cannot be parsed; it may have been "
-                                         "written by another version")));
-    }
+    auto committed = ParseBatch(entry);
+    if (!committed.ok()) return Fail(committed.status());
+    const v1::MetadataBatch& batch = committed->batch();
     if (core_.active()) elections_.Count(core_.committed(), batch);
     const MetadataPosition position{entry.index, entry.term};
     if (absl::Status applied = core_.Committed(position, batch); !applied.ok()) {
@@ -130,15 +138,41 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
           absl::StrCat("entry ", entry.index.value(), " of the metadata log cannot be applied: ",
                        std::string(applied.message()))));
     }
-    batches.push_back(CommittedBatchOf(entry, std::move(batch)));
+    batches.push_back(*std::move(committed));
   }
+  raft_->SetQuorumId(core_.committed().history().quorum);
   applied_index_ = entries.back().index;
-  if (!batches.empty()) watches_.Committed(batches, Now().time);
+  // Brokers also learn a change of the voters from this message.
+  watches_.Committed(batches, Now().time);
   pending_.ReleaseUpTo(applied_index_);
   while (!reads_to_apply_.empty() && reads_to_apply_.begin()->first <= applied_index_) {
     reads_to_apply_.begin()->second(absl::OkStatus());
     reads_to_apply_.erase(reads_to_apply_.begin());
   }
+}
+
+void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
+  auto image = MetadataImage::FromSnapshot(*snapshot.data);
+  if (!image.ok()) return Fail(image.status());
+  if (!image->cluster_id().IsNone() && image->cluster_id() != identity_.cluster_id) {
+    return Fail(
+        MakeError(v1::INCONSISTENT_CLUSTER_ID,
+                  absl::StrCat("the newest snapshot in ", snapshots_.path(),
+                               " belongs to the other cluster ", image->cluster_id().ToString())));
+  }
+  LOG(INFO) << "Loaded the snapshot of index " << snapshot.index() << " with "
+            << image->topics().size() << " topics";
+  core_.Restore(*std::move(image));
+  raft_->SetQuorumId(core_.committed().history().quorum);
+  applied_index_ = snapshot.index();
+  watches_.CloseAll(
+      MakeError(v1::METADATA_BEHIND, "the controller has loaded a snapshot; connect again"));
+}
+
+raft::SnapshotWriter::Serialize ControllerNode::CaptureState() {
+  return [contents = core_.committed().contents()] {
+    return contents.ToSnapshot().SerializeAsString();
+  };
 }
 
 void ControllerNode::OnLeadership(const raft::LeadershipChange& change) {
@@ -193,12 +227,14 @@ bool ControllerNode::Append(const Batches& batches) {
           << "Dropped a batch of metadata records because its serialized form cannot be parsed: "
           << batch.ShortDebugString();
       Deactivate();
+      raft_->StepDown();
       return false;
     }
     const auto position = raft_->Propose(std::move(bytes));
     if (!position.ok()) {
       LOG(ERROR) << "Raft refused a batch of metadata records: " << position.status();
       Deactivate();
+      raft_->StepDown();
       return false;
     }
     core_.Appended({position->index, position->term}, batch, Now().time);
@@ -231,7 +267,7 @@ absl::Status ControllerNode::NotController() const {
 absl::Status ControllerNode::WithLeader(const absl::Status& status) const {
   if (ErrorCodeOf(status) != v1::NOT_CONTROLLER) return status;
   const auto leader = raft_->core().leader();
-  if (!leader || leader->node == config_.node_id) {
+  if (!leader || leader == raft_->core().self()) {
     return MakeError(
         v1::NOT_CONTROLLER,
         absl::StrCat("controller ", config_.node_id.value(),
@@ -240,7 +276,7 @@ absl::Status ControllerNode::WithLeader(const absl::Status& status) const {
   }
   v1::NodeHint hint;
   hint.set_node_id(leader->node.value());
-  hint.set_endpoint(raft_->EndpointOf(leader->node));
+  hint.set_endpoint(raft_->EndpointOf(*leader));
   hint.set_epoch(static_cast<int64_t>(raft_->core().term().value()));
   return MakeError(v1::NOT_CONTROLLER,
                    absl::StrCat("controller ", config_.node_id.value(),
@@ -249,22 +285,31 @@ absl::Status ControllerNode::WithLeader(const absl::Status& status) const {
                    hint);
 }
 
-std::optional<std::vector<v1::CommittedBatch>> ControllerNode::BatchesSince(
-    MetadataPosition position) const {
-  const raft::RaftLog& log = raft_->core().log();
-  const LogIndex through = core_.committed().position().index;
-  if (log.TermAt(position.index) != position.term) return std::nullopt;
-  if (through - position.index > kMaxResumeEntries) return std::nullopt;
-  std::vector<v1::CommittedBatch> batches;
-  for (LogIndex i = position.index + 1; i <= through; ++i) {
-    const raft::Entry& entry = log.At(i);
-    if (entry.kind != raft::EntryKind::kData) continue;
-    v1::MetadataBatch batch;
-    // The entry was parsed and applied when it was committed, so this cannot fail.
-    CHECK(batch.ParseFromString(*entry.data)) << "entry " << i;
-    batches.push_back(CommittedBatchOf(entry, std::move(batch)));
+bool ControllerNode::Continues(const v1::HistoryMark& seen) const {
+  const HistoryMark mark = HistoryMark::FromProto(seen);
+  return controller::Continues(core_.committed(), mark, FindLogged(raft_->core().log(), mark));
+}
+
+absl::Status ControllerNode::OpenSession(const v1::BrokerHeartbeat& first) {
+  // A broker of another cluster may have the same id as one of this cluster.
+  if (absl::Status ours = CheckCluster(first.cluster_id()); !ours.ok()) return ours;
+  // This controller may only be a deposed leader. The registration decides, because the controller
+  // confirms its leadership for that.
+  if (core_.active() && !Continues(first.history())) {
+    return MakeError(v1::STALE_BROKER_EPOCH,
+                     "the broker has applied metadata that this controller does not have");
   }
-  return batches;
+  const absl::Status opened =
+      core_.StreamOpened(BrokerId(first.broker_id()), BrokerEpoch(first.broker_epoch()), Now());
+  ArmCoreTimer();
+  return WithLeader(opened);
+}
+
+void ControllerNode::AddMetrics(MetricSamples& samples) const {
+  AddControllerMetrics(core_.committed(), core_.active(), elections_, samples);
+  const raft::RaftLog& log = raft_->core().log();
+  AddLogMetrics(log.last_index() + 1 - log.first_index(), raft_->core().snapshot_index(),
+                raft_->snapshot_failures(), samples);
 }
 
 controller::Now ControllerNode::Now() const {

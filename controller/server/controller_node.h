@@ -12,9 +12,11 @@
 #include "absl/status/statusor.h"
 #include "common/config/controller_config.h"
 #include "common/executor/executor.h"
+#include "common/fs/file_system.h"
 #include "common/identity/identity.h"
 #include "common/random/random.h"
 #include "common/rpc/server.h"
+#include "common/snapshot/snapshot_directory.h"
 #include "common/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/controller.pb.h"
@@ -33,14 +35,17 @@ namespace conclave::controller {
 // other controllers and administrators.
 //
 // Everything runs on `executor`, except the writes of the Raft log, which run on
-// `storage_executor`. Objects that are passed by reference must outlive the node. The node must be
-// destroyed only after both executors have stopped.
+// `storage_executor`, and those of snapshots. Objects that are passed by reference must outlive the
+// node. The node must be destroyed only after all executors have stopped.
 class ControllerNode : private raft::RaftListener {
  public:
   struct Environment {
     Transport& transport;
     Executor& executor;
     Executor& storage_executor;
+    Executor& snapshot_executor;
+    // Holds the snapshots, in the data directory of the configuration.
+    FileSystem& fs;
     Random random;
     // Called once, on the executor, if the process must end (see RaftListener::OnFatal).
     std::function<void(const absl::Status&)> on_fatal;
@@ -70,11 +75,12 @@ class ControllerNode : private raft::RaftListener {
   bool IsActive() const { return core_.active(); }
   Term term() const { return raft_->core().term(); }
   const MetadataImage& committed() const { return core_.committed(); }
-  void AddMetrics(MetricSamples& samples) const {
-    AddControllerMetrics(core_.committed(), core_.active(), elections_, samples);
-  }
+  const raft::RaftNode& raft_node() const { return *raft_; }
+  void AddMetrics(MetricSamples& samples) const;
   // Returns the reason why this controller cannot take part in the quorum; empty if it can.
   std::string WhyNotReady() const {
+    if (raft_->core().lacks_snapshot())
+      return "the controller waits for a snapshot from the active controller";
     return KnowsLeader() ? "" : "the controller does not know an active controller";
   }
 
@@ -83,6 +89,8 @@ class ControllerNode : private raft::RaftListener {
 
   // Implementation of RaftListener.
   void OnCommitted(const std::vector<raft::Entry>& entries) override;
+  void OnSnapshot(const raft::Snapshot& snapshot) override;
+  raft::SnapshotWriter::Serialize CaptureState() override;
   void OnLeadership(const raft::LeadershipChange& change) override;
   void OnServing(Term term) override;
   void OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> index) override;
@@ -91,6 +99,7 @@ class ControllerNode : private raft::RaftListener {
   // Defined in controller_services.cc.
   void AddAdminMethods(MethodTable& table);
   void AddControllerMethods(MethodTable& table);
+  void AddQuorumMethods(MethodTable& table);
   void AddHealthMethods(MethodTable& table);
   void CheckStop(const v1::CheckStopRequest& request, Responder<v1::CheckStopResponse> respond);
   v1::DescribeQuorumResponse DescribeQuorum() const;
@@ -114,6 +123,13 @@ class ControllerNode : private raft::RaftListener {
   void AddReadMethod(MethodTable& table, const Method<Request, Response>& method,
                      std::function<Response(const Request&)> read);
 
+  // Adds a method of quorum_requests.h. It runs one heartbeat after the request has arrived, so
+  // that it notices a controller that has just died.
+  template <class Request, class Response>
+  using QuorumStep = absl::StatusOr<Response> (*)(raft::RaftNode&, const Request&, MonotonicTime);
+  template <class Request, class Response>
+  void AddQuorumStep(MethodTable& table, const Method<Request, Response>& method,
+                     QuorumStep<Request, Response> step);
   // Calls `release` with OK once this controller may answer a read (ReadIndex, section 6.4 of
   // Ongaro's thesis). For that, a majority must confirm that it is still the leader, and everything
   // that was committed before must be applied.
@@ -128,10 +144,9 @@ class ControllerNode : private raft::RaftListener {
   // Adds the address of the active controller to a NOT_CONTROLLER error. Returns other errors
   // unchanged.
   absl::Status WithLeader(const absl::Status& status) const;
-  // Returns the committed batches after `position`. Returns nullopt if the log does not have that
-  // position or there are too many entries after it.
-  std::optional<std::vector<v1::CommittedBatch>> BatchesSince(MetadataPosition position) const;
-
+  // Returns true if the committed metadata contains a state that a broker has applied.
+  bool Continues(const v1::HistoryMark& seen) const;
+  absl::Status OpenSession(const v1::BrokerHeartbeat& first);
   controller::Now Now() const;
   void ArmCoreTimer();
   void OnWatchTimer();
@@ -141,6 +156,7 @@ class ControllerNode : private raft::RaftListener {
   const Identity identity_;
   Environment environment_;
   Executor& executor_;
+  SnapshotDirectory snapshots_;
   raft::RaftTransport raft_transport_;
   std::unique_ptr<raft::RaftNode> raft_;
   ControllerCore core_;

@@ -14,6 +14,8 @@
 #include "controller/core/stop_check.h"
 #include "controller/server/broker_survey.h"
 #include "controller/server/controller_node.h"
+#include "controller/server/metadata_log.h"
+#include "controller/server/quorum_requests.h"
 
 namespace conclave::controller {
 
@@ -146,6 +148,31 @@ void ControllerNode::AddAdminMethods(MethodTable& table) {
   AddReadMethod<v1::DescribeClusterRequest, v1::DescribeClusterResponse>(
       table, admin_methods::kDescribeCluster,
       [this](const v1::DescribeClusterRequest&) { return DescribeCluster(core_.committed()); });
+}
+
+template <class Request, class Response>
+void ControllerNode::AddQuorumStep(MethodTable& table, const Method<Request, Response>& method,
+                                   QuorumStep<Request, Response> step) {
+  table.Unary<Request, Response>(
+      method, executor_,
+      [this, step](Request request, RequestContext, Responder<Response> respond) {
+        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+          return respond(ours);
+        if (!core_.active()) return respond(NotController());
+        const auto take_step = [this, step, request, respond,
+                                arrival = Now().time](absl::Status current) mutable {
+          if (!current.ok()) return respond(current);
+          if (raft_->core().role() != raft::Role::kLeader) return respond(NotController());
+          respond(step(*raft_, request, arrival));
+        };
+        executor_.PostAfter(config_.heartbeat_interval,
+                            [this, take_step] { ReleaseOnceConfirmed(take_step); });
+      });
+}
+
+void ControllerNode::AddQuorumMethods(MethodTable& table) {
+  AddQuorumStep(table, admin_methods::kChangeVoters, &ChangeVoters);
+  AddQuorumStep(table, admin_methods::kTransferLeader, &TransferLeader);
   table.Unary<v1::DescribeQuorumRequest, v1::DescribeQuorumResponse>(
       admin_methods::kDescribeQuorum, executor_,
       [this](v1::DescribeQuorumRequest request, RequestContext,
@@ -156,7 +183,7 @@ void ControllerNode::AddAdminMethods(MethodTable& table) {
         const auto leader = raft_->core().leader();
         // Only the leader knows the positions of the other members. If there is no leader, each
         // controller answers with what it knows.
-        if (leader && leader->node != config_.node_id) return respond(NotController());
+        if (leader && leader != raft_->core().self()) return respond(NotController());
         respond(DescribeQuorum());
       });
 }
@@ -171,13 +198,14 @@ void ControllerNode::AddHealthMethods(MethodTable& table) {
         }
         ReleaseOnceConfirmed([this, respond = std::move(respond)](absl::Status current) mutable {
           if (!current.ok()) return respond(current);
-          AskBrokers(core_.committed(), environment_.transport, executor_,
-                     [this, respond = std::move(respond)](const BrokerAnswers& answers) mutable {
-                       if (!core_.active()) return respond(NotController());
-                       respond(AssessHealth({core_.committed(), core_.reports(),
-                                             core_.FencedReasons(), DescribeQuorum(),
-                                             VoterSilence(config_.heartbeat_interval), answers}));
-                     });
+          AskBrokers(
+              core_.committed(), environment_.transport, executor_,
+              [this, respond = std::move(respond)](const BrokerAnswers& answers) mutable {
+                if (!core_.active()) return respond(NotController());
+                respond(AssessHealth({core_.committed(), core_.reports(), core_.FencedReasons(),
+                                      DescribeQuorum(), VoterSilence(config_.heartbeat_interval),
+                                      answers, core_.other_histories()}));
+              });
         });
       });
   table.Unary<v1::CheckStopRequest, v1::CheckStopResponse>(
@@ -232,7 +260,9 @@ void ControllerNode::AddControllerMethods(MethodTable& table) {
   AddChangeMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
       table, controller_methods::kRegisterBroker,
       [this](const v1::RegisterBrokerRequest& request, controller::Now now) {
-        return core_.RegisterBroker(request, now);
+        return core_.RegisterBroker(
+            request, now,
+            FindLogged(raft_->core().log(), HistoryMark::FromProto(request.history())));
       });
   AddChangeMethod<v1::AlterPartitionRequest, v1::AlterPartitionResponse>(
       table, controller_methods::kAlterPartition,
@@ -257,37 +287,9 @@ void ControllerNode::AddControllerMethods(MethodTable& table) {
 }
 
 v1::DescribeQuorumResponse ControllerNode::DescribeQuorum() const {
-  const raft::Status status = raft_->core().GetStatus();
-  v1::DescribeQuorumResponse response;
+  v1::DescribeQuorumResponse response = DescribeMembers(*raft_, Now().time);
   response.set_cluster_id(identity_.cluster_id.ToBytes());
-  response.set_leader_id(status.leader ? status.leader->node.value() : kNoNode.value());
-  response.set_term(status.term.value());
-  response.set_commit_index(status.commit_index.value());
-  const MonotonicTime now = Now().time;
-  const auto describe = [&](const raft::ReplicaKey& key, const std::string& endpoint,
-                            v1::QuorumMember* member) {
-    member->set_node_id(key.node.value());
-    member->set_directory_id(key.directory.ToBytes());
-    member->set_endpoint(endpoint);
-    if (key == status.self) {
-      member->set_last_index(status.last.index.value());
-      member->set_last_contact_ms(0);
-      return;
-    }
-    for (const raft::PeerStatus& peer : status.peers) {
-      if (peer.key != key) continue;
-      member->set_last_index(peer.match.value());
-      if (peer.last_contact != MonotonicTime()) {
-        member->set_last_contact_ms((now - peer.last_contact).milliseconds());
-      }
-    }
-  };
-  for (const auto& voter : status.voters.members()) {
-    describe(voter.key, voter.endpoint, response.add_voters());
-  }
-  for (const raft::PeerStatus& peer : status.peers) {
-    if (peer.observer) describe(peer.key, peer.endpoint, response.add_observers());
-  }
+  response.set_quorum_id(core_.committed().history().ToProto().quorum_id());
   return response;
 }
 

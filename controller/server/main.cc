@@ -59,6 +59,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "controller", .takes_lent_threads = true});
   ThreadExecutor storage_executor(clock, {.name = "raft-storage"});
+  ThreadExecutor snapshot_executor(clock, {.name = "snapshots"});
   // Declared after the executors, so that it is destroyed first: the end of its calls still uses
   // them.
   GrpcTransport transport;
@@ -71,6 +72,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
       {.transport = transport,
        .executor = executor,
        .storage_executor = storage_executor,
+       .snapshot_executor = snapshot_executor,
+       .fs = fs,
        .random = Random(EntropySeed()),
        .on_fatal = [](const absl::Status& why) { EndProcess(why); }});
   if (!node.ok()) return node.status();
@@ -99,6 +102,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   AnnounceAndWait(**server, signals);
   executor.Stop();
   storage_executor.Stop();
+  snapshot_executor.Stop();
   http->reset();
   server->reset();
   return absl::OkStatus();

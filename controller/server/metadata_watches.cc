@@ -69,14 +69,18 @@ class MetadataWatches::Watch : public MessageHandler<v1::WatchMetadataRequest> {
     const MetadataImage& image = owner_.source_.image();
     const MetadataPosition from{LogIndex(request.position().index()),
                                 Term(request.position().term())};
-    v1::WatchMetadataResponse first;
-    first.set_commit_index(owner_.source_.commit_index().value());
+    v1::WatchMetadataResponse first = owner_.NewResponse();
     if (from.index > image.position().index) {
       return MakeError(
           v1::METADATA_BEHIND,
           absl::StrCat("this controller has metadata up to index ", image.position().index.value(),
                        ", but the watcher already has index ", from.index.value(),
                        "; connect to another controller"));
+    }
+    if (!owner_.source_.continues(request.history())) {
+      return MakeError(v1::METADATA_BEHIND,
+                       "this controller lacks metadata that the watcher has applied; connect to "
+                       "another controller");
     }
     std::optional<std::vector<v1::CommittedBatch>> missing;
     if (from.index > LogIndex(0)) missing = owner_.source_.since(from);
@@ -104,6 +108,13 @@ MetadataWatches::MetadataWatches(ClusterId cluster_id, Source source)
     : cluster_id_(cluster_id), source_(std::move(source)) {}
 MetadataWatches::~MetadataWatches() = default;
 
+v1::WatchMetadataResponse MetadataWatches::NewResponse() const {
+  v1::WatchMetadataResponse response;
+  response.set_commit_index(source_.commit_index().value());
+  for (const std::string& address : source_.controllers()) response.add_controllers(address);
+  return response;
+}
+
 void MetadataWatches::Accept(std::unique_ptr<Stream> stream) {
   const uint64_t number = ++last_watch_;
   auto watch = std::make_unique<Watch>(*this, number, std::move(stream));
@@ -114,15 +125,13 @@ void MetadataWatches::Accept(std::unique_ptr<Stream> stream) {
 
 void MetadataWatches::Committed(const std::vector<v1::CommittedBatch>& batches, MonotonicTime now) {
   if (watches_.empty()) return;
-  v1::WatchMetadataResponse response;
-  response.set_commit_index(source_.commit_index().value());
+  v1::WatchMetadataResponse response = NewResponse();
   for (const v1::CommittedBatch& batch : batches) *response.add_batches() = batch;
   for (auto& [number, watch] : watches_) watch->Send(response, now);
 }
 
 void MetadataWatches::Tick(MonotonicTime now) {
-  v1::WatchMetadataResponse response;
-  response.set_commit_index(source_.commit_index().value());
+  v1::WatchMetadataResponse response = NewResponse();
   for (auto& [number, watch] : watches_) watch->SendKeepalive(response, now);
 }
 

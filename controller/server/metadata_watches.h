@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "common/metadata/image.h"
@@ -31,13 +32,16 @@ class MetadataWatches {
     // position or there are too many batches after it.
     std::function<std::optional<std::vector<v1::CommittedBatch>>(MetadataPosition)> since;
     std::function<LogIndex()> commit_index;
+    // Returns true if the image contains this state.
+    std::function<bool(const v1::HistoryMark&)> continues;
+    // Returns the addresses of the voters.
+    std::function<std::vector<std::string>()> controllers;
   };
 
   // A watch with more unsent bytes than this is closed. The broker then connects again. It gets the
   // batches that it lacks, or the complete image if there are too many.
   static constexpr size_t kMaxPendingBytes = 64 << 20;
-  // If nothing else was sent for about this long, a watch sends a message with only the commit
-  // index.
+  // If nothing else was sent for about this long, a watch sends a message without metadata.
   static constexpr Duration kKeepaliveInterval = Duration::Seconds(1);
 
   MetadataWatches(ClusterId cluster_id, Source source);
@@ -57,6 +61,8 @@ class MetadataWatches {
 
  private:
   class Watch;
+
+  v1::WatchMetadataResponse NewResponse() const;
 
   const ClusterId cluster_id_;
   const Source source_;

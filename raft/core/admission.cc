@@ -5,12 +5,16 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/core/snapshot.h"
 #include "raft/core/voter_set.h"
 
 namespace conclave::raft {
 namespace {
 
 using Body = v1::RaftMessage::BodyCase;
+
+// Protobuf cannot parse larger messages.
+constexpr uint64_t kMaxSnapshotBytes = uint64_t{2} << 30;
 
 AdmissionResult Refuse(RejectionReason reason, const ReplicaKey& from, std::string detail) {
   return {.admitted = std::nullopt, .rejection = Rejection{reason, from, std::move(detail)}};
@@ -36,6 +40,7 @@ std::string ReadAppend(const v1::AppendRequest& append, Term term, Admitted& int
   if (LogIndex(append.commit_index()) > kGreatestIndex) return "the commit index is out of range";
   into.prev = {.term = Term(append.prev_term()), .index = LogIndex(append.prev_index())};
   if (into.prev.term > term) return "the previous entry has a later term than the message";
+  into.round = append.round();
   LogPosition last = into.prev;
   into.entries.reserve(static_cast<size_t>(append.entries_size()));
   for (const v1::RaftEntry& proto : append.entries()) {
@@ -51,6 +56,20 @@ std::string ReadAppend(const v1::AppendRequest& append, Term term, Admitted& int
     last = entry->position();
     into.entries.push_back(*std::move(entry));
   }
+  return "";
+}
+
+std::string ReadChunk(const v1::SnapshotChunk& chunk, Admitted& into) {
+  const auto prefix = LogPrefix::FromProto(chunk.prefix());
+  if (!prefix || prefix->last.term > into.term || prefix->last.index > kGreatestIndex) {
+    return "the snapshot has an impossible position or invalid voters";
+  }
+  if (chunk.size() > kMaxSnapshotBytes || chunk.offset() > chunk.size() ||
+      chunk.data().size() > chunk.size() - chunk.offset()) {
+    return "the snapshot is too large, or the chunk lies outside of it";
+  }
+  into.prev = prefix->last;
+  into.round = chunk.round();
   return "";
 }
 
@@ -82,9 +101,14 @@ std::string ReadBody(const v1::RaftMessage& message, Admitted& into) {
       }
       return "";
     }
+    case Body::kSnapshotChunk:
+      return ReadChunk(message.snapshot_chunk(), into);
+    case Body::kSnapshotProgress:
+    case Body::kLeaderHint:
+    case Body::kTimeoutNow:
     case Body::kPreVoteResponse:
     case Body::kVoteResponse:
-    case Body::kObserverAnnouncement:
+    case Body::kAnnouncement:
       return "";
     case Body::BODY_NOT_SET:
       return "the message type is unknown to this version";
@@ -119,7 +143,7 @@ AdmissionResult Admit(const Config& config, const v1::RaftMessage& message) {
                                ", this is node ", config.self.node.value()));
   }
   const bool any_directory =
-      message.body_case() == Body::kObserverAnnouncement && message.to().directory_id().empty();
+      message.body_case() == Body::kAnnouncement && message.to().directory_id().empty();
   const auto to_directory = DirectoryId::FromBytes(message.to().directory_id());
   if (!any_directory && to_directory != config.self.directory) {
     return Refuse(RejectionReason::kWrongDirectory, admitted.from,
@@ -139,6 +163,17 @@ AdmissionResult Admit(const Config& config, const v1::RaftMessage& message) {
     return Refuse(RejectionReason::kMalformed, admitted.from, std::move(wrong));
   }
   return {.admitted = std::move(admitted), .rejection = std::nullopt};
+}
+
+v1::ReplicaId ToProto(const ReplicaKey& key) {
+  v1::ReplicaId id;
+  id.set_node_id(key.node.value());
+  if (!key.directory.IsNone()) id.set_directory_id(key.directory.ToBytes());
+  return id;
+}
+
+ReplicaKey FromProto(const v1::ReplicaId& id) {
+  return {NodeId(id.node_id()), DirectoryId::FromBytes(id.directory_id()).value_or(DirectoryId())};
 }
 
 v1::RaftEntry ToProto(const Entry& entry) {

@@ -22,9 +22,12 @@ struct Admitted {
   ReplicaKey from;
   Term term;
   const v1::RaftMessage* message = nullptr;
-  // The entries of an append request, and the position of the entry before them.
+  // The entries of an append request, and the position of the entry before them. For a chunk of a
+  // snapshot, `prev` is the last entry that the snapshot covers.
   LogPosition prev;
   std::vector<Entry> entries;
+  // The round of an append request or a chunk.
+  uint64_t round = 0;
 };
 
 // The result of `Admit`. Exactly one of the two fields is set.
@@ -34,6 +37,10 @@ struct AdmissionResult {
 };
 // Checks a message from the network: its addresses, and every field that the core reads later.
 AdmissionResult Admit(const Config& config, const v1::RaftMessage& message);
+
+v1::ReplicaId ToProto(const ReplicaKey& key);
+// A directory id that is missing or invalid becomes none.
+ReplicaKey FromProto(const v1::ReplicaId& id);
 
 // Converts an entry to its form on the wire.
 v1::RaftEntry ToProto(const Entry& entry);

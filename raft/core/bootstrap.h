@@ -1,8 +1,11 @@
 #ifndef CONCLAVE_RAFT_CORE_BOOTSTRAP_H_
 #define CONCLAVE_RAFT_CORE_BOOTSTRAP_H_
 
+#include <optional>
 #include <vector>
 
+#include "raft/core/ready.h"
+#include "raft/core/snapshot.h"
 #include "raft/core/types.h"
 #include "raft/core/voter_set.h"
 
@@ -12,8 +15,16 @@ namespace conclave::raft {
 // directory: the replica is an observer until a leader replicates a voter set that contains it.
 struct RecoveredState {
   HardState hard_state;
-  // The complete log, contiguous from index 1.
+  // The entries after `removed`, without gaps.
   std::vector<Entry> entries;
+  // The entries that were removed from the start of the log.
+  LogPrefix removed = {};
+  // The newest valid snapshot, which must be durable. If it does not cover `removed`, the replica
+  // asks the leader for one.
+  std::optional<Snapshot> snapshot = {};
+
+  // Changes the hard state and the log as storage does for this write. Ignores its snapshot.
+  void Apply(const Write& write);
 };
 
 // Returns the state that `storage format` writes on each initial voter: a log with one VOTERS entry

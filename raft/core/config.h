@@ -15,9 +15,9 @@ namespace conclave::raft {
 struct Config {
   ClusterId cluster_id;
   ReplicaKey self;
-  // The host:port at which other controllers reach this one. An observer sends it to the leader.
+  // The host:port at which other controllers reach this one. Every message contains it.
   std::string endpoint;
-  // Nodes to which an observer announces itself, in addition to the voters in its log.
+  // Nodes to which this replica announces itself, in addition to the voters in its log.
   std::vector<NodeId> bootstrap_nodes;
 
   // A leader sends an append, which may be empty, to each follower at least this often.
@@ -32,7 +32,7 @@ struct Config {
   Duration observer_silence = Duration::Seconds(5);
 
   // Maximum size of the entries in one append, in bytes. An append may exceed it with a single
-  // entry.
+  // entry. This is also the size of the chunks of a snapshot.
   size_t max_append_bytes = 1 << 20;
   // Maximum number of unanswered appends with entries for each peer.
   size_t max_in_flight_appends = 16;
@@ -42,6 +42,8 @@ struct Config {
   size_t max_uncommitted_bytes = 64 << 20;
   // Maximum size of the committed entries in one `Ready`, in bytes. A single entry may exceed it.
   size_t max_committed_bytes = 4 << 20;
+  // The log keeps at least this many entries before the newest snapshot.
+  uint64_t retained_entries = 1000;
   size_t max_pending_reads = 10'000;
   size_t max_observers = 64;
   // Maximum number of rejections that one `Ready` describes. Further rejections are only counted.

@@ -16,14 +16,25 @@ bool RaftCore::HearsLiveLeader() const {
   return leader_contact_ && now_ < *leader_contact_ + config_.election_timeout_min;
 }
 
+// A replica with a stalled disk could not make its vote for itself durable in time.
+bool RaftCore::MayCampaign() const {
+  return !WriteStalled() && !lacks_snapshot() && !(hard_state_.joining && log_.voters().changed());
+}
+
 void RaftCore::ElectionTimeout() {
-  if (WriteStalled()) {
-    // This replica's disk is stalled, so its vote for itself would not become durable in time. It
-    // waits for the next timeout instead.
+  if (MayCampaign()) {
+    StartCampaign();
+  } else {
+    leader_contact_.reset();
     election_deadline_ = now_ + DrawTimeout();
-    return;
   }
-  StartCampaign();
+  // There may be a leader that does not know this replica's address, or has removed it.
+  Announce();
+}
+
+void RaftCore::HandleTimeoutNow(const Admitted& in) {
+  if (in.term == term() && leader_ == in.from && role_ == Role::kFollower && MayCampaign())
+    StartElection();
 }
 
 // Sends pre-vote requests: would the other voters elect this replica? The term does not change.
@@ -70,6 +81,8 @@ void RaftCore::StartElection() {
 
 // Records that `voter` granted its vote.
 void RaftCore::AddGrant(const ReplicaKey& voter, bool joining) {
+  if (!log_.voters().Contains(voter)) return;
+  if (joining && log_.voters().changed()) return;
   (joining ? campaign_->joining : campaign_->granted).insert(voter);
 }
 
@@ -109,7 +122,7 @@ void RaftCore::HandlePreVoteRequest(const Admitted& in) {
   const v1::PreVoteRequest& request = in.message->pre_vote_request();
   const LogPosition last{.term = Term(request.last_term()),
                          .index = LogIndex(request.last_index())};
-  const bool granted = IsVoter() && in.term >= term() && last >= log_.last() && !HearsLiveLeader();
+  const bool granted = in.term >= term() && last >= log_.last() && !HearsLiveLeader();
   if (!granted) ++counters_.pre_votes_refused;
   v1::RaftMessage message = NewMessage(in.from);
   message.mutable_pre_vote_response()->set_granted(granted);
@@ -128,7 +141,9 @@ void RaftCore::HandleVoteRequest(const Admitted& in) {
   const LogPosition last{.term = Term(request.last_term()),
                          .index = LogIndex(request.last_index())};
   const bool free = !hard_state_.vote || *hard_state_.vote == in.from;
-  const bool granted = IsVoter() && in.term == term() && free && last >= log_.last();
+  // An observer votes, too: it may be a new voter that lacks the entry that has added it (Ongaro's
+  // thesis 4.1).
+  const bool granted = in.term == term() && free && last >= log_.last();
   if (granted && !hard_state_.vote) {
     hard_state_.vote = in.from;
     hard_state_unwritten_ = true;

@@ -9,6 +9,7 @@
 #include "raft/core/commit_rule.h"
 #include "raft/core/quorum.h"
 #include "raft/core/raft_core.h"
+#include "raft/core/voter_change.h"
 
 namespace conclave::raft {
 
@@ -20,14 +21,91 @@ void RaftCore::BecomeLeader() {
   ++counters_.elections_won;
   Leadership& leadership = leadership_.emplace();
   leadership.heartbeat_deadline = now_ + config_.heartbeat_interval;
-  for (const VoterSet::Member& member : log_.voters().members()) {
-    if (member.key == config_.self) continue;
-    leadership.peers.emplace(member.key, Progress(log_.last_index() + 1, now_));
-  }
+  UpdatePeers();
   for (LogIndex i = log_.commit_index() + 1; i <= log_.last_index(); ++i) {
     leadership.uncommitted_bytes += log_.At(i).Bytes();
   }
   leadership.first_index = AppendOwn(EntryKind::kNoop, "").index;
+}
+
+// Makes the peers follow the voter set. A removed voter becomes an observer, so that it learns of
+// its removal.
+void RaftCore::UpdatePeers() {
+  auto& peers = leadership_->peers;
+  auto& observers = leadership_->observers;
+  for (const VoterSet::Member& member : log_.VotersAfter(log_.commit_index()).members()) {
+    if (log_.voters().Contains(member.key)) continue;
+    if (auto peer = peers.extract(member.key)) {
+      observers.emplace(member.key, Observer{std::move(peer.mapped()), member.endpoint});
+    }
+  }
+  for (const VoterSet::Member& member : log_.voters().members()) {
+    if (member.key == config_.self) continue;
+    auto observer = observers.extract(member.key);
+    peers.emplace(member.key, observer ? std::move(observer.mapped().progress)
+                                       : Progress(log_.last_index() + 1, now_));
+  }
+}
+
+absl::StatusOr<LogPosition> RaftCore::ProposeVoters(const VoterSet& voters, MonotonicTime now) {
+  Advance(now);
+  // Until an entry of this term is committed, a change of an earlier leader that this log lacks
+  // could still be committed.
+  if (!leader_serves() || leadership_->hand_over) {
+    return absl::FailedPreconditionError("the leadership of the quorum is changing");
+  }
+  if (log_.UncommittedVoters()) {
+    return absl::FailedPreconditionError("another change of the voters is not committed yet");
+  }
+  if (absl::Status status = CheckSuccession(log_.voters(), voters); !status.ok()) return status;
+  const LogPosition position = AppendOwn(EntryKind::kVoters, voters.Serialize());
+  UpdatePeers();
+  return position;
+}
+
+absl::Status RaftCore::TransferLeadership(const ReplicaKey& successor, MonotonicTime now) {
+  Advance(now);
+  if (!leadership_) return absl::FailedPreconditionError("this replica is not the leader");
+  if (!leadership_->peers.contains(successor) || StateOf(Peer(successor)) != PeerState::kInSync) {
+    return absl::FailedPreconditionError(
+        absl::StrCat("controller ", successor.node.value(), " is not in sync or does not answer"));
+  }
+  if (!leadership_->hand_over)
+    leadership_->hand_over = {successor, now_ + config_.heartbeat_interval};
+  return absl::OkStatus();
+}
+
+bool RaftCore::IsHandOverDue() const {
+  if (!leadership_->hand_over) return false;
+  const auto& [successor, deadline] = *leadership_->hand_over;
+  return now_ >= deadline ||
+         (delivered_ == log_.last_index() && Peer(successor).match() == log_.last_index());
+}
+
+void RaftCore::StepDown(MonotonicTime now) {
+  Advance(now);
+  if (leadership_) Resign();
+}
+
+PeerState RaftCore::StateOf(const Progress& progress) const {
+  if (now_ >= progress.last_contact() + config_.election_timeout_max)
+    return PeerState::kUnreachable;
+  if (NeedsTransfer(progress) || progress.needs_snapshot() > LogIndex())
+    return PeerState::kCopyingSnapshot;
+  const LogIndex needed = std::max(leadership_->first_index, leadership_->recent_commits[0]);
+  return progress.match() >= needed && !progress.joining() ? PeerState::kInSync
+                                                           : PeerState::kCatchingUp;
+}
+
+bool RaftCore::PeerNeedsNewerSnapshot() const {
+  if (!leadership_) return false;
+  const auto needs = [this](const Progress& progress) {
+    return snapshot_index() < progress.needs_snapshot() && progress.needs_snapshot() <= delivered_;
+  };
+  return std::ranges::any_of(leadership_->peers,
+                             [&](const auto& peer) { return needs(peer.second); }) ||
+         std::ranges::any_of(leadership_->observers,
+                             [&](const auto& peer) { return needs(peer.second.progress); });
 }
 
 // Gives up the leadership and becomes a follower in the same term. This replica still takes part in
@@ -49,13 +127,14 @@ void RaftCore::LeaderTick() {
   if (now_ < leadership_->heartbeat_deadline) return;
   leadership_->heartbeat_deadline = now_ + config_.heartbeat_interval;
   leadership_->round_due = true;
+  leadership_->recent_commits = {leadership_->recent_commits[1], log_.commit_index()};
   std::erase_if(leadership_->observers, [&](const auto& entry) {
     return now_ >= entry.second.progress.last_contact() + config_.observer_silence;
   });
 }
 
 // Returns the time at which this leader has to resign unless more voters answer: one election
-// timeout after a majority, including itself, was last heard from.
+// timeout after a majority of the voters was last heard from.
 MonotonicTime RaftCore::QuorumDeadline() const {
   std::vector<MonotonicTime> contacts;
   for (const VoterSet::Member& member : log_.voters().members()) {
@@ -120,24 +199,40 @@ Progress* RaftCore::FindProgress(const ReplicaKey& peer) {
   return it == leadership_->observers.end() ? nullptr : &it->second.progress;
 }
 
-void RaftCore::HandleAppendResponse(const Admitted& in) {
-  if (!leadership_ || in.term < term()) return;
+// Records that the sender is alive and follows this leader. Returns its progress, or nullptr if the
+// answer must be ignored.
+Progress* RaftCore::RecordAnswer(const Admitted& in, uint64_t round, LogIndex received) {
   Progress* progress = FindProgress(in.from);
-  if (progress == nullptr) return;
-  const v1::AppendResponse& response = in.message->append_response();
-  if (LogIndex(response.received_index()) > log_.last_index() ||
-      response.round() > leadership_->round) {
-    return Reject({RejectionReason::kMalformed, in.from,
-                   absl::StrCat("the response is for an append that was never sent: index ",
-                                response.received_index(), " of ", log_.last_index().value(),
-                                ", round ", response.round(), " of ", leadership_->round)});
+  if (progress == nullptr || in.term < term()) return nullptr;
+  if (received > log_.last_index() || round > leadership_->round) {
+    Reject({RejectionReason::kMalformed, in.from,
+            absl::StrCat("the response is for an append that was never sent: index ",
+                         received.value(), " of ", log_.last_index().value(), ", round ", round,
+                         " of ", leadership_->round)});
+    return nullptr;
   }
   if (in.message->joining() && !progress->joining() && progress->match() > LogIndex(0)) {
     // The peer's disk was replaced: it confirmed entries before, and now it is joining.
     *progress = Progress(log_.last_index() + 1, now_);
   }
   progress->SetJoining(in.message->joining());
-  progress->RecordResponse(response.round(), now_);
+  progress->RecordResponse(round, now_);
+  return progress;
+}
+
+void RaftCore::HandleSnapshotProgress(const Admitted& in) {
+  const v1::SnapshotProgress& answer = in.message->snapshot_progress();
+  Progress* progress = RecordAnswer(in, answer.round(), LogIndex(answer.index()));
+  if (progress == nullptr) return;
+  if (progress->transfer()) progress->transfer()->Handle(answer);
+  ResolveReads();
+}
+
+void RaftCore::HandleAppendResponse(const Admitted& in) {
+  const v1::AppendResponse& response = in.message->append_response();
+  Progress* progress = RecordAnswer(in, response.round(), LogIndex(response.received_index()));
+  if (progress == nullptr) return;
+  progress->SetNeedsSnapshot(LogIndex(response.needs_snapshot()));
   if (response.accepted()) {
     progress->Accepted(LogIndex(response.match_index()), LogIndex(response.received_index()));
     AdvanceCommit();
@@ -162,8 +257,13 @@ LogIndex RaftCore::ResumeHint(const v1::AppendResponse& response) const {
 }
 
 void RaftCore::HandleAnnouncement(const Admitted& in) {
+  if (!leadership_ && leader_ != in.from && HearsLiveLeader()) {
+    v1::RaftMessage message = NewMessage(in.from);
+    *message.mutable_leader_hint()->mutable_leader() = ToProto(*leader_);
+    return Send(std::move(message));
+  }
   if (!leadership_ || log_.voters().Contains(in.from)) return;
-  const std::string& endpoint = in.message->observer_announcement().endpoint();
+  const std::string& endpoint = in.message->endpoint();
   if (const auto it = leadership_->observers.find(in.from); it != leadership_->observers.end()) {
     it->second.endpoint = endpoint;
     it->second.progress.RecordResponse(0, now_);
@@ -180,28 +280,38 @@ void RaftCore::HandleAnnouncement(const Admitted& in) {
   leadership_->observers.emplace(in.from, Observer{Progress(log_.last_index(), now_), endpoint});
 }
 
+// Returns the greatest value that a quorum of the current voters has reached.
+template <class T>
+T RaftCore::ReachedByVoters(T own, T (Progress::*of_peer)() const) const {
+  VoterValues<T> values;
+  if (IsVoter()) values.Add(hard_state_.joining, own);
+  for (const auto& [key, peer] : leadership_->peers) {
+    const bool counts = !peer.joining() || !log_.voters().changed();
+    values.Add(peer.joining(), counts ? (peer.*of_peer)() : T());
+  }
+  return ReachedByQuorum(values);
+}
+
 void RaftCore::AdvanceCommit() {
-  VoterValues<LogIndex> durable;
-  durable.Add(hard_state_.joining, log_.durable_index());
-  for (const auto& [key, peer] : leadership_->peers) durable.Add(peer.joining(), peer.match());
   const LogIndex before = log_.commit_index();
-  log_.CommitTo(NextCommitIndex(log_, ReachedByQuorum(durable), term()));
+  log_.CommitTo(
+      NextCommitIndex(log_, ReachedByVoters(log_.durable_index(), &Progress::match), term()));
   FinishJoiningIfCaughtUp();
   for (LogIndex i = before + 1; i <= log_.commit_index(); ++i) {
     leadership_->uncommitted_bytes -= log_.At(i).Bytes();
   }
   if (log_.commit_index() > before) ResolveReads();
+  if (IsElectable() || leadership_->hand_over) return;
+  // The removal of this leader is committed.
+  const auto furthest = std::ranges::max_element(
+      leadership_->peers, {}, [](const auto& peer) { return peer.second.match(); });
+  leadership_->hand_over = {furthest->first, now_ + config_.heartbeat_interval};
 }
 
 void RaftCore::ResolveReads() {
   if (leadership_->reads.empty() || !leader_serves()) return;
-  VoterValues<uint64_t> answered;
-  answered.Add(hard_state_.joining, leadership_->round);
-  for (const auto& [key, peer] : leadership_->peers) {
-    answered.Add(peer.joining(), peer.answered_round());
-  }
-  auto confirmed =
-      leadership_->reads.TakeConfirmed(ReachedByQuorum(answered), leadership_->first_index);
+  const uint64_t answered = ReachedByVoters(leadership_->round, &Progress::answered_round);
+  auto confirmed = leadership_->reads.TakeConfirmed(answered, leadership_->first_index);
   std::move(confirmed.begin(), confirmed.end(), std::back_inserter(out_.reads));
 }
 
@@ -212,18 +322,52 @@ void RaftCore::FlushAppends() {
   for (auto& [key, progress] : leadership_->peers) FlushTo(key, progress, round);
   for (auto& [key, observer] : leadership_->observers) FlushTo(key, observer.progress, round);
   if (round) ResolveReads();  // a leader without peers is a quorum by itself
+  if (!IsHandOverDue()) return;
+  v1::RaftMessage message = NewMessage(leadership_->hand_over->successor);
+  message.mutable_timeout_now();
+  Send(std::move(message));
+  Resign();
+}
+
+// Returns true if the peer must get this leader's snapshot before further entries.
+bool RaftCore::NeedsTransfer(const Progress& progress) const {
+  return progress.next() < log_.first_index() ||
+         (progress.needs_snapshot() > LogIndex() && progress.needs_snapshot() <= snapshot_index());
+}
+
+// Returns true if the peer should get a message before the next round.
+bool RaftCore::HasNewsFor(const Progress& progress) const {
+  if (NeedsTransfer(progress)) return !progress.transfer() || progress.transfer()->is_requested();
+  return (progress.CanSend(config_.max_in_flight_appends) &&
+          progress.next() <= log_.last_index()) ||
+         (!progress.probing() &&
+          progress.sent_commit() < std::min(log_.commit_index(), progress.next() - 1));
+}
+
+void RaftCore::SendChunk(const ReplicaKey& to, Progress& progress) {
+  // A transfer continues with an older snapshot for as long as the log has the entries after it.
+  const LogIndex needed =
+      std::max(log_.first_index() - 1, std::min(progress.needs_snapshot(), snapshot_index()));
+  if (!progress.transfer() || progress.transfer()->index() < needed)
+    progress.transfer().emplace(*snapshot_);
+  v1::RaftMessage message = NewMessage(to);
+  *message.mutable_snapshot_chunk() =
+      progress.transfer()->Next(leadership_->round, config_.max_append_bytes);
+  Send(std::move(message));
 }
 
 void RaftCore::FlushTo(const ReplicaKey& to, Progress& progress, bool round) {
+  if (NeedsTransfer(progress)) {
+    if (round || HasNewsFor(progress)) SendChunk(to, progress);
+    return;
+  }
+  progress.transfer().reset();
   bool sent = false;
   while (progress.next() <= log_.last_index() && progress.CanSend(config_.max_in_flight_appends)) {
     SendAppend(to, progress, /*with_entries=*/true);
     sent = true;
   }
-  const bool commit_news =
-      !progress.probing() &&
-      progress.sent_commit() < std::min(log_.commit_index(), progress.next() - 1);
-  if (!sent && (round || commit_news)) SendAppend(to, progress, /*with_entries=*/false);
+  if (!sent && (round || HasNewsFor(progress))) SendAppend(to, progress, /*with_entries=*/false);
 }
 
 void RaftCore::SendAppend(const ReplicaKey& to, Progress& progress, bool with_entries) {

@@ -10,8 +10,10 @@
 
 namespace conclave::raft {
 
-absl::StatusOr<RaftLog> RaftLog::Recover(std::vector<Entry> entries) {
+absl::StatusOr<RaftLog> RaftLog::Recover(std::vector<Entry> entries, LogPrefix removed) {
   RaftLog log;
+  log.commit_ = removed.last.index;
+  log.removed_ = std::move(removed);
   for (Entry& entry : entries) {
     const LogPosition last = log.last();
     if (entry.index != last.index + 1) {
@@ -42,18 +44,18 @@ absl::StatusOr<RaftLog> RaftLog::Recover(std::vector<Entry> entries) {
 }
 
 LogPosition RaftLog::last() const {
-  return entries_.empty() ? LogPosition{} : entries_.back().position();
+  return entries_.empty() ? removed_.last : entries_.back().position();
 }
 
 std::optional<Term> RaftLog::TermAt(LogIndex index) const {
-  if (index == LogIndex(0)) return Term(0);
-  if (index > last_index()) return std::nullopt;
-  return entries_[index.value() - 1].term;
+  if (index == removed_.last.index) return removed_.last.term;
+  if (index < first_index() || index > last_index()) return std::nullopt;
+  return entries_[index - first_index()].term;
 }
 
 const Entry& RaftLog::At(LogIndex index) const {
-  CHECK(index > LogIndex(0) && index <= last_index()) << "no entry at index " << index;
-  return entries_[index.value() - 1];
+  CHECK(index >= first_index() && index <= last_index()) << "no entry at index " << index;
+  return entries_[index - first_index()];
 }
 
 std::vector<Entry> RaftLog::Slice(LogIndex from, LogIndex through, size_t max_bytes) const {
@@ -78,12 +80,31 @@ LogIndex RaftLog::FirstOfTermAt(LogIndex index) const {
 LogIndex RaftLog::LastAtOrBelow(Term term) const {
   const auto after = std::partition_point(entries_.begin(), entries_.end(),
                                           [&](const Entry& e) { return e.term <= term; });
-  return LogIndex(static_cast<uint64_t>(after - entries_.begin()));
+  return removed_.last.index + static_cast<uint64_t>(after - entries_.begin());
 }
 
-const VoterSet& RaftLog::voters() const {
-  static const VoterSet kNobody;
-  return voters_.empty() ? kNobody : voters_.back().voters;
+const VoterSet& RaftLog::VotersAfter(LogIndex index) const {
+  for (auto entry = voters_.rbegin(); entry != voters_.rend(); ++entry) {
+    if (entry->index <= index) return entry->voters;
+  }
+  return removed_.voters;
+}
+
+std::optional<LogIndex> RaftLog::UncommittedVoters() const {
+  if (voters_.empty() || voters_.back().index <= commit_) return std::nullopt;
+  return voters_.back().index;
+}
+
+void RaftLog::Remove(LogPrefix prefix) {
+  const LogIndex through = prefix.last.index;
+  CHECK(Holds(prefix.last) || (commit_ == last_index() && commit_ < through))
+      << "the Raft log does not lead to " << prefix.last;
+  entries_.erase(entries_.begin(), entries_.begin() + PlaceOf(std::min(through, last_index()) + 1));
+  std::erase_if(voters_, [&](const VotersAt& entry) { return entry.index <= through; });
+  removed_ = std::move(prefix);
+  removal_unwritten_ = true;
+  commit_ = std::max(commit_, through);
+  handed_ = std::max(handed_, through);
 }
 
 void RaftLog::Append(Entry entry) {
@@ -103,7 +124,7 @@ void RaftLog::TruncateFrom(LogIndex index) {
   CHECK_GT(index, commit_) << "truncation of the Raft log from index " << index
                            << " would remove committed entries (commit index " << commit_ << ")";
   if (index > last_index()) return;
-  entries_.erase(entries_.begin() + static_cast<std::ptrdiff_t>(index.value() - 1), entries_.end());
+  entries_.erase(entries_.begin() + PlaceOf(index), entries_.end());
   while (!voters_.empty() && voters_.back().index >= index) voters_.pop_back();
   if (index <= handed_) {
     // Storage must remove the entries from `index` on: it has them already, or will have them after
@@ -122,8 +143,8 @@ void RaftLog::CommitTo(LogIndex index) {
 RaftLog::Unwritten RaftLog::TakeUnwritten() {
   Unwritten unwritten;
   unwritten.truncate_from = std::exchange(truncate_from_, std::nullopt);
-  unwritten.entries.assign(entries_.begin() + static_cast<std::ptrdiff_t>(handed_.value()),
-                           entries_.end());
+  if (std::exchange(removal_unwritten_, false)) unwritten.remove = removed_;
+  unwritten.entries.assign(entries_.begin() + PlaceOf(handed_ + 1), entries_.end());
   handed_ = last_index();
   return unwritten;
 }

@@ -4,8 +4,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 
 #include "common/types/time.h"
+#include "raft/core/snapshot_sender.h"
 #include "raft/core/types.h"
 
 namespace conclave::raft {
@@ -45,6 +47,13 @@ class Progress {
   bool joining() const { return joining_; }
   void SetJoining(bool joining) { joining_ = joining; }
 
+  // Not 0 if the peer's own snapshots are damaged: it needs one that covers at least this index.
+  LogIndex needs_snapshot() const { return needs_snapshot_; }
+  void SetNeedsSnapshot(LogIndex index) { needs_snapshot_ = index; }
+  // Set while the peer gets a snapshot instead of entries.
+  std::optional<SnapshotSender>& transfer() { return transfer_; }
+  const std::optional<SnapshotSender>& transfer() const { return transfer_; }
+
   bool CanSend(size_t max_in_flight) const {
     return probing_ ? !probe_sent_ : in_flight_.size() < max_in_flight;
   }
@@ -81,6 +90,8 @@ class Progress {
   uint64_t answered_round_ = 0;
   LogIndex sent_commit_;
   bool joining_ = false;
+  LogIndex needs_snapshot_;
+  std::optional<SnapshotSender> transfer_;
 };
 
 }  // namespace conclave::raft

@@ -17,6 +17,9 @@
 // After the loss of one disk, such a quorum still has an established voter in common with every
 // earlier majority. The only exception is a new cluster: if a majority of the voters are joining,
 // they form a quorum by themselves.
+//
+// All this holds only for the founding voters. Majorities of two different voter sets may have just
+// one voter in common, so joining voters do not count at all once the set has changed.
 namespace conclave::raft {
 
 // Returns how many of `voters` are a majority.

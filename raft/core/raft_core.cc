@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "raft/core/quorum.h"
 
 namespace conclave::raft {
@@ -33,41 +34,87 @@ absl::Status CheckConfig(const Config& config) {
 absl::StatusOr<std::unique_ptr<RaftCore>> RaftCore::Create(Config config, RecoveredState recovered,
                                                            Random random, MonotonicTime now) {
   if (absl::Status status = CheckConfig(config); !status.ok()) return status;
-  auto log = RaftLog::Recover(std::move(recovered.entries));
+  auto log = RaftLog::Recover(std::move(recovered.entries), std::move(recovered.removed));
   if (!log.ok()) return log.status();
   if (recovered.hard_state.term < log->last().term || recovered.hard_state.term > kGreatestTerm) {
     return absl::DataLossError(
         "the stored Raft term is older than the last entry of the stored log, or out of range");
   }
+  if (recovered.snapshot && recovered.snapshot->index() + 1 < log->first_index())
+    recovered.snapshot.reset();
+  if (recovered.snapshot && recovered.snapshot->index() < log->first_index() &&
+      !log->Holds(recovered.snapshot->prefix.last)) {
+    return absl::DataLossError(
+        "the snapshot contradicts the stored Raft log; it may be from another quorum");
+  }
   return std::unique_ptr<RaftCore>(new RaftCore(std::move(config), recovered.hard_state,
-                                                *std::move(log), std::move(random), now));
+                                                *std::move(log), std::move(recovered.snapshot),
+                                                std::move(random), now));
 }
 
-RaftCore::RaftCore(Config config, HardState hard_state, RaftLog log, Random random,
-                   MonotonicTime now)
+RaftCore::RaftCore(Config config, HardState hard_state, RaftLog log,
+                   std::optional<Snapshot> snapshot, Random random, MonotonicTime now)
     : config_(std::move(config)),
       random_(std::move(random)),
       now_(now),
       hard_state_(hard_state),
       log_(std::move(log)) {
-  if (IsVoter()) {
+  if (snapshot) {
+    // The process may have ended after it saved the snapshot, but before its next write.
+    if (snapshot->prefix.last.term > term()) AdoptTerm(snapshot->prefix.last.term);
+    Restore(*std::move(snapshot));
+  }
+  if (IsElectable()) {
     role_ = Role::kFollower;
     election_deadline_ = now_ + DrawTimeout();
   } else {
+    role_ = Role::kObserver;
     announce_deadline_ = now_;
   }
 }
 
-void RaftCore::Receive(const v1::RaftMessage& message, MonotonicTime now) {
+bool RaftCore::Receive(const v1::RaftMessage& message, MonotonicTime now) {
   Advance(now);
+  // The configuration may list this replica's own address among those of the other controllers.
+  if (message.has_announcement() && FromProto(message.from()) == config_.self) return false;
   AdmissionResult result = Admit(config_, message);
-  if (result.rejection) return Reject(*std::move(result.rejection));
-  Admitted& in = *result.admitted;
-  if (message.body_case() == Body::kAppendRequest) {
-    if (auto refusal = RefuseAppend(in)) return Reject(*std::move(refusal));
+  if (result.admitted) result.rejection = Refuse(*result.admitted);
+  if (result.rejection) {
+    Reject(*std::move(result.rejection));
+    return false;
   }
-  if (RaisesTerm(in)) AdoptTerm(in.term);
-  switch (message.body_case()) {
+  if (RaisesTerm(*result.admitted)) AdoptTerm(result.admitted->term);
+  Dispatch(*result.admitted);
+  return true;
+}
+
+// Checks a well-formed message against the state of this replica.
+std::optional<Rejection> RaftCore::Refuse(const Admitted& in) const {
+  const auto quorum = QuorumId::FromBytes(in.message->quorum_id());
+  if (quorum && !hard_state_.quorum.IsNone() && *quorum != hard_state_.quorum) {
+    return Rejection{RejectionReason::kWrongQuorum, in.from,
+                     absl::StrCat("the sender belongs to quorum ", quorum->ToString(),
+                                  ", this controller to quorum ", hard_state_.quorum.ToString(),
+                                  ". One of the two was recovered or founded again. Stop the "
+                                  "controllers of the quorum that the brokers do not use")};
+  }
+  if (hard_state_.joining && in.message->voters_changed()) {
+    return Rejection{
+        RejectionReason::kFormattedAgain, in.from,
+        "this directory was formatted with the initial voters, but the voters have changed since"};
+  }
+  if (in.message->has_append_request() || in.message->has_snapshot_chunk()) return RefuseAppend(in);
+  if (RaisesTerm(in) && HearsLiveLeader() && !log_.voters().Contains(in.from)) {
+    return Rejection{
+        RejectionReason::kRemovedVoter, in.from,
+        absl::StrCat("the sender has term ", in.term.value(), ", but term ", term().value(),
+                     " has a leader. If the sender was removed from the voters, stop it")};
+  }
+  return std::nullopt;
+}
+
+void RaftCore::Dispatch(Admitted& in) {
+  switch (in.message->body_case()) {
     case Body::kPreVoteRequest:
       return HandlePreVoteRequest(in);
     case Body::kPreVoteResponse:
@@ -80,7 +127,16 @@ void RaftCore::Receive(const v1::RaftMessage& message, MonotonicTime now) {
       return HandleAppendRequest(in);
     case Body::kAppendResponse:
       return HandleAppendResponse(in);
-    case Body::kObserverAnnouncement:
+    case Body::kSnapshotChunk:
+      return HandleSnapshotChunk(in);
+    case Body::kSnapshotProgress:
+      return HandleSnapshotProgress(in);
+    case Body::kTimeoutNow:
+      return HandleTimeoutNow(in);
+    case Body::kLeaderHint:
+      if (!leader()) AnnounceTo(FromProto(in.message->leader_hint().leader()));
+      return;
+    case Body::kAnnouncement:
       return HandleAnnouncement(in);
     case Body::BODY_NOT_SET:
       return;  // Admit() has refused the message
@@ -123,23 +179,42 @@ void RaftCore::Persisted(WriteTicket ticket, MonotonicTime now) {
   if (role_ == Role::kLeader) AdvanceCommit();
 }
 
+void RaftCore::SetQuorumId(QuorumId id, MonotonicTime now) {
+  Advance(now);
+  if (id.IsNone() || id == hard_state_.quorum) return;
+  hard_state_.quorum = id;
+  hard_state_unwritten_ = true;
+  MarkUnwritten();
+}
+
+void RaftCore::SnapshotSaved(Snapshot snapshot, MonotonicTime now) {
+  Advance(now);
+  // A newer snapshot may have come from the leader in the meantime.
+  if (snapshot.index() <= snapshot_index()) return;
+  CHECK_LE(snapshot.index(), delivered_) << "a snapshot contains entries that are not committed";
+  const LogIndex retained_after =
+      snapshot.index() - std::min(snapshot.index().value(), config_.retained_entries);
+  const LogIndex through = std::min({snapshot_index(), retained_after, log_.durable_index()});
+  snapshot_ = std::move(snapshot);
+  if (through < log_.first_index()) return;
+  log_.Remove(log_.PrefixThrough(through));
+  MarkUnwritten();
+}
+
 bool RaftCore::HasReady() const {
   if (!out_.messages.empty() || !out_.deferred.empty() || !out_.rejections.empty() ||
       !out_.reads.empty() || !out_.failed_reads.empty() || unwritten_since_.has_value() ||
-      delivered_ < log_.commit_index() || announced_ != CurrentLeadership()) {
+      out_.restore || (delivered_ < log_.commit_index() && !lacks_snapshot()) ||
+      announced_ != CurrentLeadership()) {
     return true;
   }
   if (!leadership_) return false;
-  if (leadership_->round_due) return true;
-  const auto wants = [&](const Progress& p) {
-    return (p.CanSend(config_.max_in_flight_appends) && p.next() <= log_.last_index()) ||
-           (!p.probing() && p.sent_commit() < std::min(log_.commit_index(), p.next() - 1));
-  };
+  if (leadership_->round_due || IsHandOverDue()) return true;
   for (const auto& [key, progress] : leadership_->peers) {
-    if (wants(progress)) return true;
+    if (HasNewsFor(progress)) return true;
   }
   for (const auto& [key, observer] : leadership_->observers) {
-    if (wants(observer.progress)) return true;
+    if (HasNewsFor(observer.progress)) return true;
   }
   return false;
 }
@@ -152,12 +227,14 @@ Ready RaftCore::TakeReady() {
     if (hard_state_unwritten_) write.hard_state = hard_state_;
     RaftLog::Unwritten unwritten = log_.TakeUnwritten();
     write.truncate_from = unwritten.truncate_from;
+    write.remove = std::move(unwritten.remove);
+    if (std::exchange(snapshot_unwritten_, false)) write.snapshot = snapshot_;
     write.entries = std::move(unwritten.entries);
     write.ticket = writes_.Add(log_.last_index(), hard_state_unwritten_, *unwritten_since_);
     hard_state_unwritten_ = false;
     unwritten_since_.reset();
   }
-  if (delivered_ < log_.commit_index()) {
+  if (delivered_ < log_.commit_index() && !lacks_snapshot()) {
     ready.committed = log_.Slice(delivered_ + 1, log_.commit_index(), config_.max_committed_bytes);
     delivered_ = ready.committed.back().index;
   }
@@ -197,7 +274,8 @@ bool RaftCore::leader_serves() const {
 }
 
 ProposalOutcome RaftCore::OutcomeOf(LogPosition proposal) const {
-  if (proposal.index > log_.commit_index()) return ProposalOutcome::kUnknown;
+  if (proposal.index > log_.commit_index() || !log_.TermAt(proposal.index))
+    return ProposalOutcome::kUnknown;
   return log_.Holds(proposal) ? ProposalOutcome::kCommitted : ProposalOutcome::kLost;
 }
 
@@ -212,6 +290,7 @@ Status RaftCore::GetStatus() const {
                 .commit_index = log_.commit_index(),
                 .leader_serves = leader_serves(),
                 .voters = log_.voters(),
+                .voters_committed = !log_.UncommittedVoters(),
                 .peers = {},
                 .counters = counters_};
   if (!leadership_) return status;
@@ -223,7 +302,9 @@ Status RaftCore::GetStatus() const {
                             .match = p.match(),
                             .next = p.next(),
                             .probing = p.probing(),
-                            .last_contact = p.has_answered() ? p.last_contact() : MonotonicTime()});
+                            .last_contact = p.has_answered() ? p.last_contact() : MonotonicTime(),
+                            .joining = p.joining(),
+                            .state = StateOf(p)});
   };
   for (const VoterSet::Member& member : log_.voters().members()) {
     const auto peer = leadership_->peers.find(member.key);
@@ -239,14 +320,15 @@ void RaftCore::Advance(MonotonicTime now) { now_ = std::max(now_, now); }
 
 bool RaftCore::RaisesTerm(const Admitted& in) const {
   if (in.term <= term()) return false;
-  // Pre-vote requests and observer announcements must not raise the term of their receiver.
+  // Pre-vote requests and the search for the leader must not raise the term of their receiver.
   const Body body = in.message->body_case();
-  return body != Body::kPreVoteRequest && body != Body::kObserverAnnouncement;
+  return body != Body::kPreVoteRequest && body != Body::kAnnouncement && body != Body::kLeaderHint;
 }
 
 void RaftCore::AdoptTerm(Term term) {
   EndRole();
-  hard_state_ = {.term = term, .vote = std::nullopt, .joining = hard_state_.joining};
+  hard_state_.term = term;
+  hard_state_.vote.reset();
   hard_state_unwritten_ = true;
   MarkUnwritten();
   leader_.reset();
@@ -264,13 +346,21 @@ void RaftCore::EndRole() {
     election_deadline_ = now_ + DrawTimeout();
   }
   campaign_.reset();
-  role_ = IsVoter() ? Role::kFollower : Role::kObserver;
+  if (role_ != Role::kObserver) announce_deadline_ = now_;
+  role_ = IsElectable() ? Role::kFollower : Role::kObserver;
 }
 
-// Adapts the role to the voter set in the log, which may change when entries are appended or
-// truncated.
+// A removed voter can be elected until it knows that its removal is committed, because it may be
+// the only replica with that entry (Ongaro's thesis 4.2.2). Its own vote does not count.
+bool RaftCore::IsElectable() const {
+  const auto change = log_.UncommittedVoters();
+  return IsVoter() || (change && log_.VotersAfter(*change - 1).Contains(config_.self));
+}
+
+// Adapts the role to the voter set in the log, which may change when entries are appended,
+// committed or truncated.
 void RaftCore::UpdateRoleFromVoters() {
-  if (IsVoter() == (role_ != Role::kObserver)) return;
+  if (IsElectable() == (role_ != Role::kObserver)) return;
   EndRole();
   election_deadline_ = role_ == Role::kFollower ? now_ + DrawTimeout() : MonotonicTime::Never();
   announce_deadline_ = role_ == Role::kObserver ? now_ : MonotonicTime::Never();
@@ -302,10 +392,11 @@ bool RaftCore::WriteStalled() const {
 v1::RaftMessage RaftCore::NewMessage(const ReplicaKey& to) const {
   v1::RaftMessage message;
   message.set_cluster_id(config_.cluster_id.ToBytes());
-  message.mutable_from()->set_node_id(config_.self.node.value());
-  message.mutable_from()->set_directory_id(config_.self.directory.ToBytes());
-  message.mutable_to()->set_node_id(to.node.value());
-  if (!to.directory.IsNone()) message.mutable_to()->set_directory_id(to.directory.ToBytes());
+  *message.mutable_from() = ToProto(config_.self);
+  *message.mutable_to() = ToProto(to);
+  message.set_endpoint(config_.endpoint);
+  if (!hard_state_.quorum.IsNone()) message.set_quorum_id(hard_state_.quorum.ToBytes());
+  message.set_voters_changed(log_.VotersAfter(log_.commit_index()).changed());
   message.set_term(term().value());
   message.set_joining(hard_state_.joining);
   return message;

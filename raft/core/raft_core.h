@@ -20,6 +20,8 @@
 #include "raft/core/ready.h"
 #include "raft/core/rejection.h"
 #include "raft/core/roles.h"
+#include "raft/core/snapshot.h"
+#include "raft/core/snapshot_receiver.h"
 #include "raft/core/status.h"
 #include "raft/core/types.h"
 #include "raft/core/writes.h"
@@ -51,8 +53,8 @@ class RaftCore {
   // --- Inputs ----------------------------------------------------------------------------------
 
   // Handles a message from another replica. A message that is addressed to another replica or is
-  // invalid has no effect except a `Rejection`.
-  void Receive(const v1::RaftMessage& message, MonotonicTime now);
+  // invalid has no effect except a `Rejection`; the result is false then.
+  bool Receive(const v1::RaftMessage& message, MonotonicTime now);
   // Handles timeouts that have expired at `now`.
   void Tick(MonotonicTime now);
   // Reports that the stream from `peer` broke. The peer may be dead, and messages in flight may be
@@ -73,6 +75,30 @@ class RaftCore {
   // max_pending_reads are waiting.
   absl::Status ReadIndex(ReadContext context, MonotonicTime now);
 
+  // Sends this replica's address to all controllers that it knows. Call it at the start. The core
+  // repeats it while it has no leader.
+  void Announce();
+
+  // Stores the id of the quorum, which the application has found in its committed state. This
+  // replica then ignores replicas with another id.
+  void SetQuorumId(QuorumId id, MonotonicTime now);
+
+  // Reports that a snapshot of the application is durable. The log then loses the entries that the
+  // previous snapshot covers, so that one stays usable, too.
+  void SnapshotSaved(Snapshot snapshot, MonotonicTime now);
+
+  // Appends a VOTERS entry, which takes effect at once. Returns FailedPrecondition unless
+  // leader_serves() and the previous such entry is committed, and the errors of CheckSuccession().
+  // A leader that removes itself resigns after the commit. voter_change.h says what to propose.
+  absl::StatusOr<LogPosition> ProposeVoters(const VoterSet& voters, MonotonicTime now);
+
+  // Makes this leader resign within two heartbeat intervals, and lets `successor` start an election
+  // at once. Returns FailedPrecondition unless `successor` is another voter and in sync.
+  absl::Status TransferLeadership(const ReplicaKey& successor, MonotonicTime now);
+
+  // Gives up the leadership, if this replica has it, without a successor.
+  void StepDown(MonotonicTime now);
+
   // --- Outputs ---------------------------------------------------------------------------------
 
   bool HasReady() const;
@@ -90,6 +116,13 @@ class RaftCore {
   std::optional<ReplicaKey> leader() const;
   LogIndex commit_index() const { return log_.commit_index(); }
   const RaftLog& log() const { return log_; }
+  // The last index that the newest snapshot covers; 0 if there is none.
+  LogIndex snapshot_index() const { return snapshot_ ? snapshot_->index() : LogIndex(); }
+  // True if the snapshots of this replica are lost. It votes and stores entries, but neither
+  // applies them nor leads until it has the leader's snapshot.
+  bool lacks_snapshot() const { return delivered_ + 1 < log_.first_index(); }
+  // True if a peer that has lost its snapshots needs a newer one than this leader has.
+  bool PeerNeedsNewerSnapshot() const;
   // Returns true if this replica is the leader and an entry of its term is committed. Once that
   // entry has been applied, the leader's state is current and it may serve requests.
   bool leader_serves() const;
@@ -100,7 +133,8 @@ class RaftCore {
   const Counters& counters() const { return counters_; }
 
  private:
-  RaftCore(Config config, HardState hard_state, RaftLog log, Random random, MonotonicTime now);
+  RaftCore(Config config, HardState hard_state, RaftLog log, std::optional<Snapshot> snapshot,
+           Random random, MonotonicTime now);
 
   // Defined in raft_core.cc: time, terms and outgoing messages.
   void Advance(MonotonicTime now);
@@ -109,6 +143,9 @@ class RaftCore {
   void EndRole();
   void UpdateRoleFromVoters();
   bool IsVoter() const { return log_.voters().Contains(config_.self); }
+  bool IsElectable() const;
+  std::optional<Rejection> Refuse(const Admitted& in) const;
+  void Dispatch(Admitted& in);
   void FinishJoiningIfCaughtUp();
   void MarkUnwritten();
   std::optional<MonotonicTime> OldestWriteSince() const;
@@ -128,6 +165,8 @@ class RaftCore {
   bool HasAnswered(const ReplicaKey& voter) const;
   void CountAnswer(const Admitted& in, bool granted);
   void CountCampaign();
+  bool MayCampaign() const;
+  void HandleTimeoutNow(const Admitted& in);
   void HandlePreVoteRequest(const Admitted& in);
   void HandlePreVoteResponse(const Admitted& in);
   void HandleVoteRequest(const Admitted& in);
@@ -140,7 +179,11 @@ class RaftCore {
   void TruncateFrom(LogIndex index);
   void AnswerMismatch(const Admitted& in);
   void AnswerMatch(const Admitted& in, LogIndex last);
+  void HandleSnapshotChunk(const Admitted& in);
+  void Restore(Snapshot snapshot);
+  v1::RaftMessage NewAppendResponse(const Admitted& in) const;
   void ObserverTick();
+  void AnnounceTo(const ReplicaKey& to);
 
   // Defined in leader.cc.
   void BecomeLeader();
@@ -150,6 +193,16 @@ class RaftCore {
   LogPosition AppendOwn(EntryKind kind, std::string data);
   const Progress& Peer(const ReplicaKey& voter) const;
   Progress* FindProgress(const ReplicaKey& peer);
+  void UpdatePeers();
+  PeerState StateOf(const Progress& progress) const;
+  template <class T>
+  T ReachedByVoters(T own, T (Progress::*of_peer)() const) const;
+  bool IsHandOverDue() const;
+  bool NeedsTransfer(const Progress& progress) const;
+  bool HasNewsFor(const Progress& progress) const;
+  void SendChunk(const ReplicaKey& to, Progress& progress);
+  Progress* RecordAnswer(const Admitted& in, uint64_t round, LogIndex received);
+  void HandleSnapshotProgress(const Admitted& in);
   void HandleAppendResponse(const Admitted& in);
   void HandleAnnouncement(const Admitted& in);
   LogIndex ResumeHint(const v1::AppendResponse& response) const;
@@ -166,6 +219,11 @@ class RaftCore {
   HardState hard_state_;
   bool hard_state_unwritten_ = false;
   RaftLog log_;
+  // The newest snapshot. It covers all removed entries. `snapshot_unwritten_` is set while a
+  // snapshot from the leader waits for the next write.
+  std::optional<Snapshot> snapshot_;
+  bool snapshot_unwritten_ = false;
+  SnapshotReceiver incoming_;
   WritesInFlight writes_;
   // The time since which changes have been waiting for the next write; empty if there are none.
   std::optional<MonotonicTime> unwritten_since_;

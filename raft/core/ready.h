@@ -8,6 +8,7 @@
 #include "conclave/v1/raft.pb.h"
 #include "raft/core/reads.h"
 #include "raft/core/rejection.h"
+#include "raft/core/snapshot.h"
 #include "raft/core/types.h"
 
 namespace conclave::raft {
@@ -19,8 +20,15 @@ struct Write {
   std::optional<HardState> hard_state;
   // If set, storage removes the entry at this index and all entries after it.
   std::optional<LogIndex> truncate_from;
-  // Contiguous entries. The first one follows the last entry in storage after the truncation.
+  // If set, storage removes these first entries and stores their description. They may reach beyond
+  // the end of the stored log.
+  std::optional<LogPrefix> remove = {};
+  // Contiguous entries. The first one follows the last entry in storage, or the removed ones.
   std::vector<Entry> entries;
+
+  // A snapshot from the leader. It is not a part of the batch: the driver must make it durable
+  // before.
+  std::optional<Snapshot> snapshot = {};
 };
 
 // A message that must not be sent before the write `after`, and every earlier write, is durable. If
@@ -46,12 +54,13 @@ struct LeadershipChange {
 // its ticket is durable; deferred messages are lost if the process ends.
 //
 // `committed` is in the order of indexes, and a core returns each entry once. A majority has the
-// entry, but this replica's own write of it may not be durable yet. A snapshot may therefore
-// contain only entries that are durable on this replica.
+// entry, but this replica's own write of it may not be durable yet.
 struct Ready {
   std::vector<v1::RaftMessage> messages;
   std::optional<Write> write;
   std::vector<DeferredMessage> deferred;
+  // If set, this snapshot replaces the state of the application, before `committed` is applied.
+  std::optional<Snapshot> restore;
   std::vector<Entry> committed;
   // Reads that may be answered once their `index` has been applied.
   std::vector<ConfirmedRead> reads;

@@ -23,8 +23,16 @@ enum class RejectionReason {
   // driver must end the process.
   kContradictsCommitted,
   kTooManyObservers,
+  // The sender's quorum was founded or recovered separately from this replica's quorum.
+  kWrongQuorum,
+  // This replica is joining, but the voters have changed since the founding. It can never take
+  // part, so the driver must end the process.
+  kFormattedAgain,
+  // The sender is not a voter and has a later term than the leader, which is alive (Ongaro's
+  // thesis 4.2.3).
+  kRemovedVoter,
 };
-inline constexpr int kRejectionReasons = 8;
+inline constexpr int kRejectionReasons = 11;
 
 inline const char* RejectionName(RejectionReason reason) {
   switch (reason) {
@@ -44,6 +52,12 @@ inline const char* RejectionName(RejectionReason reason) {
       return "contradicts a committed entry";
     case RejectionReason::kTooManyObservers:
       return "too many observers";
+    case RejectionReason::kWrongQuorum:
+      return "wrong quorum";
+    case RejectionReason::kFormattedAgain:
+      return "formatted again";
+    case RejectionReason::kRemovedVoter:
+      return "not a voter";
   }
   return "unknown";
 }

@@ -1,9 +1,11 @@
 #ifndef CONCLAVE_RAFT_CORE_ROLES_H_
 #define CONCLAVE_RAFT_CORE_ROLES_H_
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -32,6 +34,14 @@ struct Observer {
   std::string endpoint;  // host:port
 };
 
+// A leader's intention to resign in favour of another voter (Ongaro's thesis 3.10).
+struct HandOver {
+  ReplicaKey successor;
+  // Until this time, the leader waits for a moment in which the successor has all entries and all
+  // are committed.
+  MonotonicTime deadline;
+};
+
 // The state of a leader. Discarded when the leadership ends.
 struct Leadership {
   // The index of the NOOP entry that started this leadership. The leader serves requests once that
@@ -47,6 +57,10 @@ struct Leadership {
   PendingReads reads;
   // The total size of the entries above the commit index, in bytes.
   size_t uncommitted_bytes = 0;
+  // The commit index at the last two heartbeats, the older one first. A peer that has reached the
+  // older one is in sync.
+  std::array<LogIndex, 2> recent_commits;
+  std::optional<HandOver> hand_over;
 };
 
 }  // namespace conclave::raft

@@ -23,14 +23,17 @@ struct Counters {
   uint64_t quorum_resignations = 0;  // resignations because a majority was silent
   uint64_t stall_resignations = 0;   // resignations because an own write was too slow
   uint64_t truncations = 0;
-  uint64_t appends_sent = 0;  // appends with and without entries
+  uint64_t snapshots_installed = 0;  // snapshots that came from a leader
+  uint64_t appends_sent = 0;         // appends with and without entries
   std::array<uint64_t, kRejectionReasons> rejections{};
 };
 
 // The outcome of a proposal. It is kUnknown until an entry with the proposal's index is committed
 // on this replica, even if this replica's log no longer contains the proposal: another replica may
-// still have it and commit it.
+// still have it and commit it. It is kUnknown again once a snapshot has replaced that entry.
 enum class ProposalOutcome { kUnknown, kCommitted, kLost };
+
+enum class PeerState { kInSync, kCatchingUp, kCopyingSnapshot, kUnreachable };
 
 struct PeerStatus {
   ReplicaKey key;
@@ -41,6 +44,8 @@ struct PeerStatus {
   bool probing = false;
   // The time of the peer's last answer; MonotonicTime() if it has not answered this leader.
   MonotonicTime last_contact;
+  bool joining = false;
+  PeerState state = PeerState::kUnreachable;
 };
 
 struct Status {
@@ -54,6 +59,7 @@ struct Status {
   LogIndex commit_index;
   bool leader_serves = false;
   VoterSet voters;
+  bool voters_committed = false;
   // The other replicas, if this one is the leader: voters by key, then observers by key. Empty
   // otherwise.
   std::vector<PeerStatus> peers;

@@ -46,6 +46,8 @@ struct HardState {
   // node may have had an earlier disk, whose votes and acknowledgements are lost; quorum.h has the
   // rules for such voters.
   bool joining = false;
+  // The id of the quorum whose log this is; none until the replica knows that the id is committed.
+  QuorumId quorum = {};
 
   friend bool operator==(const HardState&, const HardState&) = default;
 };

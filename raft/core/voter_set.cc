@@ -9,7 +9,7 @@
 
 namespace conclave::raft {
 
-absl::StatusOr<VoterSet> VoterSet::Of(std::vector<Member> members) {
+absl::StatusOr<VoterSet> VoterSet::Of(std::vector<Member> members, bool changed) {
   if (members.empty()) return absl::InvalidArgumentError("the voter set is empty");
   std::sort(members.begin(), members.end(),
             [](const Member& a, const Member& b) { return a.key < b.key; });
@@ -30,6 +30,7 @@ absl::StatusOr<VoterSet> VoterSet::Of(std::vector<Member> members) {
   }
   VoterSet set;
   set.members_ = std::move(members);
+  set.changed_ = changed;
   return set;
 }
 
@@ -48,7 +49,7 @@ absl::StatusOr<VoterSet> VoterSet::Parse(std::string_view data) {
     }
     members.push_back({{NodeId(voter.node_id()), *directory}, voter.endpoint()});
   }
-  return Of(std::move(members));
+  return Of(std::move(members), proto.changed());
 }
 
 std::string VoterSet::Serialize() const {
@@ -59,6 +60,7 @@ std::string VoterSet::Serialize() const {
     voter->set_directory_id(member.key.directory.ToBytes());
     voter->set_endpoint(member.endpoint);
   }
+  proto.set_changed(changed_);
   return proto.SerializeAsString();
 }
 
@@ -67,5 +69,27 @@ bool VoterSet::Contains(const ReplicaKey& key) const {
   return std::any_of(members_.begin(), members_.end(),
                      [&](const Member& member) { return member.key == key; });
 }
+
+const VoterSet::Member* VoterSet::Find(NodeId node) const {
+  for (const Member& member : members_) {
+    if (member.key.node == node) return &member;
+  }
+  return nullptr;
+}
+
+VoterSet VoterSet::With(Member member) const {
+  std::vector<Member> members = members_;
+  std::erase_if(members, [&](const Member& other) { return other.key.node == member.key.node; });
+  members.push_back(std::move(member));
+  return Of(std::move(members), changed_).value();
+}
+
+VoterSet VoterSet::Without(NodeId node) const {
+  std::vector<Member> members = members_;
+  std::erase_if(members, [&](const Member& member) { return member.key.node == node; });
+  return Of(std::move(members), changed_).value();
+}
+
+VoterSet VoterSet::MarkedAsChanged() const { return Of(members_, /*changed=*/true).value(); }
 
 }  // namespace conclave::raft

@@ -26,13 +26,24 @@ class VoterSet {
 
   // Returns InvalidArgument if `members` is empty, a node id is negative or occurs twice, or a
   // directory id is all zeros.
-  static absl::StatusOr<VoterSet> Of(std::vector<Member> members);
+  static absl::StatusOr<VoterSet> Of(std::vector<Member> members, bool changed = false);
   // Parses the data of a VOTERS entry. Returns InvalidArgument if it cannot be parsed or `Of` would
   // refuse the members.
   static absl::StatusOr<VoterSet> Parse(std::string_view data);
   std::string Serialize() const;
 
   bool Contains(const ReplicaKey& key) const;
+  // Returns the voter with this node id, whatever its directory is; nullptr if there is none.
+  const Member* Find(NodeId node) const;
+  // False for the founding voters. Joining voters count only among those (see quorum.h).
+  bool changed() const { return changed_; }
+
+  // These functions return a modified copy, whose members must be valid for `Of`. With() replaces a
+  // voter that has the same node id.
+  VoterSet With(Member member) const;
+  VoterSet Without(NodeId node) const;
+  VoterSet MarkedAsChanged() const;
+
   // The voters, sorted by key.
   const std::vector<Member>& members() const { return members_; }
   size_t size() const { return members_.size(); }
@@ -42,6 +53,7 @@ class VoterSet {
 
  private:
   std::vector<Member> members_;
+  bool changed_ = false;
 };
 
 }  // namespace conclave::raft

@@ -6,52 +6,89 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "raft/core/admission.h"
+#include "raft/storage/snapshot_codec.h"
 
 namespace conclave::raft {
 
 absl::StatusOr<std::unique_ptr<RaftNode>> RaftNode::Create(Options options,
                                                            RecoveredState recovered,
                                                            std::unique_ptr<LogStorage> storage,
-                                                           MessagePort& port, Executor& executor,
-                                                           Executor& storage_executor,
-                                                           Random random, RaftListener& listener) {
-  auto core = RaftCore::Create(std::move(options.config), std::move(recovered), random,
-                               executor.clock().Now());
+                                                           Environment environment, Random random) {
+  const auto file = environment.snapshots.Open();
+  if (!file.ok()) return file.status();
+  if (*file) {
+    auto snapshot = FromFile(**file);
+    if (!snapshot.ok()) return snapshot.status();
+    recovered.snapshot = *std::move(snapshot);
+  }
+  auto core = RaftCore::Create(options.config, std::move(recovered), random,
+                               environment.executor.clock().Now());
   if (!core.ok()) return core.status();
-  return std::unique_ptr<RaftNode>(new RaftNode(std::move(options.endpoints), *std::move(core),
-                                                std::move(storage), port, executor,
-                                                storage_executor, listener));
+  if ((*core)->lacks_snapshot()) {
+    const RaftLog& log = (*core)->log();
+    const std::string what = absl::StrCat(environment.snapshots.path(),
+                                          " has no valid snapshot of the metadata before index ",
+                                          log.first_index().value());
+    if (log.voters().size() == 1 && log.voters().Contains(options.config.self)) {
+      return MakeError(v1::STORAGE_ERROR, what +
+                                              ", and there is no other voter. Use a broker's copy "
+                                              "with 'conclave quorum recover --from-broker'");
+    }
+    LOG(ERROR)
+        << what
+        << ". This controller cannot become active until it has got a copy from the active one";
+  }
+  return std::unique_ptr<RaftNode>(
+      new RaftNode(options, *std::move(core), std::move(storage), environment));
 }
 
-RaftNode::RaftNode(std::map<NodeId, std::string> endpoints, std::unique_ptr<RaftCore> core,
-                   std::unique_ptr<LogStorage> storage, MessagePort& port, Executor& executor,
-                   Executor& storage_executor, RaftListener& listener)
-    : configured_endpoints_(std::move(endpoints)),
-      core_(std::move(core)),
+RaftNode::RaftNode(const Options& options, std::unique_ptr<RaftCore> core,
+                   std::unique_ptr<LogStorage> storage, Environment environment)
+    : core_(std::move(core)),
       storage_(std::move(storage)),
-      port_(port),
-      executor_(executor),
-      storage_executor_(storage_executor),
-      listener_(listener) {}
+      port_(environment.port),
+      executor_(environment.executor),
+      storage_executor_(environment.storage_executor),
+      listener_(environment.listener),
+      snapshots_(environment.snapshots),
+      snapshot_writer_(options.snapshot_limits, snapshots_, executor_,
+                       environment.snapshot_executor),
+      addresses_(options.endpoints, options.config.election_timeout_max) {}
 
 void RaftNode::Start(std::string endpoint) {
-  own_endpoint_ = std::move(endpoint);
+  addresses_.SetOwn(std::move(endpoint));
+  // An observer announces itself in Tick().
+  if (core_->role() != Role::kObserver) core_->Announce();
   core_->Tick(Now());
   Process();
 }
 
 void RaftNode::Receive(const v1::RaftMessage& message) {
-  if (failed_) return;
-  if (message.has_observer_announcement()) {
-    announced_endpoints_[NodeId(message.from().node_id())] =
-        message.observer_announcement().endpoint();
+  // Before Start(), this node cannot tell others its address.
+  if (failed_ || addresses_.own().empty()) return;
+  if (core_->Receive(message, Now())) {
+    addresses_.Learn(message, Now());
+    if (message.reached_at() == message.endpoint())
+      MaybeStoreAddress(FromProto(message.from()), message.endpoint());
+    if (message.sent_to() == addresses_.own()) MaybeStoreAddress(core_->self(), addresses_.own());
   }
-  core_->Receive(message, Now());
   Process();
 }
 
+void RaftNode::MaybeStoreAddress(const ReplicaKey& voter, const std::string& address) {
+  const VoterSet& voters = core_->log().voters();
+  if (!core_->leader_serves() || address.empty() || !voters.Contains(voter) ||
+      voters.Find(voter.node)->endpoint == address)
+    return;
+  // The core refuses during another change. The next message then leads to a new attempt.
+  if (core_->ProposeVoters(voters.With({voter, address}), Now()).ok()) {
+    LOG(INFO) << "Controller " << voter.node << " has the new address " << address;
+  }
+}
+
 void RaftNode::PeerStreamReset(const ReplicaKey& peer) {
-  if (failed_) return;
+  if (failed_ || addresses_.own().empty()) return;
   core_->PeerStreamReset(peer, Now());
   Process();
 }
@@ -72,16 +109,33 @@ absl::Status RaftNode::ReadIndex(ReadContext context) {
   return taken;
 }
 
-std::string RaftNode::EndpointOf(NodeId node) const {
-  // The configured address takes precedence, because a stored one may no longer exist.
-  if (const auto it = configured_endpoints_.find(node); it != configured_endpoints_.end()) {
-    return it->second;
-  }
-  for (const auto& member : core_->log().voters().members()) {
-    if (member.key.node == node) return member.endpoint;
-  }
-  const auto it = announced_endpoints_.find(node);
-  return it == announced_endpoints_.end() ? std::string() : it->second;
+void RaftNode::SetQuorumId(QuorumId id) {
+  core_->SetQuorumId(id, Now());
+  ProcessSoon();
+}
+
+absl::Status RaftNode::TransferLeadership(const ReplicaKey& successor) {
+  ProcessSoon();
+  return core_->TransferLeadership(successor, Now());
+}
+
+void RaftNode::StepDown() {
+  core_->StepDown(Now());
+  ProcessSoon();
+}
+
+absl::StatusOr<std::string> RaftNode::ChangeVoters(const VoterChange& change, MonotonicTime since) {
+  const auto step = NextVoterStep(core_->GetStatus(), change, since);
+  if (!step.ok()) return step.status();
+  if (!step->voters) return step->waiting_for;
+  const absl::Status proposed = core_->ProposeVoters(*step->voters, Now()).status();
+  ProcessSoon();
+  return proposed.ok() ? step->waiting_for : std::string(proposed.message());
+}
+
+std::string RaftNode::EndpointOf(const ReplicaKey& key) const {
+  return key == core_->self() ? addresses_.own()
+                              : addresses_.BestAddress(key, core_->log().voters());
 }
 
 void RaftNode::Process() {
@@ -90,7 +144,22 @@ void RaftNode::Process() {
   processing_ = true;
   while (!failed_ && core_->HasReady()) Handle(core_->TakeReady());
   processing_ = false;
-  if (!failed_) ArmTimer();
+  if (failed_) return;
+  MaybeWriteSnapshot();
+  ArmTimer();
+}
+
+void RaftNode::MaybeWriteSnapshot() {
+  if (delivered_ <= core_->snapshot_index() ||
+      !snapshot_writer_.IsDue(core_->PeerNeedsNewerSnapshot()))
+    return;
+  snapshot_writer_.Write(
+      core_->log().PrefixThrough(delivered_), listener_.CaptureState(), [this](Snapshot snapshot) {
+        LOG(INFO) << "Wrote a snapshot of the metadata at index " << snapshot.index() << " ("
+                  << snapshot.data->size() << " bytes)";
+        core_->SnapshotSaved(std::move(snapshot), Now());
+        Process();
+      });
 }
 
 void RaftNode::ProcessSoon() {
@@ -107,7 +176,7 @@ void RaftNode::Handle(Ready ready) {
   if (failed_) return;
   if (ready.write) waiting_writes_.push_back(*std::move(ready.write));
   StartWrites();
-  for (const v1::RaftMessage& message : ready.messages) SendNow(message);
+  for (v1::RaftMessage& message : ready.messages) SendNow(std::move(message));
   for (DeferredMessage& message : ready.deferred) {
     if (message.after <= durable_) {
       SendNow(message.message);
@@ -120,10 +189,7 @@ void RaftNode::Handle(Ready ready) {
   // requests to committed indexes must know this first.
   const bool lost = ready.leadership && ready.leadership->role != Role::kLeader;
   if (lost) listener_.OnLeadership(*ready.leadership);
-  if (!ready.committed.empty()) {
-    delivered_ = ready.committed.back().index;
-    listener_.OnCommitted(ready.committed);
-  }
+  Deliver(ready);
   for (const ConfirmedRead& read : ready.reads) listener_.OnRead(read.context, read.index);
   for (const ReadContext& context : ready.failed_reads) {
     listener_.OnRead(
@@ -135,22 +201,40 @@ void RaftNode::Handle(Ready ready) {
   MaybeAnnounceServing();
 }
 
-void RaftNode::SendNow(const v1::RaftMessage& message) {
-  const std::string endpoint = EndpointOf(NodeId(message.to().node_id()));
-  if (endpoint.empty()) return;
-  if (!message.has_observer_announcement()) return port_.Send(endpoint, message);
-  v1::RaftMessage announcement = message;
-  announcement.mutable_observer_announcement()->set_endpoint(own_endpoint_);
-  port_.Send(endpoint, announcement);
+void RaftNode::Deliver(const Ready& ready) {
+  if (ready.restore) {
+    delivered_ = ready.restore->index();
+    listener_.OnSnapshot(*ready.restore);
+  }
+  if (ready.committed.empty()) return;
+  for (const Entry& entry : ready.committed) snapshot_writer_.Count(entry);
+  delivered_ = ready.committed.back().index;
+  listener_.OnCommitted(ready.committed);
+}
+
+void RaftNode::SendNow(v1::RaftMessage message) {
+  for (const std::string& address : addresses_.Route(message, core_->log().voters(), Now())) {
+    message.set_sent_to(address);
+    port_.Send(address, message);
+  }
 }
 
 void RaftNode::LogRejections(const std::vector<Rejection>& rejections) {
   for (const Rejection& rejection : rejections) {
     auto& last = rejection_logged_[rejection.reason];
-    if (last == MonotonicTime() || Now() - last >= Duration::Seconds(1)) {
+    if (last == MonotonicTime() || Now() - last >= Duration::Seconds(10)) {
       last = Now();
       LOG(WARNING) << "Ignored a message from controller " << rejection.from << ": "
                    << RejectionName(rejection.reason) << ": " << rejection.detail;
+    }
+    if (rejection.reason == RejectionReason::kFormattedAgain) {
+      return Fail(MakeError(
+          v1::INCONSISTENT_VOTER_SET,
+          absl::StrCat(
+              rejection.detail,
+              ". Format an empty directory without --initial-voters, start this controller on it "
+              "with controller.bootstrap, and run 'conclave quorum replace-voter ",
+              core_->self().node.value(), "' (or add-voter, if no voter has this id)")));
     }
     if (rejection.reason == RejectionReason::kContradictsCommitted) {
       Fail(MakeError(
@@ -171,7 +255,11 @@ void RaftNode::StartWrites() {
   write_under_way_ = true;
   const WriteTicket last = waiting_writes_.back().ticket;
   storage_executor_.Post([this, last, writes = std::exchange(waiting_writes_, {})] {
-    absl::Status status = storage_->Append(writes);
+    absl::Status status;
+    for (const Write& write : writes) {
+      if (write.snapshot && status.ok()) status = snapshots_.Save(ToFile(*write.snapshot));
+    }
+    if (status.ok()) status = storage_->Append(writes);
     const LendingScope lend(executor_);
     executor_.Post([this, last, status = std::move(status)] { WritesDone(last, status); });
   });
@@ -195,6 +283,8 @@ void RaftNode::MaybeAnnounceServing() {
   if (!core_->leader_serves() || serving_term_ == core_->term()) return;
   if (delivered_ < core_->commit_index()) return;
   serving_term_ = core_->term();
+  // No message of a peer will confirm the address of the only voter.
+  if (core_->log().voters().size() == 1) MaybeStoreAddress(core_->self(), addresses_.own());
   listener_.OnServing(serving_term_);
 }
 

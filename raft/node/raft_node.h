@@ -11,8 +11,12 @@
 #include "absl/status/statusor.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
+#include "common/snapshot/snapshot_directory.h"
 #include "raft/core/raft_core.h"
+#include "raft/core/voter_change.h"
+#include "raft/node/address_book.h"
 #include "raft/node/message_port.h"
+#include "raft/node/snapshot_writer.h"
 #include "raft/storage/log_storage.h"
 
 namespace conclave::raft {
@@ -25,6 +29,14 @@ class RaftListener {
   // Called with newly committed entries, in the order of their indexes. The node reports each entry
   // once.
   virtual void OnCommitted(const std::vector<Entry>& entries) = 0;
+
+  // Called when a snapshot replaces the listener's state: at the start, or because it came from the
+  // leader. OnCommitted continues with the entries after it.
+  virtual void OnSnapshot(const Snapshot& snapshot) = 0;
+
+  // Returns a function that serializes the listener's present state, for a snapshot. The function
+  // runs later and on another thread.
+  virtual SnapshotWriter::Serialize CaptureState() = 0;
 
   // Called when the role, the term or the leader has changed. If this node becomes the leader,
   // OnServing follows, unless it loses the leadership before. If this node loses the leadership,
@@ -50,22 +62,31 @@ class RaftListener {
 // are collected and share the next one.
 //
 // Objects that are passed by reference must outlive the node. The node must be destroyed only after
-// both executors have stopped.
+// all executors have stopped.
 class RaftNode {
  public:
   struct Options {
     Config config;
-    // The host:port of nodes, from the configuration. These take precedence over the addresses in
-    // the voter set.
-    std::map<NodeId, std::string> endpoints;
+    // The host:port of nodes, from the configuration; see AddressBook.
+    std::multimap<NodeId, std::string> endpoints;
+    SnapshotWriter::Limits snapshot_limits;
   };
 
-  // Returns the errors of RaftCore::Create.
+  struct Environment {
+    MessagePort& port;
+    Executor& executor;
+    Executor& storage_executor;
+    // Serializes and writes this node's own snapshots.
+    Executor& snapshot_executor;
+    SnapshotDirectory& snapshots;
+    RaftListener& listener;
+  };
+
+  // Reads the newest snapshot and adds it to `recovered`. Returns the errors of the disk and of
+  // RaftCore::Create.
   static absl::StatusOr<std::unique_ptr<RaftNode>> Create(Options options, RecoveredState recovered,
                                                           std::unique_ptr<LogStorage> storage,
-                                                          MessagePort& port, Executor& executor,
-                                                          Executor& storage_executor, Random random,
-                                                          RaftListener& listener);
+                                                          Environment environment, Random random);
 
   // Starts timers and messages. `endpoint` is the address at which other controllers reach this
   // one; the caller knows it only after it has bound its port.
@@ -78,15 +99,25 @@ class RaftNode {
   // Propose and ReadIndex behave as in RaftCore, but return STORAGE_ERROR after a fatal error.
   absl::StatusOr<LogPosition> Propose(std::string data);
   absl::Status ReadIndex(ReadContext context);
+  // These functions behave as in RaftCore.
+  void SetQuorumId(QuorumId id);
+  absl::Status TransferLeadership(const ReplicaKey& successor);
+  void StepDown();
+
+  // Takes the next step of a change; see NextVoterStep(). Returns why the change is not complete,
+  // or "" if it is committed.
+  absl::StatusOr<std::string> ChangeVoters(const VoterChange& change, MonotonicTime since);
+
+  // The number of snapshots that this node could not write.
+  uint64_t snapshot_failures() const { return snapshot_writer_.failures(); }
   const RaftCore& core() const { return *core_; }
 
-  // Returns the host:port of a node, or "" if it is unknown.
-  std::string EndpointOf(NodeId node) const;
+  // Returns the host:port of a replica, or "" if it is unknown.
+  std::string EndpointOf(const ReplicaKey& key) const;
 
  private:
-  RaftNode(std::map<NodeId, std::string> endpoints, std::unique_ptr<RaftCore> core,
-           std::unique_ptr<LogStorage> storage, MessagePort& port, Executor& executor,
-           Executor& storage_executor, RaftListener& listener);
+  RaftNode(const Options& options, std::unique_ptr<RaftCore> core,
+           std::unique_ptr<LogStorage> storage, Environment environment);
 
   MonotonicTime Now() const { return executor_.clock().Now(); }
   // Does all work that the core has, until it has no more.
@@ -95,7 +126,12 @@ class RaftNode {
   // messages, and Propose and ReadIndex never call the listener themselves.
   void ProcessSoon();
   void Handle(Ready ready);
-  void SendNow(const v1::RaftMessage& message);
+  void Deliver(const Ready& ready);
+  void MaybeWriteSnapshot();
+  // Proposes to store a voter's address, which is known to work, if this node leads and the voter
+  // set has another one.
+  void MaybeStoreAddress(const ReplicaKey& voter, const std::string& address);
+  void SendNow(v1::RaftMessage message);
   void LogRejections(const std::vector<Rejection>& rejections);
   void StartWrites();
   void WritesDone(WriteTicket last, const absl::Status& status);
@@ -104,7 +140,6 @@ class RaftNode {
   void OnTimer();
   void Fail(const absl::Status& why);
 
-  const std::map<NodeId, std::string> configured_endpoints_;
   const std::unique_ptr<RaftCore> core_;
   const std::unique_ptr<LogStorage> storage_;
   MessagePort& port_;
@@ -112,12 +147,13 @@ class RaftNode {
   Executor& storage_executor_;
   RaftListener& listener_;
 
-  std::string own_endpoint_;
+  SnapshotDirectory& snapshots_;
+  SnapshotWriter snapshot_writer_;
+  AddressBook addresses_;
+
   bool processing_ = false;
   bool process_posted_ = false;
   bool failed_ = false;
-  // The addresses that observers announced.
-  std::map<NodeId, std::string> announced_endpoints_;
   std::vector<Write> waiting_writes_;
   bool write_under_way_ = false;
   WriteTicket durable_;
@@ -127,7 +163,7 @@ class RaftNode {
   std::optional<TimerId> timer_;
   MonotonicTime timer_at_ = MonotonicTime::Never();
   // The time at which a rejection was last logged, for each reason. Each reason is logged at most
-  // once a second.
+  // once in ten seconds.
   std::map<RejectionReason, MonotonicTime> rejection_logged_;
 };
 

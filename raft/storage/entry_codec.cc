@@ -134,6 +134,7 @@ std::string EncodeHardState(const HardState& state) {
     message.mutable_vote()->set_directory_id(state.vote->directory.ToBytes());
   }
   message.set_joining(state.joining);
+  if (!state.quorum.IsNone()) message.set_quorum_id(state.quorum.ToBytes());
   return WithChecksum(message.SerializeAsString());
 }
 
@@ -143,12 +144,25 @@ absl::StatusOr<HardState> DecodeHardState(std::string_view value) {
   HardState state;
   state.term = Term(message->term());
   state.joining = message->joining();
+  state.quorum = QuorumId::FromBytes(message->quorum_id()).value_or(QuorumId());
   if (message->has_vote()) {
     const auto directory = DirectoryId::FromBytes(message->vote().directory_id());
     if (!directory) return Damaged("term and vote", "the directory id does not have 16 bytes");
     state.vote = ReplicaKey{NodeId(message->vote().node_id()), *directory};
   }
   return state;
+}
+
+std::string EncodeRemoved(const LogPrefix& removed) {
+  return WithChecksum(removed.ToProto().SerializeAsString());
+}
+
+absl::StatusOr<LogPrefix> DecodeRemoved(std::string_view value) {
+  const auto message = Parsed<v1::LogPrefix>("start of the log", value);
+  if (!message.ok()) return message.status();
+  auto removed = LogPrefix::FromProto(*message);
+  if (!removed) return Damaged("start of the log", "its position or its voters are invalid");
+  return *std::move(removed);
 }
 
 }  // namespace conclave::raft::codec

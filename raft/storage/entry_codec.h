@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "raft/core/snapshot.h"
 #include "raft/core/types.h"
 
 // Encodes the keys and values of the Raft log's database (docs/formats.md). Every value ends with a
@@ -13,6 +14,8 @@
 // program wrote, and this one allows a tool to check a single value.
 namespace conclave::raft::codec {
 
+// Absent if no entries were removed from the start of the log.
+inline constexpr std::string_view kRemovedKey = "b";
 inline constexpr std::string_view kFormatKey = "f";
 inline constexpr std::string_view kHardStateKey = "h";
 inline constexpr char kEntryPrefix = 'l';
@@ -31,6 +34,9 @@ absl::StatusOr<Entry> DecodeEntry(std::string_view value);
 
 std::string EncodeHardState(const HardState& state);
 absl::StatusOr<HardState> DecodeHardState(std::string_view value);
+
+std::string EncodeRemoved(const LogPrefix& removed);
+absl::StatusOr<LogPrefix> DecodeRemoved(std::string_view value);
 
 }  // namespace conclave::raft::codec
 

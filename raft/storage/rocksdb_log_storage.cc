@@ -35,9 +35,10 @@ absl::Status InLog(const std::string& path, const std::string& where, const absl
       ErrorCodeOf(status),
       absl::StrCat("the Raft log in ", path, " cannot be used: ", where, ": ",
                    std::string(status.message()),
-                   ". If a majority of the other controllers works, format an empty directory with "
-                   "the same --initial-voters, and start this controller again. Never use an old "
-                   "copy of the directory, because newer votes and changes are missing there"));
+                   ". If a majority of the other controllers works, start this controller on a "
+                   "newly formatted directory and run 'conclave quorum replace-voter'. Otherwise "
+                   "see 'conclave quorum recover --help'. Never use an old copy of the directory, "
+                   "because newer votes and changes are missing there"));
 }
 
 // Remembers errors of RocksDB's background work, after which all writes must fail.
@@ -224,8 +225,12 @@ class RocksDbLogStorage::Impl {
     auto hard_state = codec::DecodeHardState(value);
     if (!hard_state.ok()) return InLog(path_, "term and vote", hard_state.status());
     state.hard_state = *hard_state;
+    const auto removed = LoadRemoved();
+    if (!removed.ok()) return removed.status();
+    state.removed = *removed;
+    first_index_ = removed->last.index + 1;
     if (absl::Status entries = LoadEntries(state.entries); !entries.ok()) return entries;
-    last_index_ = state.entries.empty() ? LogIndex() : state.entries.back().index;
+    last_index_ = removed->last.index + state.entries.size();
     return state;
   }
 
@@ -247,14 +252,23 @@ class RocksDbLogStorage::Impl {
   }
 
  private:
+  absl::StatusOr<LogPrefix> LoadRemoved() {
+    std::string value;
+    const rocksdb::Status got = db_->Get({}, ToSlice(codec::kRemovedKey), &value);
+    if (got.IsNotFound()) return LogPrefix();
+    if (!got.ok()) return StorageError(path_, "read the start of", got);
+    auto removed = codec::DecodeRemoved(value);
+    if (!removed.ok()) return InLog(path_, "start", removed.status());
+    return removed;
+  }
+
   absl::Status LoadEntries(std::vector<Entry>& entries) {
     rocksdb::ReadOptions options;
     options.verify_checksums = true;
     const std::unique_ptr<rocksdb::Iterator> it(db_->NewIterator(options));
-    const std::string prefix(1, codec::kEntryPrefix);
-    for (it->Seek(prefix); it->Valid(); it->Next()) {
+    for (it->Seek(codec::EntryKey(first_index_)); it->Valid(); it->Next()) {
       const auto index = codec::ParseEntryKey(ToView(it->key()));
-      const LogIndex expected = entries.empty() ? LogIndex(1) : entries.back().index + 1;
+      const LogIndex expected = first_index_ + entries.size();
       const std::string where = absl::StrCat("entry ", expected.value());
       if (!index || *index != expected) {
         return InLog(path_, where, MakeError(v1::STORAGE_ERROR, "the entry is missing"));
@@ -282,6 +296,13 @@ class RocksDbLogStorage::Impl {
       }
       last_index_ = *write.truncate_from - 1;
     }
+    if (write.remove) {
+      const LogIndex first = write.remove->last.index + 1;
+      batch.DeleteRange(codec::EntryKey(first_index_), codec::EntryKey(first));
+      batch.Put(ToSlice(codec::kRemovedKey), codec::EncodeRemoved(*write.remove));
+      first_index_ = first;
+      last_index_ = std::max(last_index_, first - 1);
+    }
     for (const Entry& entry : write.entries) {
       batch.Put(codec::EntryKey(entry.index), codec::EncodeEntry(entry));
       last_index_ = entry.index;
@@ -291,6 +312,7 @@ class RocksDbLogStorage::Impl {
   const std::string path_;
   const std::shared_ptr<ErrorListener> listener_;
   const std::unique_ptr<rocksdb::DB> db_;
+  LogIndex first_index_{1};
   LogIndex last_index_;
   bool failed_ = false;
 };

@@ -61,7 +61,8 @@ class RocksDbLogStorage : public LogStorage {
   ~RocksDbLogStorage() override;
 
   // Returns the complete contents of the database. Must be called once, before Append. Returns an
-  // error if a value is damaged or an entry is missing, including the first one at index 1.
+  // error if a value is damaged or an entry is missing, including the first one after those that
+  // were removed. The result has no snapshot.
   absl::StatusOr<RecoveredState> Load();
 
   absl::Status Append(const std::vector<Write>& writes) override;

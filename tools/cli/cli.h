@@ -55,6 +55,10 @@ void AddHealthCommand(Command& cluster, const Globals& globals, Run& run);
 // Adds 'safe-to-stop' to the group `broker` or `quorum`, for the nodes with this role.
 void AddSafeToStopCommand(Command& group, NodeRole role, const Globals& globals, Run& run);
 void AddQuorumCommands(Command& app, const Globals& globals, Run& run);
+// These functions add the commands that change the voters, and those for a lost quorum, to the
+// group `quorum`.
+void AddVoterCommands(Command& quorum, const Globals& globals, Run& run);
+void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run);
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run);
 void AddGroupCommands(Command& app, const Globals& globals, Run& run);
 void AddDumpCommands(Command& app, const Globals& globals, Run& run);

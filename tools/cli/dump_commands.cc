@@ -12,12 +12,14 @@
 #include "common/error/error.h"
 #include "common/fs/posix_file_system.h"
 #include "common/metadata/image.h"
+#include "common/snapshot/snapshot_file.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "conclave/v1/raft.pb.h"
 #include "raft/storage/rocksdb_log_storage.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
 #include "tools/storage/format.h"
+#include "tools/storage/stored_metadata.h"
 
 namespace conclave::tools {
 namespace {
@@ -27,8 +29,9 @@ using Document = nlohmann::ordered_json;
 // Converts ids to the URL-safe text form without padding that all commands print. Protobuf prints
 // bytes as padded base64.
 void WriteIdsAsText(Document& json) {
-  static const std::set<std::string> kIds = {"cluster_id", "topic_id", "directory_id",
-                                             "directory_ids", "incarnation_id"};
+  static const std::set<std::string> kIds = {"cluster_id",       "topic_id",       "directory_id",
+                                             "directory_ids",    "incarnation_id", "quorum_id",
+                                             "deleted_topic_ids"};
   if (json.is_array()) {
     for (Document& item : json) WriteIdsAsText(item);
     return;
@@ -105,26 +108,40 @@ int DumpLog(const std::string& data_dir) {
                           {"directory_id", state->hard_state.vote->directory.ToString()}};
   }
   std::cout << Document{{"hard_state", hard_state}}.dump() << '\n';
+  if (const raft::LogPosition last = state->removed.last; last.index > LogIndex()) {
+    std::cout << Document{{"removed_through",
+                           {{"index", last.index.value()}, {"term", last.term.value()}}}}
+                     .dump()
+              << '\n';
+  }
   for (const raft::Entry& entry : state->entries) std::cout << ToJson(entry).dump() << '\n';
   std::cout.flush();
   return kDone;
 }
 
-int DumpMetadata(const std::string& data_dir) {
-  const auto state = ReadLog(data_dir);
-  if (!state.ok()) return Report(state.status());
-  MetadataImage image;
-  for (const raft::Entry& entry : state->entries) {
-    if (entry.kind != raft::EntryKind::kData) continue;
-    v1::MetadataBatch batch;
-    absl::Status applied = MakeError(v1::CORRUPT_MESSAGE, "it is not a batch of metadata records");
-    if (batch.ParseFromString(*entry.data)) applied = image.Apply({entry.index, entry.term}, batch);
-    if (!applied.ok()) {
-      return Report(MakeError(ErrorCodeOf(applied),
-                              absl::StrCat("entry ", entry.index.value(), " of the log in ",
-                                           data_dir, ": ", std::string(applied.message()))));
-    }
+int DumpSnapshot(const std::string& path) {
+  PosixFileSystem fs;
+  const auto file = ReadSnapshotFile(fs, path);
+  if (!file.ok()) return Report(file.status());
+  v1::VoterSet voters;
+  v1::MetadataSnapshot snapshot;
+  if (!voters.ParseFromString(file->voters) || !snapshot.ParseFromString(*file->data)) {
+    return Report(MakeError(v1::CORRUPT_MESSAGE, "the contents of " + path + " cannot be parsed"));
   }
+  Document json = {{"index", file->index.value()}, {"term", file->term.value()}};
+  json.update(ToJson(voters));
+  json.update(ToJson(snapshot));
+  PrintJson(Json::FromText(json.dump()));
+  return kDone;
+}
+
+int DumpMetadata(const std::string& data_dir) {
+  PosixFileSystem fs;
+  const auto stored = ReadStoredMetadata(fs, data_dir);
+  if (!stored.ok()) return Report(stored.status());
+  for (const std::string& damage : stored->damage) std::cerr << "warning: " << damage << '\n';
+  if (!stored->image.ok()) return Report(stored->image.status());
+  const MetadataImage& image = *stored->image;
   PrintJson({{"index", image.position().index.value()},
              {"term", image.position().term.value()},
              {"image", Json::FromText(ToJson(image.ToProto()).dump())}});
@@ -193,13 +210,20 @@ void AddDumpCommands(Command& app, const Globals&, Run& run) {
       ->Required();
   log->OnParsed([&run, data_dir] { run = [data_dir] { return DumpLog(*data_dir); }; });
 
-  Command* metadata = dump->AddCommand("metadata",
-                                       "Print the cluster's metadata, computed from a controller's "
-                                       "log. It may include changes that are not committed yet");
-  metadata->AddOption("--data-dir", *data_dir, "The controller's data directory")
+  Command* metadata =
+      dump->AddCommand("metadata",
+                       "Print the cluster's metadata as a controller or a broker has stored it. It "
+                       "may include changes that are not committed yet");
+  metadata->AddOption("--data-dir", *data_dir, "The node's data directory")
       ->Suggest(Suggestion::kFiles)
       ->Required();
   metadata->OnParsed([&run, data_dir] { run = [data_dir] { return DumpMetadata(*data_dir); }; });
+  auto path = std::make_shared<std::string>();
+  Command* snapshot = dump->AddCommand("snapshot", "Check a snapshot of the metadata and print it");
+  snapshot->AddOption("file", *path, "A .snapshot file in the folder snapshots of a data directory")
+      ->Suggest(Suggestion::kFiles)
+      ->Required();
+  snapshot->OnParsed([&run, path] { run = [path] { return DumpSnapshot(*path); }; });
   AddLogFileCommands(*dump, run);
 }
 

@@ -1,0 +1,57 @@
+#include "common/metadata/contents.h"
+
+#include <cstdint>
+#include <string>
+
+namespace conclave {
+namespace {
+
+v1::ConfigRecord MakeConfigRecord(v1::ConfigResource resource, const std::string& name,
+                                  const std::string& key, const std::string& value) {
+  v1::ConfigRecord record;
+  record.set_resource(resource);
+  record.set_resource_name(name);
+  record.set_key(key);
+  record.set_value(value);
+  return record;
+}
+
+}  // namespace
+
+v1::MetadataImageProto MetadataContents::ToProto() const {
+  v1::MetadataImageProto proto;
+  if (!cluster_id.IsNone()) proto.set_cluster_id(cluster_id.ToBytes());
+  for (const auto& [id, broker] : brokers) *proto.add_brokers() = ToState(broker);
+  for (const auto& [id, topic] : *topics) {
+    v1::TopicRecord* record = proto.add_topics();
+    record->set_name(topic->name);
+    record->set_topic_id(id.ToBytes());
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      *proto.add_partitions() =
+          ToRecord({id, PartitionIndex(static_cast<int32_t>(i))}, topic->partitions[i]);
+    }
+    for (const auto& [key, value] : topic->configs) {
+      *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_TOPIC, id.ToString(), key, value);
+    }
+  }
+  for (const auto& [name, configs] : broker_configs) {
+    for (const auto& [key, value] : configs) {
+      *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_BROKER, name, key, value);
+    }
+  }
+  proto.set_next_producer_id(next_producer_id.value());
+  for (const TopicId& id : deleted_topics->in_order()) proto.add_deleted_topic_ids(id.ToBytes());
+  if (!history.quorum.IsNone()) proto.set_quorum_id(history.quorum.ToBytes());
+  for (const HistoryMark& mark : recovered_from) *proto.add_recovered_from() = mark.ToProto();
+  proto.set_changed_unix_ms(history.changed_unix_ms);
+  return proto;
+}
+
+v1::MetadataSnapshot MetadataContents::ToSnapshot() const {
+  v1::MetadataSnapshot snapshot;
+  *snapshot.mutable_image() = ToProto();
+  *snapshot.mutable_position() = history.ToProto().position();
+  return snapshot;
+}
+
+}  // namespace conclave

@@ -1,0 +1,44 @@
+#ifndef CONCLAVE_COMMON_METADATA_CONTENTS_H_
+#define CONCLAVE_COMMON_METADATA_CONTENTS_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/metadata/broker.h"
+#include "common/metadata/copy_on_write.h"
+#include "common/metadata/deleted_topics.h"
+#include "common/metadata/history_mark.h"
+#include "common/metadata/topic.h"
+#include "common/types/ids.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave {
+
+using TopicMap = std::map<TopicId, CopyOnWrite<Topic>>;
+
+// The values of a MetadataImage without its indexes; see the accessors of that class.
+//
+// A copy shares all topics and partitions with the original, and never sees later changes. Another
+// thread can therefore write a snapshot from it. A later change copies the table of pointers once,
+// and the topics that it changes.
+struct MetadataContents {
+  ClusterId cluster_id;
+  HistoryMark history;
+  std::vector<HistoryMark> recovered_from;
+  ProducerId next_producer_id;
+  std::map<BrokerId, Broker> brokers;
+  std::map<std::string, ConfigMap> broker_configs;
+  CopyOnWrite<TopicMap> topics;
+  CopyOnWrite<DeletedTopics> deleted_topics;
+
+  // Converts everything except the position. Equal contents give equal messages.
+  v1::MetadataImageProto ToProto() const;
+  v1::MetadataSnapshot ToSnapshot() const;
+
+  friend bool operator==(const MetadataContents&, const MetadataContents&) = default;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_METADATA_CONTENTS_H_

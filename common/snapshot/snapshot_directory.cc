@@ -1,0 +1,125 @@
+#include "common/snapshot/snapshot_directory.h"
+
+#include <glog/logging.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+
+namespace conclave {
+namespace {
+
+constexpr char kSuffix[] = ".snapshot";
+constexpr size_t kKept = 2;
+
+// The order of the names is the order of the indexes.
+std::string NameOf(LogIndex index, Term term) {
+  return absl::StrCat(absl::Dec(index.value(), absl::kZeroPad20), "-",
+                      absl::Dec(term.value(), absl::kZeroPad10), kSuffix);
+}
+
+// Returns false for files that somebody else has put into the directory, such as "copy.snapshot".
+bool IsNumbered(const std::string& name) {
+  return name.find('-') == 20 && name.find_first_not_of("0123456789-") == name.find(kSuffix);
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<std::string>> SnapshotDirectory::List(std::string_view suffix) const {
+  std::vector<std::string> names;
+  const auto entries = fs_.List(path_);
+  if (absl::IsNotFound(entries.status())) return names;
+  if (!entries.ok()) return entries.status();
+  for (const DirectoryEntry& entry : *entries) {
+    if (!entry.is_directory && entry.name.ends_with(suffix) && IsNumbered(entry.name))
+      names.push_back(entry.name);
+  }
+  return names;
+}
+
+absl::StatusOr<SnapshotDirectory::Contents> SnapshotDirectory::Read() const {
+  const auto names = List(kSuffix);
+  if (!names.ok()) return names.status();
+  Contents contents;
+  for (const std::string& name : *names) {
+    const std::string path = JoinPath(path_, name);
+    auto snapshot = ReadSnapshotFile(fs_, path);
+    // A running node may remove a file at any time.
+    if (absl::IsNotFound(snapshot.status())) continue;
+    const v1::ErrorCode code = ErrorCodeOf(snapshot.status());
+    if (code == v1::UNSUPPORTED_VERSION || code == v1::OUT_OF_RESOURCES) return snapshot.status();
+    if (!snapshot.ok()) {
+      contents.damaged.push_back({path, snapshot.status()});
+    } else if (name != NameOf(snapshot->index, snapshot->term)) {
+      contents.damaged.push_back(
+          {path, MakeError(v1::CORRUPT_MESSAGE,
+                           absl::StrCat(path, " contains another snapshot than its name says"))});
+    } else {
+      contents.newest = *std::move(snapshot);
+    }
+  }
+  return contents;
+}
+
+absl::StatusOr<std::optional<SnapshotFile>> SnapshotDirectory::Open() {
+  const std::lock_guard lock(mutex_);
+  auto contents = Read();
+  if (!contents.ok()) return contents.status();
+  for (const auto& [path, why] : contents->damaged) {
+    LOG(ERROR) << why.message()
+               << ". This node adds .damaged to the name of the file. It uses its other snapshot "
+                  "or gets the metadata from a controller. Check the disk";
+    if (absl::Status moved = fs_.Rename(path, path + ".damaged"); !moved.ok()) return moved;
+  }
+  // The previous process may have ended before it synced the name of this file.
+  if (contents->newest) {
+    if (absl::Status synced = fs_.SyncDirectory(path_); !synced.ok()) return synced;
+  }
+  return std::move(contents->newest);
+}
+
+absl::Status SnapshotDirectory::Save(const SnapshotFile& snapshot) {
+  const std::string bytes = EncodeSnapshotFile(snapshot);
+  const std::lock_guard lock(mutex_);
+  if (!is_created_) {
+    if (absl::Status made = fs_.CreateDirectory(path_); !made.ok()) return made;
+    if (absl::Status synced = fs_.SyncDirectory(ParentPath(path_)); !synced.ok()) return synced;
+  }
+  const std::string file = JoinPath(path_, NameOf(snapshot.index, snapshot.term));
+  absl::Status status = WriteFileAtomically(fs_, file, bytes);
+  is_created_ = status.ok();
+  if (status.ok()) status = RemoveOldest(kSuffix, kKept);
+  // A write that has failed or was interrupted leaves a temporary file.
+  status.Update(RemoveOldest(kTemporarySuffix, 0));
+  return status;
+}
+
+absl::Status SnapshotDirectory::RemoveOldest(std::string_view suffix, size_t kept) {
+  const auto names = List(suffix);
+  if (!names.ok()) return names.status();
+  absl::Status status;
+  for (size_t i = 0; i + kept < names->size(); ++i) {
+    status.Update(fs_.RemoveFile(JoinPath(path_, (*names)[i])));
+  }
+  return status;
+}
+
+absl::Status SnapshotDirectory::MoveInto(const std::string& subdirectory) {
+  const std::lock_guard lock(mutex_);
+  const auto names = List(kSuffix);
+  if (!names.ok()) return names.status();
+  const std::string target = JoinPath(path_, subdirectory);
+  absl::Status status = CreateDirectories(fs_, target);
+  for (const std::string& name : *names) {
+    if (status.ok()) status = fs_.Rename(JoinPath(path_, name), JoinPath(target, name));
+  }
+  if (status.ok()) status = fs_.SyncDirectory(target);
+  return status.ok() ? fs_.SyncDirectory(path_) : status;
+}
+
+}  // namespace conclave

@@ -1,0 +1,71 @@
+#include "controller/core/history_check.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+
+namespace conclave::controller {
+namespace {
+
+bool Includes(const HistoryMark& later, const HistoryMark& earlier) {
+  if (later.position.index == earlier.position.index) return later == earlier;
+  return later.quorum == earlier.quorum && later.position.index > earlier.position.index &&
+         later.position.term >= earlier.position.term;
+}
+
+// The stored history of a broker may be a little older than its logs, or lost.
+bool KnowsAllTopics(const MetadataImage& image, const v1::RegisterBrokerRequest& request) {
+  return std::ranges::all_of(request.topic_ids(), [&](const std::string& bytes) {
+    const auto id = TopicId::FromBytes(bytes);
+    return id && (image.FindTopic(*id) != nullptr || image.deleted_topics().Contains(*id));
+  });
+}
+
+std::string DescribeOrigin(const MetadataImage& image, const HistoryMark& seen) {
+  if (seen.quorum == image.history().quorum) return "their directories are older copies";
+  if (image.recovered_from().empty()) return "they were formatted again";
+  return "they were recovered from " + ToString(image.recovered_from().back());
+}
+
+}  // namespace
+
+bool Continues(const MetadataImage& image, const HistoryMark& seen,
+               const std::optional<HistoryMark>& logged) {
+  if (seen.quorum.IsNone()) return true;
+  if (seen.quorum == image.history().quorum)
+    return Includes(image.history(), seen) && (!logged || *logged == seen);
+  return std::ranges::any_of(image.recovered_from(),
+                             [&](const HistoryMark& source) { return Includes(source, seen); });
+}
+
+absl::Status CheckBrokerHistory(const MetadataImage& image,
+                                const v1::RegisterBrokerRequest& request,
+                                const std::optional<HistoryMark>& logged) {
+  const HistoryMark seen = HistoryMark::FromProto(request.history());
+  const bool is_same_quorum = seen.quorum == image.history().quorum;
+  const bool continues = Continues(image, seen, logged);
+  if (continues && (is_same_quorum || KnowsAllTopics(image, request))) return absl::OkStatus();
+  // Without a recovery, an older state would use leader epochs and producer ids a second time.
+  const std::string acceptance = is_same_quorum
+                                     ? "run 'conclave quorum recover' without --from-broker, and "
+                                       "then 'conclave quorum accept-history' on the stopped broker"
+                                     : absl::StrCat(
+                                           "stop the broker and run 'conclave quorum "
+                                           "accept-history --data-dir DIR --quorum-id=",
+                                           image.history().quorum.ToString(), "'");
+  return MakeError(
+      v1::BROKER_FENCED,
+      absl::StrCat(
+          "the controllers have another history of the metadata than broker ", request.broker_id(),
+          ". The broker has ", ToString(seen),
+          continues ? ", and logs of topics that the controllers do not know" : "",
+          ". The controllers have ", ToString(image.history()), "; ", DescribeOrigin(image, seen),
+          ". The broker stays fenced and keeps all its logs. To keep the broker's metadata, stop "
+          "the controllers and run 'conclave quorum recover --from-broker DIR'. To give it up, ",
+          acceptance));
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,60 @@
+#include "controller/server/metadata_log.h"
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+
+namespace conclave::controller {
+namespace {
+
+constexpr uint64_t kMaxResumeEntries = 10'000;
+constexpr size_t kMaxResumeBytes = 16 << 20;
+
+}  // namespace
+
+absl::StatusOr<v1::CommittedBatch> ParseBatch(const raft::Entry& entry) {
+  v1::CommittedBatch committed;
+  committed.mutable_position()->set_index(entry.index.value());
+  committed.mutable_position()->set_term(entry.term.value());
+  if (entry.kind == raft::EntryKind::kData &&
+      committed.mutable_batch()->ParseFromString(*entry.data))
+    return committed;
+  return MakeError(
+      v1::CORRUPT_MESSAGE,
+      absl::StrCat(
+          "entry ", entry.index.value(),
+          " of the metadata log cannot be parsed; it may have been written by another version"));
+}
+
+std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog& log,
+                                                            MetadataPosition position,
+                                                            LogIndex through) {
+  if (log.TermAt(position.index) != position.term) return std::nullopt;
+  if (through - position.index > kMaxResumeEntries) return std::nullopt;
+  std::vector<v1::CommittedBatch> batches;
+  size_t bytes = 0;
+  for (LogIndex i = position.index + 1; i <= through; ++i) {
+    const raft::Entry& entry = log.At(i);
+    if (entry.kind != raft::EntryKind::kData) continue;
+    bytes += entry.Bytes();
+    auto batch = ParseBatch(entry);
+    if (!batch.ok() || bytes > kMaxResumeBytes) return std::nullopt;
+    batches.push_back(*std::move(batch));
+  }
+  return batches;
+}
+
+std::optional<HistoryMark> FindLogged(const raft::RaftLog& log, const HistoryMark& seen) {
+  const LogIndex index = seen.position.index;
+  if (index < log.first_index() || index > log.last_index()) return std::nullopt;
+  const auto batch = ParseBatch(log.At(index));
+  // No broker has applied an entry without metadata.
+  if (!batch.ok()) return HistoryMark();
+  return HistoryMark{seen.quorum, {index, log.At(index).term}, batch->batch().appended_unix_ms()};
+}
+
+}  // namespace conclave::controller

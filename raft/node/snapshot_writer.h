@@ -1,0 +1,60 @@
+#ifndef CONCLAVE_RAFT_NODE_SNAPSHOT_WRITER_H_
+#define CONCLAVE_RAFT_NODE_SNAPSHOT_WRITER_H_
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "common/executor/executor.h"
+#include "common/snapshot/snapshot_directory.h"
+#include "raft/core/snapshot.h"
+
+namespace conclave::raft {
+
+// Decides when a replica needs a new snapshot, and writes it in the background (KIP-630). Not
+// thread-safe; use it on `executor`. All references must outlive it. Destroy it after both
+// executors have stopped.
+class SnapshotWriter {
+ public:
+  // A snapshot is due when the entries since the last one have `bytes`, or the first of them was
+  // applied `interval` ago.
+  struct Limits {
+    uint64_t bytes = 4 << 20;
+    Duration interval = Duration::Seconds(3600);
+  };
+  // Returns the data of the snapshot. Runs on `background`.
+  using Serialize = std::function<std::string()>;
+
+  static constexpr Duration kPauseAfterFailure = Duration::Seconds(5);
+
+  SnapshotWriter(Limits limits, SnapshotDirectory& directory, Executor& executor,
+                 Executor& background)
+      : limits_(limits), directory_(directory), executor_(executor), background_(background) {}
+
+  // Counts an entry that was applied and is in no snapshot.
+  void Count(const Entry& entry);
+  // Returns true if a limit is reached or `is_needed`. Returns false during a write, and for a
+  // while after a failed one.
+  bool IsDue(bool is_needed) const;
+
+  // Writes a snapshot of all counted entries. Calls `saved` on `executor` once it is durable. Logs
+  // a failure; a snapshot is then due again.
+  void Write(LogPrefix prefix, Serialize serialize, std::function<void(Snapshot)> saved);
+
+  uint64_t failures() const { return failures_; }
+
+ private:
+  const Limits limits_;
+  SnapshotDirectory& directory_;
+  Executor& executor_;
+  Executor& background_;
+  uint64_t bytes_ = 0;
+  MonotonicTime due_at_ = MonotonicTime::Never();
+  // Never() during a write.
+  MonotonicTime not_before_;
+  uint64_t failures_ = 0;
+};
+
+}  // namespace conclave::raft
+
+#endif  // CONCLAVE_RAFT_NODE_SNAPSHOT_WRITER_H_

@@ -1,0 +1,17 @@
+#ifndef CONCLAVE_RAFT_STORAGE_SNAPSHOT_CODEC_H_
+#define CONCLAVE_RAFT_STORAGE_SNAPSHOT_CODEC_H_
+
+#include "absl/status/statusor.h"
+#include "common/snapshot/snapshot_file.h"
+#include "raft/core/snapshot.h"
+
+namespace conclave::raft {
+
+// These functions convert between a snapshot of the Raft log and the contents of its file.
+SnapshotFile ToFile(const Snapshot& snapshot);
+// Returns STORAGE_ERROR if the file has no valid voters, like the snapshot of a broker.
+absl::StatusOr<Snapshot> FromFile(const SnapshotFile& file);
+
+}  // namespace conclave::raft
+
+#endif  // CONCLAVE_RAFT_STORAGE_SNAPSHOT_CODEC_H_

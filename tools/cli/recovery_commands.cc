@@ -1,0 +1,178 @@
+#include <cstdint>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/clock/system_clock.h"
+#include "common/error/error.h"
+#include "common/fs/posix_file_system.h"
+#include "common/random/entropy.h"
+#include "common/random/random.h"
+#include "tools/cli/cli.h"
+#include "tools/cli/command_line.h"
+#include "tools/cli/time_parser.h"
+#include "tools/storage/quorum_recovery.h"
+
+namespace conclave::tools {
+namespace {
+
+struct RecoverArguments {
+  std::vector<std::string> controllers;
+  std::vector<std::string> brokers;
+  bool yes = false;
+};
+
+struct AcceptArguments {
+  std::string directory;
+  std::string quorum_id;
+  bool yes = false;
+};
+
+// With JSON output, stdout has nothing but the result.
+std::ostream& Explanations(const Globals& globals) {
+  return globals.json() ? std::cerr : std::cout;
+}
+
+bool AskForConfirmation() {
+  std::cout.flush();
+  std::cerr << "Type yes to continue: ";
+  std::string answer;
+  if (std::getline(std::cin, answer) && answer == "yes") return true;
+  std::cerr << "\nNothing was changed. In a script, use --yes.\n";
+  return false;
+}
+
+void PrintDirectory(const StoredMetadata& stored, std::ostream& out) {
+  out << stored.directory << ": " << RoleName(stored.identity.role) << " "
+      << stored.identity.node_id << ", term " << stored.last.term << ", index "
+      << stored.last.index;
+  const char* separator = ", voters ";
+  for (const auto& voter : stored.voters.members())
+    out << std::exchange(separator, ",") << voter.key.node;
+  out << "\n  ";
+  if (!stored.image.ok()) {
+    out << stored.image.status().message() << "\n";
+  } else if (stored.image->position().index == LogIndex()) {
+    out << "no metadata\n";
+  } else {
+    out << "quorum " << stored.image->history().quorum
+        << ", topics: " << stored.image->topics().size()
+        << ", brokers: " << stored.image->brokers().size() << ", last change "
+        << IsoTimeText(stored.image->history().changed_unix_ms) << "\n";
+  }
+  for (const std::string& damage : stored.damage) out << "  " << damage << "\n";
+}
+
+void PrintPlan(const QuorumRecovery& recovery, std::ostream& out) {
+  for (const StoredMetadata& stored : recovery.directories()) PrintDirectory(stored, out);
+  out << "\nController " << recovery.survivor().identity.node_id << " in "
+      << recovery.survivor().directory
+      << " becomes the only voter of a new quorum,\nwith the metadata of "
+      << recovery.source().directory << ".\n"
+      << "What may be lost: topics, partitions, settings and reassignments that were changed "
+         "after\n"
+      << IsoTimeText(recovery.source().image->history().changed_unix_ms)
+      << ". A broker that knows such a change stays fenced and keeps its logs.\n"
+         "All other controllers must be stopped, and must never start on their old directories "
+         "again.\n\n";
+}
+
+int Recover(const Globals& globals, const RecoverArguments& arguments) {
+  PosixFileSystem fs;
+  auto recovery = QuorumRecovery::Prepare(fs, arguments.controllers, arguments.brokers);
+  if (!recovery.ok()) return Report(recovery.status());
+  PrintPlan(*recovery, Explanations(globals));
+  if (!arguments.yes && !AskForConfirmation()) return kRefused;
+  Random random(EntropySeed());
+  const uint64_t high = random.Next();
+  const QuorumId quorum = QuorumId::FromRandom(high, random.Next());
+  const auto backup = recovery->Execute(quorum, SystemClock().WallNow());
+  if (!backup.ok()) return Report(backup.status());
+  const int32_t voter = recovery->survivor().identity.node_id;
+  if (globals.json()) {
+    PrintJson({{"quorum_id", quorum.ToString()},
+               {"node_id", voter},
+               {"data_dir", recovery->survivor().directory},
+               {"source", recovery->source().directory},
+               {"backup", *backup}});
+    return kDone;
+  }
+  std::cout << "The new quorum is " << quorum << ". The backup is in " << *backup
+            << ".\nStart controller " << voter
+            << " and check 'conclave cluster health'.\nThen add controllers with empty "
+               "directories; see 'conclave quorum add-voter --help'.\n";
+  return kDone;
+}
+
+int Accept(const Globals& globals, const AcceptArguments& arguments) {
+  const auto quorum = QuorumId::Parse(arguments.quorum_id);
+  if (!quorum || quorum->IsNone()) {
+    return Report(
+        MakeError(v1::INVALID_REQUEST,
+                  absl::StrCat("'", arguments.quorum_id,
+                               "' is not a quorum id; 'conclave quorum status' shows it")));
+  }
+  PosixFileSystem fs;
+  const auto stored = ReadStoredMetadata(fs, arguments.directory);
+  if (!stored.ok()) return Report(stored.status());
+  PrintDirectory(*stored, Explanations(globals));
+  Explanations(globals) << "\nThe broker will use the metadata of quorum " << *quorum
+                        << " instead.\nIt will move the logs that this metadata does not assign to "
+                           "it into stray/, and not serve them.\n\n";
+  if (!arguments.yes && !AskForConfirmation()) return kRefused;
+  const auto backup = AcceptHistory(fs, arguments.directory, *quorum);
+  if (!backup.ok()) return Report(backup.status());
+  if (globals.json()) {
+    PrintJson({{"quorum_id", quorum->ToString()}, {"backup", *backup}});
+  } else {
+    std::cout << "The broker's old metadata is in " << *backup << ". Start the broker.\n";
+  }
+  return kDone;
+}
+
+}  // namespace
+
+void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
+  auto recovery = std::make_shared<RecoverArguments>();
+  Command* recover = quorum.AddCommand(
+      "recover",
+      "After the permanent loss of a majority, make one stopped controller the only voter");
+  recover
+      ->AddOption("--data-dir", recovery->controllers,
+                  "Data directory of a stopped controller (repeatable). If none has survived, "
+                  "format an empty one and use --from-broker")
+      ->Suggest(Suggestion::kFiles)
+      ->Required();
+  recover
+      ->AddOption("--from-broker", recovery->brokers,
+                  "Data directory of a broker, which may be running (repeatable). A copy of its "
+                  "meta.properties and snapshots/ is enough")
+      ->Suggest(Suggestion::kFiles);
+  recover->AddFlag("--yes", recovery->yes, "Do not ask for confirmation");
+  recover->Footer(
+      "The command uses the newest metadata in these directories, and changes only one of "
+      "them.\nIt shows its plan first. See 'The quorum is lost' in docs/operations.md.");
+  recover->OnParsed([&globals, &run, recovery] {
+    run = [&globals, recovery] { return Recover(globals, *recovery); };
+  });
+
+  auto acceptance = std::make_shared<AcceptArguments>();
+  Command* accept = quorum.AddCommand(
+      "accept-history", "Let a stopped broker give up metadata that the controllers have lost");
+  accept->AddOption("--data-dir", acceptance->directory, "Data directory of the broker")
+      ->Suggest(Suggestion::kFiles)
+      ->Required();
+  accept
+      ->AddOption("--quorum-id", acceptance->quorum_id,
+                  "Id of the controllers' quorum, from 'conclave quorum status'")
+      ->Required();
+  accept->AddFlag("--yes", acceptance->yes, "Do not ask for confirmation");
+  accept->OnParsed([&globals, &run, acceptance] {
+    run = [&globals, acceptance] { return Accept(globals, *acceptance); };
+  });
+}
+
+}  // namespace conclave::tools

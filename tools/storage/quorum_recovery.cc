@@ -1,0 +1,208 @@
+#include "tools/storage/quorum_recovery.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "common/snapshot/snapshot_directory.h"
+#include "controller/core/recovered_metadata.h"
+#include "raft/storage/rocksdb_log_storage.h"
+#include "raft/storage/snapshot_codec.h"
+#include "tools/storage/format.h"
+
+namespace conclave::tools {
+namespace {
+
+// Brokers and clients refuse metadata with a lower index than they know, and broker epochs are
+// indexes. The new log therefore starts far above every index that may have been lost.
+constexpr uint64_t kSkippedIndexes = 1'000'000'000;
+constexpr uint64_t kMaxFileBytes = uint64_t{2} << 30;
+
+absl::Status Refused(const std::string& why) {
+  return MakeError(v1::INVALID_REQUEST, why + ". Nothing was changed");
+}
+
+absl::StatusOr<StoredMetadata> ReadAs(NodeRole role, FileSystem& fs, const std::string& directory) {
+  auto stored = ReadStoredMetadata(fs, directory);
+  if (!stored.ok() || stored->identity.role == role) return stored;
+  return Refused(absl::StrCat(directory, " belongs to a ", RoleName(stored->identity.role),
+                              ", not to a ", RoleName(role)));
+}
+
+bool HasMetadata(const StoredMetadata& stored) {
+  return stored.image.ok() && stored.image->position().index > LogIndex();
+}
+
+QuorumId QuorumOf(const StoredMetadata& stored) { return stored.image->history().quorum; }
+
+// Copies the files of a directory, but not its subdirectories.
+absl::Status CopyFiles(FileSystem& fs, const std::string& from, const std::string& to) {
+  const auto entries = fs.List(from);
+  if (absl::IsNotFound(entries.status())) return absl::OkStatus();
+  if (!entries.ok()) return entries.status();
+  absl::Status status = CreateDirectories(fs, to);
+  for (const DirectoryEntry& entry : *entries) {
+    if (!status.ok() || entry.is_directory) continue;
+    const auto bytes = ReadWholeFile(fs, JoinPath(from, entry.name), kMaxFileBytes);
+    status =
+        bytes.ok() ? WriteFileAtomically(fs, JoinPath(to, entry.name), *bytes) : bytes.status();
+  }
+  return status;
+}
+
+// The backup is a complete data directory. Its identity comes last, so an incomplete one is not.
+absl::Status BackUp(FileSystem& fs, const StoredMetadata& stored, const std::string& to) {
+  for (const char* folder : {kRaftDirectoryName, kSnapshotDirectoryName}) {
+    absl::Status copied = CopyFiles(fs, JoinPath(stored.directory, folder), JoinPath(to, folder));
+    if (!copied.ok()) return copied;
+  }
+  return WriteIdentity(fs, to, stored.identity);
+}
+
+// Replaces the log by the snapshot, as a follower does with its leader's snapshot.
+absl::Status Install(FileSystem& fs, const std::string& directory, const raft::Snapshot& snapshot,
+                     QuorumId quorum) {
+  auto log = raft::RocksDbLogStorage::Open(JoinPath(directory, kRaftDirectoryName));
+  if (!log.ok()) return log.status();
+  if (const auto state = (*log)->Load(); !state.ok()) return state.status();
+  if (absl::Status saved = SnapshotDirectory(fs, directory).Save(raft::ToFile(snapshot));
+      !saved.ok())
+    return saved;
+  raft::Write write;
+  write.hard_state = {.term = snapshot.prefix.last.term, .vote = std::nullopt, .quorum = quorum};
+  write.remove = snapshot.prefix;
+  return (*log)->Append({write});
+}
+
+}  // namespace
+
+absl::StatusOr<QuorumRecovery> QuorumRecovery::Prepare(FileSystem& fs,
+                                                       const std::vector<std::string>& controllers,
+                                                       const std::vector<std::string>& brokers) {
+  QuorumRecovery recovery(fs);
+  absl::Status status;
+  for (const std::string& directory : controllers)
+    status.Update(recovery.Add(directory, NodeRole::kController));
+  for (const std::string& directory : brokers)
+    status.Update(recovery.Add(directory, NodeRole::kBroker));
+  if (status.ok())
+    status = recovery.ChooseSource(brokers.empty() ? NodeRole::kController : NodeRole::kBroker);
+  if (!status.ok()) return status;
+  return recovery;
+}
+
+absl::Status QuorumRecovery::Add(const std::string& directory, NodeRole role) {
+  if (const auto identity = ReadIdentity(*fs_, directory);
+      identity.ok() && role == NodeRole::kController && identity->role == role) {
+    auto lock = LockDirectory(*fs_, directory);
+    if (!lock.ok())
+      return Refused(absl::StrCat("stop controller ", identity->node_id,
+                                  " first, and name each directory only once (",
+                                  lock.status().message(), ")"));
+    locks_.push_back(*std::move(lock));
+  }
+  auto stored = ReadAs(role, *fs_, directory);
+  if (!stored.ok()) return stored.status();
+  const ClusterId cluster = stored->identity.cluster_id;
+  if (!directories_.empty() && directories_.front().identity.cluster_id != cluster) {
+    return Refused(absl::StrCat(
+        directory, " belongs to cluster ", cluster.ToString(), ", but ",
+        directories_.front().directory, " to cluster ",
+        directories_.front().identity.cluster_id.ToString(),
+        ". Use a controller's directory that is formatted with the cluster id of the brokers"));
+  }
+  directories_.push_back(*std::move(stored));
+  return absl::OkStatus();
+}
+
+absl::Status QuorumRecovery::ChooseSource(NodeRole deciding_role) {
+  const StoredMetadata* best = nullptr;
+  for (const StoredMetadata& stored : directories_) {
+    if (stored.identity.role != deciding_role || !HasMetadata(stored)) continue;
+    if (best != nullptr && QuorumOf(stored) != QuorumOf(*best)) {
+      return Refused(absl::StrCat(
+          best->directory, " has ", ToString(best->image->history()), ", but ", stored.directory,
+          " has ", ToString(stored.image->history()),
+          ". Name only directories of one quorum; 'conclave dump metadata' shows their contents"));
+    }
+    best = &stored;
+  }
+  if (best == nullptr) {
+    return Refused(absl::StrCat(
+        "none of these ", RoleName(deciding_role),
+        "s has readable metadata. Name a broker that has been running with --from-broker"));
+  }
+  // The rule is that of an election (Raft 5.4.1). Among equal directories the first one wins.
+  for (size_t i = directories_.size(); i-- > 0;) {
+    const StoredMetadata& stored = directories_[i];
+    if (HasMetadata(stored) && QuorumOf(stored) == QuorumOf(*best) && stored.last >= best->last)
+      best = &stored;
+  }
+  source_ = static_cast<size_t>(best - directories_.data());
+  return absl::OkStatus();
+}
+
+raft::LogPosition QuorumRecovery::FirstPosition() const {
+  raft::LogPosition position;
+  for (const StoredMetadata& stored : directories_) {
+    position.term = std::max(position.term, stored.term + 1);
+    position.index = std::max(position.index, stored.last.index + kSkippedIndexes);
+  }
+  return position;
+}
+
+absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime now) {
+  const raft::LogPosition position = FirstPosition();
+  const auto contents =
+      controller::RecoverMetadata(*source().image, quorum, {position.index, position.term}, now);
+  if (!contents.ok()) return contents.status();
+  // The controller stores its address when it becomes active.
+  const Identity& identity = survivor().identity;
+  const auto voters = raft::VoterSet::Of({{{NodeId(identity.node_id), identity.directory_id}, ""}},
+                                         /*changed=*/true);
+  if (!voters.ok()) return voters.status();
+  const raft::Snapshot snapshot{
+      {position, *voters},
+      std::make_shared<const std::string>(contents->ToSnapshot().SerializeAsString())};
+
+  const std::string backup = JoinPath(survivor().directory, "before-" + quorum.ToString());
+  absl::Status status = BackUp(*fs_, survivor(), backup);
+  if (status.ok()) status = Install(*fs_, survivor().directory, snapshot, quorum);
+  if (!status.ok()) return status;
+  return backup;
+}
+
+absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,
+                                          QuorumId quorum) {
+  const auto stored = ReadAs(NodeRole::kBroker, fs, directory);
+  if (!stored.ok()) return stored.status();
+  const auto lock = LockDirectory(fs, directory);
+  if (!lock.ok())
+    return Refused(absl::StrCat("stop broker ", stored->identity.node_id, " first (",
+                                lock.status().message(), ")"));
+  if (HasMetadata(*stored) && QuorumOf(*stored) == quorum) {
+    return Refused(
+        "the broker belongs to this quorum already. If the controllers were restored from older "
+        "copies, run 'conclave quorum recover' first, which gives the quorum a new id");
+  }
+  SnapshotDirectory snapshots(fs, directory);
+  const std::string folder = "before-" + quorum.ToString();
+  // Every state of the quorum continues this empty one.
+  MetadataContents empty;
+  empty.cluster_id = stored->identity.cluster_id;
+  empty.history.quorum = quorum;
+  absl::Status status = snapshots.MoveInto(folder);
+  if (status.ok())
+    status = snapshots.Save(
+        {LogIndex(), Term(), "",
+         std::make_shared<const std::string>(empty.ToSnapshot().SerializeAsString())});
+  if (!status.ok()) return status;
+  return JoinPath(snapshots.path(), folder);
+}
+
+}  // namespace conclave::tools

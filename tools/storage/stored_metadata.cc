@@ -1,0 +1,104 @@
+#include "tools/storage/stored_metadata.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "common/snapshot/snapshot_directory.h"
+#include "raft/storage/rocksdb_log_storage.h"
+#include "raft/storage/snapshot_codec.h"
+#include "tools/storage/format.h"
+
+namespace conclave::tools {
+namespace {
+
+absl::StatusOr<MetadataImage> Replay(const raft::RecoveredState& state,
+                                     const std::string& directory) {
+  const LogIndex covered = state.snapshot ? state.snapshot->index() : LogIndex();
+  if (covered < state.removed.last.index) {
+    return MakeError(v1::STORAGE_ERROR,
+                     absl::StrCat(directory, " has no valid snapshot of the metadata up to index ",
+                                  state.removed.last.index.value()));
+  }
+  auto image =
+      state.snapshot ? MetadataImage::FromSnapshot(*state.snapshot->data) : MetadataImage();
+  for (const raft::Entry& entry : state.entries) {
+    if (!image.ok() || entry.index <= covered || entry.kind != raft::EntryKind::kData) continue;
+    v1::MetadataBatch batch;
+    absl::Status applied = MakeError(v1::CORRUPT_MESSAGE, "it is not a batch of metadata records");
+    if (batch.ParseFromString(*entry.data))
+      applied = image->Apply({entry.index, entry.term}, batch);
+    if (!applied.ok()) {
+      return MakeError(ErrorCodeOf(applied),
+                       absl::StrCat("entry ", entry.index.value(), " of the log in ", directory,
+                                    ": ", applied.message()));
+    }
+  }
+  return image;
+}
+
+// A controller that starts discards a log that does not lead to its snapshot.
+void AddSnapshot(raft::Snapshot snapshot, raft::RecoveredState& state) {
+  if (snapshot.index() > state.removed.last.index &&
+      std::ranges::count(state.entries, snapshot.prefix.last, &raft::Entry::position) == 0) {
+    state.entries.clear();
+    state.removed = snapshot.prefix;
+  }
+  state.snapshot = std::move(snapshot);
+}
+
+absl::Status ReadController(const std::optional<SnapshotFile>& file, StoredMetadata& stored) {
+  auto log = raft::RocksDbLogStorage::OpenReadOnly(JoinPath(stored.directory, kRaftDirectoryName));
+  if (!log.ok()) return log.status();
+  auto state = (*log)->Load();
+  if (!state.ok()) return state.status();
+  if (file) {
+    auto snapshot = raft::FromFile(*file);
+    if (!snapshot.ok()) return snapshot.status();
+    AddSnapshot(*std::move(snapshot), *state);
+  }
+  stored.last = state->entries.empty() ? state->removed.last : state->entries.back().position();
+  stored.term = std::max(state->hard_state.term, stored.last.term);
+  stored.voters = state->removed.voters;
+  for (const raft::Entry& entry : state->entries) {
+    if (entry.kind != raft::EntryKind::kVoters) continue;
+    auto voters = raft::VoterSet::Parse(*entry.data);
+    if (!voters.ok()) return voters.status();
+    stored.voters = *std::move(voters);
+  }
+  stored.image = Replay(*state, stored.directory);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<StoredMetadata> ReadStoredMetadata(FileSystem& fs, const std::string& directory) {
+  const auto identity = ReadIdentity(fs, directory);
+  if (absl::IsNotFound(identity.status())) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat(directory, " is not a data directory: it has no ", kIdentityFileName,
+                     ". Check the path, or see 'conclave storage format --help'"));
+  }
+  if (!identity.ok()) return identity.status();
+  const auto snapshots = SnapshotDirectory(fs, directory).Read();
+  if (!snapshots.ok()) return snapshots.status();
+  StoredMetadata stored{.directory = directory, .identity = *identity};
+  for (const auto& damaged : snapshots->damaged) stored.damage.emplace_back(damaged.why.message());
+  if (identity->role == NodeRole::kController) {
+    if (absl::Status read = ReadController(snapshots->newest, stored); !read.ok()) return read;
+  } else if (const auto& file = snapshots->newest) {
+    stored.last = {file->term, file->index};
+    stored.term = file->term;
+    stored.image = MetadataImage::FromSnapshot(*file->data);
+  } else {
+    stored.image =
+        MakeError(v1::STORAGE_ERROR, directory + " has no valid snapshot of the metadata");
+  }
+  return stored;
+}
+
+}  // namespace conclave::tools
