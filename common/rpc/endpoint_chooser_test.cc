@@ -49,5 +49,17 @@ TEST(EndpointChooserTest, IgnoresANodeThatNamesItself) {
   EXPECT_EQ(chooser.current(), "b");
 }
 
+TEST(LearnedEndpointsTest, ComeBeforeTheConfiguredOnesAndReplaceEarlierOnes) {
+  EndpointChooser chooser({"a", "b"});
+  chooser.SetLearned({"x"});
+  chooser.SetLearned({"c", "b"});
+  std::string order;
+  for (int i = 0; i < 5; ++i) {
+    order += chooser.current();
+    chooser.Failed(chooser.current(), absl::UnavailableError(""));
+  }
+  EXPECT_EQ(order, "acbac");
+}
+
 }  // namespace
 }  // namespace conclave

@@ -9,10 +9,12 @@
 #include <vector>
 
 #include "common/error/error.h"
+#include "common/fs/sim_file_system.h"
 #include "common/random/random.h"
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
+#include "common/snapshot/snapshot_directory.h"
 #include "raft/core/voter_set.h"
 
 namespace conclave::raft {
@@ -47,11 +49,12 @@ class RaftNodeTest : public ::testing::Test, public MessagePort, public RaftList
     RaftNode::Options options;
     options.config.cluster_id = kCluster;
     options.config.self = KeyOf(1);
-    auto node = RaftNode::Create(std::move(options),
-                                 FormatInitialVoters(*VoterSet::Of(
-                                     {{KeyOf(1), "a:1"}, {KeyOf(2), "b:1"}, {KeyOf(3), "c:1"}})),
-                                 std::make_unique<MemoryStorage>(disk_fails_), *this, executor_,
-                                 storage_executor_, Random(1), *this);
+    auto node = RaftNode::Create(
+        std::move(options),
+        FormatInitialVoters(
+            *VoterSet::Of({{KeyOf(1), "a:1"}, {KeyOf(2), "b:1"}, {KeyOf(3), "c:1"}})),
+        std::make_unique<MemoryStorage>(disk_fails_),
+        {*this, executor_, storage_executor_, storage_executor_, snapshots_, *this}, Random(1));
     EXPECT_TRUE(node.ok()) << node.status();
     node_ = *std::move(node);
     executor_.Post([this] { node_->Start("a:1"); });
@@ -68,6 +71,10 @@ class RaftNodeTest : public ::testing::Test, public MessagePort, public RaftList
   void OnCommitted(const std::vector<Entry>& entries) override {
     for (const Entry& entry : entries)
       Happened("committed " + ToString(entry.index) + " of term " + ToString(entry.term));
+  }
+  void OnSnapshot(const Snapshot& snapshot) override { Happened("restored " + *snapshot.data); }
+  SnapshotWriter::Serialize CaptureState() override {
+    return [] { return "state"; };
   }
   void OnLeadership(const LeadershipChange& change) override {
     Happened(std::string(RoleName(change.role)) + " of term " + ToString(change.term));
@@ -125,6 +132,8 @@ class RaftNodeTest : public ::testing::Test, public MessagePort, public RaftList
   bool disk_fails_ = false;
   std::vector<v1::RaftMessage> sent_;
   std::vector<std::string> events_;
+  SimFileSystem fs_;
+  SnapshotDirectory snapshots_{fs_, "data"};
   std::unique_ptr<RaftNode> node_;
 };
 

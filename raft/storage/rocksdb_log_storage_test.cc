@@ -285,5 +285,32 @@ TEST_F(RocksDbLogStorageTest, ADatabaseOfAnotherKindIsRefused) {
   ExpectRefused(v1::STORAGE_ERROR, "cannot read the format");
 }
 
+TEST_F(RocksDbLogStorageTest, RemovesTheFirstEntriesOrAllOfThem) {
+  Create();
+  Open();
+  Write removal = EntriesFrom(7, 1, 1);
+  removal.remove = {{Term(1), LogIndex(4)}, *VoterSet::Of({{MakeKey(1), "a:1"}}, true)};
+  removal.hard_state = {.term = Term(3), .vote = {}, .quorum = QuorumId::FromRandom(1, 2)};
+  Append({EntriesFrom(2, 5, 1), removal});
+  Open();
+  EXPECT_TRUE(state_.removed == removal.remove);
+  EXPECT_TRUE(state_.hard_state == removal.hard_state);
+  ASSERT_EQ(state_.entries.size(), 3u);
+  EXPECT_EQ(*state_.entries[0].data, "entry 5");
+
+  Write installation = EntriesFrom(101, 2, 3);
+  installation.truncate_from = LogIndex(6);
+  installation.remove = {{Term(2), LogIndex(100)}, removal.remove->voters};
+  Append({installation});
+  Open();
+  EXPECT_EQ(state_.entries.size(), 2u);
+  Tamper([](rocksdb::DB& db) {
+    std::string value;
+    EXPECT_TRUE(db.Get({}, codec::EntryKey(LogIndex(5)), &value).IsNotFound());
+    ASSERT_TRUE(db.Delete({}, codec::EntryKey(LogIndex(101))).ok());
+  });
+  ExpectRefused(v1::STORAGE_ERROR, "entry 101");
+}
+
 }  // namespace
 }  // namespace conclave::raft

@@ -68,7 +68,7 @@ class CliTest(unittest.TestCase):
         quorum = self.cluster.quorum()
         self.assertEqual(set(quorum), {"cluster_id", "leader_id", "term", "commit_index", "voters",
                                        "observers"})
-        self.assertEqual(quorum["cluster_id"], self.cluster.quorum_id)
+        self.assertEqual(quorum["cluster_id"], self.cluster.cluster_id)
         self.assertEqual([v["node_id"] for v in quorum["voters"]], [1, 2, 3])
         self.assertEqual(set(quorum["voters"][0]), {
             "node_id", "directory_id", "endpoint", "last_index", "last_contact_ms"})
@@ -184,17 +184,17 @@ class CliTest(unittest.TestCase):
         self.assertEqual(len(lines[1]["voters"]), 3)
         image = json.loads(self.cluster.must("dump", "metadata", "--data-dir", data))["image"]
         self.assertIn("dumped", [t["name"] for t in image["topics"]])
-        self.assertEqual(image["cluster_id"], self.cluster.quorum_id)
+        self.assertEqual(image["cluster_id"], self.cluster.cluster_id)
 
     def test_storage_info_and_refusals(self):
         data = self.cluster.node("broker-2")["data_dir"]
         info = self.cluster.json("storage", "info", "--data-dir", data)
         self.assertEqual((info["role"], info["node_id"], info["cluster_id"]),
-                         ("broker", 2, self.cluster.quorum_id))
+                         ("broker", 2, self.cluster.cluster_id))
         self.assertIn("is not formatted",
                       self.refused("storage", "info", "--data-dir", "/nonexistent"))
         again = self.refused("storage", "format", "--role", "broker", "--node-id", 2, "--data-dir",
-                             data, "--cluster-id", self.cluster.quorum_id)
+                             data, "--cluster-id", self.cluster.cluster_id)
         self.assertIn("formatted already", again)
 
     def test_cluster_commands_explain_their_errors(self):

@@ -51,7 +51,7 @@ class Cluster:
         self.description = self.json("cluster", "start", "--dir", self.dir,
                                      "--controllers", controllers, "--brokers", brokers)
         self.bootstrap = self.description["bootstrap"]
-        self.quorum_id = self.description["cluster_id"]
+        self.cluster_id = self.description["cluster_id"]
 
     def close(self):
         run(CONCLAVE, "cluster", "kill", "--all", "--dir", self.dir)

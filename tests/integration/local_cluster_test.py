@@ -163,7 +163,7 @@ class DirectoryTest(unittest.TestCase):
     def make_old(self, directory):
         """Rewrites the files of a stopped cluster in the format of earlier versions."""
         nodes = json.loads(self.on(directory, "status", "--output", "json").stdout)["nodes"]
-        state = {"version": 1, "cluster_id": self.cluster.quorum_id, "nodes": []}
+        state = {"version": 1, "cluster_id": self.cluster.cluster_id, "nodes": []}
         for node in nodes:
             folder = os.path.join(directory, node["name"])
             config = os.path.join(folder, "conclave.toml")

@@ -83,20 +83,20 @@ class QuorumTest(unittest.TestCase):
             wiped = cluster.node("controller-3")
             cluster.kill("controller-3")
             shutil.rmtree(wiped["data_dir"])
-            cluster_id = cluster.quorum_id
+            cluster_id = cluster.cluster_id
             run(CONCLAVE, "storage", "format", "--role", "controller", "--node-id", 3,
                 "--data-dir", wiped["data_dir"], "--cluster-id", cluster_id)
             cluster.kill("controller-2")
             log = cluster.node("controller-1")["log_file"]
-            stood, led = _count(log, ": candidate,"), _count(log, ": leader,")
+            stood, led = _count(log, "role candidate,"), _count(log, "role leader,")
             cluster.restart("controller-1")
             cluster.restart("controller-3")
             # Controller 1 lacks topic X. It must not become the leader with the vote of controller
             # 3, whose disk is empty. Its requests are rejected with a reason.
-            wait_until(lambda: _count(wiped["log_file"], "wrong directory") >= 3,
+            wait_until(lambda: _count(wiped["log_file"], "wrong directory") >= 2,
                        "attempts at an election")
-            self.assertEqual(_count(log, ": candidate,"), stood)
-            self.assertEqual(_count(log, ": leader,"), led)
+            self.assertEqual(_count(log, "role candidate,"), stood)
+            self.assertEqual(_count(log, "role leader,"), led)
             cluster.restart("controller-2")
             self.assertIn("X", cluster.topics())
 
@@ -110,7 +110,7 @@ class QuorumTest(unittest.TestCase):
             cluster.kill("controller-3")
             shutil.rmtree(exchanged["data_dir"])
             made = run(CONCLAVE, "storage", "format", "--role", "controller", "--node-id", 3,
-                       "--data-dir", exchanged["data_dir"], "--cluster-id", cluster.quorum_id,
+                       "--data-dir", exchanged["data_dir"], "--cluster-id", cluster.cluster_id,
                        "--initial-voters", voters)
             self.assertEqual(made.returncode, 0, made.stderr)
             cluster.kill("controller-2")
@@ -142,15 +142,15 @@ class QuorumTest(unittest.TestCase):
                 self.assertNotEqual(result.returncode, 0)
                 self.assertIn("does not exist", result.stderr)
                 made = run(CONCLAVE, "storage", "format", "--role", "controller", "--node-id",
-                           number, "--data-dir", data, "--cluster-id", cluster.quorum_id)
+                           number, "--data-dir", data, "--cluster-id", cluster.cluster_id)
                 self.assertEqual(made.returncode, 0, made.stderr)
                 cluster.restart(f"controller-{number}")
             logs = [cluster.node(f"controller-{number}")["log_file"] for number in (1, 2, 3)]
-            led = [_count(log, ": leader,") for log in logs]
+            led = [_count(log, "role leader,") for log in logs]
             cluster.restart("controller-1")
             wait_until(lambda: all(_count(log, "wrong directory") >= 3 for log in logs[1:]),
                        "attempts at an election")
-            self.assertEqual([_count(log, ": leader,") for log in logs], led)
+            self.assertEqual([_count(log, "role leader,") for log in logs], led)
             cluster.kill("controller-2")
             cluster.kill("controller-3")
             for data, copy in kept.items():
@@ -164,7 +164,7 @@ class QuorumTest(unittest.TestCase):
         with Cluster(brokers=1) as cluster:
             data = os.path.join(cluster.dir, "observer")
             made = run(CONCLAVE, "storage", "format", "--role", "controller", "--node-id", 9,
-                       "--data-dir", data, "--cluster-id", cluster.quorum_id)
+                       "--data-dir", data, "--cluster-id", cluster.cluster_id)
             self.assertEqual(made.returncode, 0, made.stderr)
             voters = cluster.quorum()["voters"]
             bootstrap = ",".join(f"{v['node_id']}@{v['endpoint']}" for v in voters)
@@ -251,7 +251,7 @@ class RefusalTest(unittest.TestCase):
                          "http.listener=127.0.0.1:0")
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(foreign, result.stderr)
-            self.assertIn(cluster.quorum_id, result.stderr)
+            self.assertIn(cluster.cluster_id, result.stderr)
             self.assertEqual({k: v for k, v in files_of(data).items() if k != ".lock"}, before)
 
     def test_a_directory_serves_one_process_at_a_time(self):

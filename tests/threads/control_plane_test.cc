@@ -20,6 +20,7 @@
 #include "client/producer/producer.h"
 #include "common/clock/system_clock.h"
 #include "common/executor/thread_executor.h"
+#include "common/fs/posix_file_system.h"
 #include "common/fs/sim_file_system.h"
 #include "common/transport/memory_transport.h"
 #include "controller/server/controller_node.h"
@@ -50,7 +51,8 @@ class Controller {
         network_(network),
         transport_(network.Join(name_)),
         executor_(clock, {.name = "controller"}),
-        storage_executor_(clock, {.name = "storage"}) {
+        storage_executor_(clock, {.name = "storage"}),
+        snapshot_executor_(clock, {.name = "snapshots"}) {
     ControllerConfig config;
     config.node_id = NodeId(id);
     config.listener = *ParseEndpoint(ControllerEndpoint(id));
@@ -59,6 +61,9 @@ class Controller {
     config.election_timeout_max = Duration::Milliseconds(1000);
     config.broker_session_timeout = Duration::Seconds(6);
     config.broker_session_grace = Duration::Milliseconds(200);
+    config.data_dir = directory;
+    config.snapshot_bytes = 500;
+    config.retained_entries = 0;
     auto log = raft::RocksDbLogStorage::Open(directory);
     CHECK(log.ok()) << log.status();
     auto state = (*log)->Load();
@@ -68,8 +73,8 @@ class Controller {
         {NodeRole::kController, id, kCluster,
          DirectoryId::FromRandom(2, static_cast<uint64_t>(id))},
         *std::move(state), *std::move(log),
-        {*transport_, executor_, storage_executor_, Random(static_cast<uint64_t>(id)),
-         [](const absl::Status& why) { LOG(FATAL) << why; }});
+        {*transport_, executor_, storage_executor_, snapshot_executor_, fs_,
+         Random(static_cast<uint64_t>(id)), [](const absl::Status& why) { LOG(FATAL) << why; }});
     CHECK(node.ok()) << node.status();
     node_ = *std::move(node);
     MethodTable methods;
@@ -85,6 +90,7 @@ class Controller {
   void Kill() {
     executor_.Stop();
     storage_executor_.Stop();
+    snapshot_executor_.Stop();
     network_.Kill(name_);
     server_.reset();
     node_.reset();
@@ -102,6 +108,8 @@ class Controller {
   const std::unique_ptr<Transport> transport_;
   ThreadExecutor executor_;
   ThreadExecutor storage_executor_;
+  ThreadExecutor snapshot_executor_;
+  PosixFileSystem fs_;
   std::unique_ptr<controller::ControllerNode> node_;
   std::unique_ptr<Server> server_;
 };

@@ -10,8 +10,10 @@
 
 #include "client/admin/admin_client.h"
 #include "common/error/error.h"
+#include "common/snapshot/snapshot_directory.h"
 #include "conclave/v1/admin.pb.h"
 #include "tests/simulation/cluster/scenario.h"
+#include "tests/simulation/controllers/quorum_workload.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -33,6 +35,15 @@ class QuorumScenario : public Scenario {
     cluster_.executor().PostAfter(pause, [this, pause] { KeepSending(pause); });
   }
 
+  // Loses all controllers, recovers the quorum from `source`, and begins to add two new voters.
+  void RecoverFrom(const MetadataImage& source) {
+    for (int node = 0; node < ControlPlane::kControllers; ++node) plane().Crash(node);
+    plane().RecoverQuorum(0, source);
+    plane().Start(0);
+    operator_.Replace(1, [this] { operator_.Replace(2, [] {}); });
+  }
+
+  control_sim::QuorumWorkload operator_{plane(), Random(1)};
   bool sending_ = true;
   int sent_ = 0;
   int last_leader_ = kFirstBroker;
@@ -148,6 +159,55 @@ TEST_P(QuorumScenario, R43AClockThatJumpsBackAnHourDelaysNoTimeout) {
             (kElectionTimeout * 10 + kSession * 3).milliseconds());
   plane().Resume(leader);
   ExpectWholeAndNothingLost();
+}
+
+TEST_P(QuorumScenario, RunningBrokersContinueAfterARecovery) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  KeepSending(Duration::Milliseconds(20));
+  cluster_.RunFor(Duration::Seconds(3));
+  RecoverFrom(plane().ImageOf(kFirstBroker));
+  cluster_.RunFor(Duration::Seconds(10));
+  sending_ = false;
+  ExpectWholeAndNothingLost();
+  EXPECT_GT(cluster_.StateOf("t", 0)->leader_epoch, LeaderEpoch(kRecoveryEpochStep));
+  EXPECT_EQ(cluster_.StateOf("t", 0)->note, "");
+}
+
+// In the old metadata, a broker leads that has missed acknowledged records since.
+TEST_P(QuorumScenario, ARecoveryFromOldMetadataLosesNoRecord) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  const int outdated = cluster_.LeaderOf("t", 0);
+  SendAndWait(outdated, "before");
+  const MetadataImage old = plane().ImageOf(outdated);
+  plane().Crash(outdated);
+  cluster_.RunFor(kSession * 2);
+  SendAndWait(cluster_.LeaderOf("t", 0), "missed");
+  ASSERT_EQ(acknowledged_.size(), 2u);
+
+  RecoverFrom(old);
+  plane().Start(outdated);
+  cluster_.RunFor(Duration::Seconds(20));
+  EXPECT_TRUE(plane().IsServing(outdated));
+  EXPECT_EQ(cluster_.StateOf("t", 0)->leader, kNoBroker);
+  for (const int broker : Others(outdated)) {
+    EXPECT_NE(plane().BrokerAt(broker).WhyNotReady(false).find("accept-history"),
+              std::string::npos);
+    plane().Kill(broker);
+    ASSERT_TRUE(SnapshotDirectory(plane().DiskOf(broker), "data").MoveInto("old").ok());
+    plane().Start(broker);
+  }
+  ExpectWholeAndNothingLost();
+}
+
+// R9: a controller cannot write snapshots, so it must keep its log.
+TEST_P(QuorumScenario, R9AFullDiskKeepsTheLog) {
+  plane().DiskOf(0).SetCapacity(100);
+  for (int i = 0; i < 30; ++i) ASSERT_EQ(cluster_.CreateTopic("t" + std::to_string(i), 1, 3), "");
+  EXPECT_GT(plane().RaftOf(1).log().first_index(), LogIndex(1));
+  EXPECT_EQ(plane().RaftOf(0).log().first_index(), LogIndex(1));
+  plane().DiskOf(0).SetCapacity(1 << 20);
+  EXPECT_TRUE(
+      cluster_.RunUntil(kTimeout, [&] { return plane().RaftOf(0).snapshot_index() > LogIndex(); }));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, QuorumScenario, testing::Range(1, 9));

@@ -22,6 +22,7 @@
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
 #include "tests/simulation/cluster/swarm.h"
+#include "tests/simulation/controllers/quorum_workload.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -64,10 +65,13 @@ class Run : private control_sim::ControlPlane::Observer {
       Nemesis nemesis(cluster_, random_.Fork("nemesis"), result_.coverage, kTopic, clients_,
                       group_.get(), swarm_.acknowledges_unsynced);
       nemesis.Begin();
+      control_sim::QuorumWorkload quorum(cluster_.plane(), random_.Fork("quorum"));
+      if (swarm_.changes_quorum) quorum.Start();
       cluster_.RunFor(swarm_.faults_for);
       nemesis.End();
       if (moves_) moves_->Stop();
       if (changelog_moves_) changelog_moves_->Stop();
+      if (swarm_.changes_quorum) Finish(quorum);
       if (cluster_.violation().empty()) Recover();
     }
     Report();
@@ -250,6 +254,15 @@ class Run : private control_sim::ControlPlane::Observer {
     CheckFinal();
   }
 
+  void Finish(control_sim::QuorumWorkload& quorum) {
+    quorum.Stop();
+    Await(kWholeWithin, "a change of the voters is not complete", [&] { return quorum.idle(); });
+    result_.coverage.Count("voters replaced", quorum.counters().replacements);
+    result_.coverage.Count("addresses of controllers changed", quorum.counters().moves);
+    result_.coverage.Count("transfers of the quorum's leadership", quorum.counters().transfers);
+    result_.coverage.Count("snapshots damaged", quorum.counters().damages);
+  }
+
   void CheckFinal() {
     if (group_ != nullptr) group_->RecordEnd();
     recorder_.RecordEnd(kTopic, swarm_.partitions);
@@ -274,6 +287,7 @@ class Run : private control_sim::ControlPlane::Observer {
     result_.simulated = cluster_.scheduler().now() - SimScheduler().now();
     result_.trace_hash = cluster_.scheduler().trace_hash();
     Coverage& coverage = result_.coverage;
+    coverage.Count("snapshots installed", cluster_.plane().snapshots_installed());
     for (const auto& producer : producers_) {
       coverage.Count("sent", producer->counters().sent);
       coverage.Count("acknowledged", producer->counters().acknowledged);

@@ -95,6 +95,10 @@ Swarm Swarm::Draw(Random random) {
   if (random.Fork("journal").Chance(0.3)) swarm.cluster.journal_file_bytes = 0;
   Random compaction = random.Fork("compaction");
   if (compaction.Chance(0.35)) DrawCompaction(compaction, swarm);
+  Random quorum = random.Fork("quorum");
+  swarm.changes_quorum = quorum.Chance(0.3);
+  swarm.cluster.snapshot_bytes = 200 + quorum.Below(quorum.Chance(0.7) ? 1'000 : 20'000);
+  swarm.cluster.retained_entries = quorum.Below(10);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -103,7 +107,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   producers = 1;
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
-  offsets = admin = false;
+  offsets = admin = changes_quorum = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

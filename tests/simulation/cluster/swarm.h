@@ -35,6 +35,8 @@ struct Swarm {
   // Whether the topic has flush.policy=replicated. Fewer nodes than the minimum ISR then lose power
   // at once, and the policy changes from time to time.
   bool acknowledges_unsynced = false;
+  // Whether an operator replaces and moves controllers; see QuorumWorkload.
+  bool changes_quorum = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

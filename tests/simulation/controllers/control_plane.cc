@@ -5,7 +5,10 @@
 #include <utility>
 
 #include "common/error/error.h"
+#include "common/snapshot/snapshot_directory.h"
+#include "controller/core/recovered_metadata.h"
 #include "raft/core/voter_set.h"
+#include "raft/storage/snapshot_codec.h"
 
 namespace conclave::control_sim {
 namespace {
@@ -42,6 +45,9 @@ ControllerConfig ConfigOfController(int node, const ControlPlane::Options& optio
   config.broker_session_timeout = Duration::Seconds(6);
   config.broker_session_grace = Duration::Milliseconds(200);
   config.leader_balance_interval = options.leader_balance_interval;
+  config.data_dir = kDataDir;
+  config.snapshot_bytes = options.snapshot_bytes;
+  config.retained_entries = options.retained_entries;
   return config;
 }
 
@@ -87,15 +93,12 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
     host(node).clock = std::make_unique<SimClock>(scheduler_);
     if (node < kControllers) {
       host(node).disk = std::make_unique<SimRaftDisk>(raft::FormatInitialVoters(Voters()));
-    } else {
-      SimFileSystem::Options disk;
-      disk.zero_tails = options.zero_tails;
-      disk.clock = host(node).clock.get();
-      host(node).fs = std::make_unique<SimFileSystem>(disk);
-      CHECK(CreateDirectories(*host(node).fs, kDataDir).ok());
     }
-    Start(node);
+    host(node).endpoint = EndpointOf(node);
+    host(node).directory = DirectoryOf(node);
+    NewFileSystem(node);
   }
+  for (int node = 0; node < nodes(); ++node) Start(node);
   admin_transport_ = network_->Join("admin");
   AdminClient::Options admin_options;
   for (int node = nodes(); node-- > 0;) {
@@ -190,19 +193,30 @@ std::unique_ptr<SimExecutor> ControlPlane::SlowDisk(int node) {
 void ControlPlane::StartController(int node) {
   Host& h = host(node);
   h.storage_executor = SlowDisk(node);
+  h.background_executor = SlowDisk(node);
+  ControllerConfig config = ConfigOfController(node, options_);
+  // The other controllers keep running with the addresses that they had at their own start.
+  for (int other = 0; other < kControllers; ++other)
+    config.bootstrap.push_back({NodeId(other), host(other).endpoint});
+  Identity identity = IdentityOf(node);
+  identity.directory_id = h.directory;
   auto made = controller::ControllerNode::Create(
-      ConfigOfController(node, options_), IdentityOf(node), h.disk->state(), h.disk->NewStorage(),
+      config, identity, h.disk->state(), h.disk->NewStorage(),
       {.transport = *h.transport,
        .executor = *h.executor,
        .storage_executor = *h.storage_executor,
+       .snapshot_executor = *h.background_executor,
+       .fs = *h.fs,
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
        .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); }});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.controller = *std::move(made);
+  if (RaftOf(node).lacks_snapshot() && !h.has_damaged_snapshots)
+    Break(NameOf(node) + " has removed entries that no durable snapshot covers");
   MethodTable methods;
   h.controller->AddMethods(methods);
-  h.server = *h.transport->Listen(ToString(EndpointOf(node)), methods.ServerMethods());
-  h.executor->Post([raw = h.controller.get(), node] { raw->Start(ToString(EndpointOf(node))); });
+  h.server = *h.transport->Listen(ToString(h.endpoint), methods.ServerMethods());
+  h.executor->Post([raw = h.controller.get(), at = h.endpoint] { raw->Start(ToString(at)); });
 }
 
 void ControlPlane::StartBroker(int node) {
@@ -257,7 +271,7 @@ void ControlPlane::Failed(int node, const absl::Status& why) {
   WriteTrace(NameOf(node) + " ends: " + Describe(why));
   // Ends the process in a later event, because its own task may be running. The machine may lose
   // power too. Otherwise the next process may still read data that the kernel could not write.
-  const bool power = host(node).fs == nullptr || disk_random_.Chance(0.5);
+  const bool power = disk_random_.Chance(0.5);
   scheduler_.After(Duration(), [this, node, power, life = host(node).starts] {
     if (!IsUp(node) || host(node).starts != life) return;
     power ? Crash(node) : Kill(node);
@@ -276,13 +290,13 @@ std::vector<std::unique_ptr<SimExecutor>*> ControlPlane::ExecutorsOf(Host& h) {
 void ControlPlane::Crash(int node) {
   WriteTrace("crash " + NameOf(node));
   End(node);
-  if (host(node).fs != nullptr) host(node).fs->Crash(disk_random_);
+  host(node).fs->Crash(disk_random_);
 }
 
 void ControlPlane::Kill(int node) {
   WriteTrace("kill " + NameOf(node));
   End(node);
-  if (host(node).fs != nullptr) host(node).fs->KillProcess();
+  host(node).fs->KillProcess();
 }
 
 void ControlPlane::End(int node) {
@@ -292,6 +306,8 @@ void ControlPlane::End(int node) {
   if (h.storage_executor != nullptr && disk_random_.Chance(0.5)) h.storage_executor->RunNext();
   for (std::unique_ptr<SimExecutor>* executor : ExecutorsOf(h)) (*executor)->Stop();
   h.server.reset();
+  if (h.controller != nullptr)
+    snapshots_of_ended_processes_ += RaftOf(node).counters().snapshots_installed;
   h.controller.reset();
   h.broker.reset();
   h.transport.reset();
@@ -346,6 +362,62 @@ void ControlPlane::FailDisk(int controller, bool written) {
   host(controller).disk->FailNext(written);
 }
 
+void ControlPlane::NewFileSystem(int node) {
+  SimFileSystem::Options disk;
+  disk.zero_tails = options.zero_tails;
+  disk.clock = host(node).clock.get();
+  host(node).fs = std::make_unique<SimFileSystem>(disk);
+  CHECK(CreateDirectories(*host(node).fs, kDataDir).ok());
+}
+
+void ControlPlane::MoveController(int node) {
+  ++host(node).endpoint.port;
+  WriteTrace(NameOf(node) + " moves to " + ToString(host(node).endpoint));
+}
+
+void ControlPlane::WipeController(int node) {
+  WriteTrace("wipe " + NameOf(node));
+  Host& h = host(node);
+  h.directory = DirectoryId::FromRandom(static_cast<uint64_t>(node + 1), 3 + h.starts);
+  h.disk = std::make_unique<SimRaftDisk>(raft::RecoveredState());
+  h.has_damaged_snapshots = false;
+  NewFileSystem(node);
+}
+
+void ControlPlane::DamageSnapshots(int node, bool all) {
+  WriteTrace("damage snapshots of " + NameOf(node));
+  host(node).has_damaged_snapshots = true;
+  const std::string folder = JoinPath(kDataDir, kSnapshotDirectoryName);
+  const auto files = DiskOf(node).List(folder).value_or(std::vector<DirectoryEntry>());
+  for (auto file = files.rbegin(); file != files.rend(); ++file) {
+    if (!file->name.ends_with(".snapshot")) continue;
+    DiskOf(node).FlipBits(JoinPath(folder, file->name), disk_random_.Below(file->size));
+    if (!all) return;
+  }
+}
+
+void ControlPlane::RecoverQuorum(int node, const MetadataImage& source) {
+  WipeController(node);
+  const MetadataPosition position{newest_.index + 1'000'000, newest_.term + 100};
+  const auto contents =
+      controller::RecoverMetadata(source, QuorumId::FromRandom(position.index.value(), 4), position,
+                                  host(node).clock->WallNow());
+  const auto voters =
+      raft::VoterSet::Of({{{NodeId(node), DirectoryIdOf(node)}, ""}}, /*changed=*/true);
+  const raft::Snapshot snapshot{
+      {{position.term, position.index}, *voters},
+      std::make_shared<const std::string>(contents->ToSnapshot().SerializeAsString())};
+  CHECK(SnapshotDirectory(DiskOf(node), kDataDir).Save(raft::ToFile(snapshot)).ok());
+}
+
+uint64_t ControlPlane::snapshots_installed() const {
+  uint64_t count = snapshots_of_ended_processes_;
+  for (int node = 0; node < kControllers; ++node) {
+    if (host(node).controller != nullptr) count += RaftOf(node).counters().snapshots_installed;
+  }
+  return count;
+}
+
 void ControlPlane::StepWallClock(int node, Duration step) {
   has_stepped_clocks_ = true;
   host(node).clock->StepWall(step);
@@ -372,6 +444,13 @@ std::string ControlPlane::WhyNotWhole() const {
   }
   const int active = Active();
   if (active < 0) return "no single controller is active";
+  for (int node = 0; node < kControllers; ++node) {
+    const raft::VoterSet::Member member{{NodeId(node), DirectoryIdOf(node)},
+                                        ToString(host(node).endpoint)};
+    const auto* voter = RaftOf(active).log().voters().Find(NodeId(node));
+    if (voter == nullptr || *voter != member)
+      return "the voters lack the directory or the address of " + NameOf(node);
+  }
   const MetadataImage& image = ImageOf(active);
   for (int node = 0; node < nodes(); ++node) {
     if (node >= kControllers) {

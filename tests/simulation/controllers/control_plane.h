@@ -64,6 +64,10 @@ class ControlPlane {
     uint64_t free_bytes_min = 0;
     // This broker advertises an address at which nobody listens. -1: no broker does.
     int broker_with_wrong_address = -1;
+    // Controllers write a snapshot after this many bytes of entries, and keep this many entries
+    // before it. The defaults are small, so that controllers and brokers often need snapshots.
+    uint64_t snapshot_bytes = 2000;
+    uint64_t retained_entries = 5;
     // The output for a readable trace, or null. Must outlive this object.
     std::ostream* text = nullptr;
   };
@@ -83,6 +87,7 @@ class ControlPlane {
   SimScheduler& scheduler() { return scheduler_; }
   SimWire& wire() { return *wire_; }
   AdminWorkload& admin() { return *admin_; }
+  AdminClient& admin_client() { return *admin_client_; }
 
   // Runs for this time, or until the first violation.
   void RunFor(Duration duration);
@@ -93,6 +98,7 @@ class ControlPlane {
 
   // --- Faults. Call these functions from events of the scheduler, not from the code of a node.
   static std::string NameOf(int node);
+  // Returns the first address of a node. MoveController() does not change it.
   static std::string EndpointTextOf(int node);
   static ClusterId cluster_id();
   void Start(int node);
@@ -109,6 +115,14 @@ class ControlPlane {
   void Resume(int node);
   void BreakStreams(int a, int b) { network_->BreakStreams(NameOf(a), NameOf(b)); }
   void FailDisk(int controller, bool written);
+  // The following functions need a controller that is down. MoveController() gives it another
+  // address, and WipeController() an empty disk with a new directory id.
+  void MoveController(int node);
+  void WipeController(int node);
+  // Changes a byte in the newest snapshot, or in all of them.
+  void DamageSnapshots(int node, bool all);
+  // Makes the controller the only voter of a new quorum with this metadata.
+  void RecoverQuorum(int node, const MetadataImage& source);
   // Makes every sync that the node starts within `duration` end only after that time.
   void HangDisk(int node, Duration duration);
   void StepWallClock(int node, Duration step);
@@ -126,8 +140,11 @@ class ControlPlane {
   const MetadataImage& ImageOf(int node) const;
   // The broker must be up.
   broker::BrokerNode& BrokerAt(int node) { return *host(node).broker; }
+  // The controller must be up.
+  const raft::RaftCore& RaftOf(int node) const { return host(node).controller->raft_node().core(); }
+  DirectoryId DirectoryIdOf(int node) const { return host(node).directory; }
   MemoryNetwork& network() { return *network_; }
-  // `node` must be a broker.
+  // A controller's disk has only its snapshots.
   SimFileSystem& DiskOf(int node) { return *host(node).fs; }
   // Sets the function that is called for each changed replica of any broker, also for brokers that
   // start later.
@@ -149,6 +166,8 @@ class ControlPlane {
   void CheckAll();
   uint64_t commits_seen() const { return commits_seen_; }
   uint64_t activations() const { return activations_; }
+  // Counts the snapshots that controllers have got from their leaders.
+  uint64_t snapshots_installed() const;
 
  private:
   struct Host {
@@ -156,8 +175,7 @@ class ControlPlane {
     std::unique_ptr<SimExecutor> executor;
     // Writes the Raft log of a controller, or syncs the logs of a broker.
     std::unique_ptr<SimExecutor> storage_executor;
-    // Only for brokers.
-    std::unique_ptr<SimExecutor> partitions_executor;
+    std::unique_ptr<SimExecutor> partitions_executor;  // only for brokers
     std::unique_ptr<SimExecutor> background_executor;
     std::unique_ptr<SimFileSystem> fs;
     std::unique_ptr<broker::ExecutorSyncs> syncs;
@@ -166,6 +184,9 @@ class ControlPlane {
     std::unique_ptr<broker::BrokerNode> broker;
     std::unique_ptr<Server> server;
     std::unique_ptr<SimRaftDisk> disk;
+    Endpoint endpoint;
+    DirectoryId directory;
+    bool has_damaged_snapshots = false;
     MonotonicTime disk_hangs_until;
     uint64_t starts = 0;
     bool serving = false;
@@ -176,6 +197,7 @@ class ControlPlane {
     MetadataPosition seen;
   };
 
+  void NewFileSystem(int node);
   void End(int node);
   void StartController(int node);
   void StartBroker(int node);
@@ -213,6 +235,7 @@ class ControlPlane {
   MetadataPosition newest_;
   uint64_t commits_seen_ = 0;
   uint64_t activations_ = 0;
+  uint64_t snapshots_of_ended_processes_ = 0;
 };
 
 }  // namespace conclave::control_sim

@@ -13,6 +13,7 @@
 #include "common/config/controller_config.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/fs/sim_file_system.h"
 #include "common/identity/identity.h"
 #include "common/random/random.h"
 #include "common/rpc/admin_methods.h"
@@ -50,6 +51,7 @@ class ForeignController {
     ControllerConfig config;
     config.node_id = NodeId(node);
     config.listener = *ParseEndpoint(endpoint);
+    config.data_dir = "data";
     config.heartbeat_interval = Duration::Milliseconds(200);
     config.election_timeout_min = Duration::Milliseconds(500);
     config.election_timeout_max = kElectionTimeout;
@@ -61,6 +63,8 @@ class ForeignController {
         {.transport = *transport_,
          .executor = executor_,
          .storage_executor = storage_executor_,
+         .snapshot_executor = storage_executor_,
+         .fs = fs_,
          .random = Random(seed),
          .on_fatal = [](const absl::Status& why) { ADD_FAILURE() << why; }});
     MethodTable methods;
@@ -89,6 +93,7 @@ class ForeignController {
   SimExecutor executor_;
   SimExecutor storage_executor_;
   std::unique_ptr<Transport> transport_;
+  SimFileSystem fs_;
   std::unique_ptr<SimRaftDisk> disk_;
   std::unique_ptr<controller::ControllerNode> node_;
   std::unique_ptr<Server> server_;

@@ -51,16 +51,8 @@ void SimRaftDisk::Apply(const raft::Write& write) {
         write.hard_state->vote != before.vote) {
       violation_ = "a vote on disk changed within its term";
     }
-    state_.hard_state = *write.hard_state;
   }
-  if (write.truncate_from) {
-    CHECK_LE(write.truncate_from->value(), state_.entries.size() + 1);
-    state_.entries.resize(write.truncate_from->value() - 1);
-  }
-  for (const raft::Entry& entry : write.entries) {
-    CHECK_EQ(entry.index.value(), state_.entries.size() + 1);
-    state_.entries.push_back(entry);
-  }
+  state_.Apply(write);
 }
 
 }  // namespace conclave::control_sim

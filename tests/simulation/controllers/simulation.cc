@@ -9,6 +9,7 @@
 #include "common/random/random.h"
 #include "tests/simulation/controllers/control_plane.h"
 #include "tests/simulation/controllers/fault_schedule.h"
+#include "tests/simulation/controllers/quorum_workload.h"
 
 namespace conclave::control_sim {
 namespace {
@@ -194,12 +195,13 @@ DiskSpeed DrawDisks(Random& random) {
   return disks;
 }
 
-void RecoverWhole(ControlPlane& plane) {
+void RecoverWhole(ControlPlane& plane, const QuorumWorkload& quorum) {
   const MonotonicTime until = plane.scheduler().now() + kWholeWithin;
   MonotonicTime whole_since = MonotonicTime::Never();
   while (plane.violation().empty()) {
     const MonotonicTime now = plane.scheduler().now();
-    const std::string why = plane.admin().idle() ? plane.WhyNotWhole() : "requests are open";
+    const std::string why =
+        plane.admin().idle() && quorum.idle() ? plane.WhyNotWhole() : "requests are open";
     if (!why.empty()) {
       whole_since = MonotonicTime::Never();
     } else if (whole_since == MonotonicTime::Never()) {
@@ -249,6 +251,8 @@ RunResult RunSeed(const RunOptions& options) {
   plane.admin().Start(admin_pause);
   plane.RunFor(Duration::Seconds(4));
   nemesis.Begin();
+  QuorumWorkload quorum(plane, random.Fork("quorum"));
+  if (draws.Chance(0.6)) quorum.Start();
   plane.RunFor(kFaultsFor);
   if (plane.violation().empty()) {
     plane.WriteTrace("end of the faults");
@@ -257,8 +261,9 @@ RunResult RunSeed(const RunOptions& options) {
     calm.slow = 0;
     plane.wire().SetOptions(calm);
     plane.admin().Stop();
+    quorum.Stop();
     nemesis.End();
-    RecoverWhole(plane);
+    RecoverWhole(plane, quorum);
   }
   if (!plane.violation().empty()) {
     std::ostringstream text;
@@ -274,6 +279,9 @@ RunResult RunSeed(const RunOptions& options) {
   counters.topics_grown = plane.admin().counters().grown;
   counters.lists = plane.admin().counters().listed;
   counters.requests_failed = plane.admin().counters().failed;
+  counters.snapshots_installed = plane.snapshots_installed();
+  counters.replaced_voters = quorum.counters().replacements;
+  counters.changed_addresses = quorum.counters().moves;
   result.trace_hash = plane.scheduler().trace_hash();
   return result;
 }
@@ -298,6 +306,9 @@ RunCounters& RunCounters::operator+=(const RunCounters& other) {
   pauses += other.pauses;
   disk_errors += other.disk_errors;
   clock_steps += other.clock_steps;
+  snapshots_installed += other.snapshots_installed;
+  replaced_voters += other.replaced_voters;
+  changed_addresses += other.changed_addresses;
   return *this;
 }
 
@@ -310,7 +321,9 @@ std::string RunCounters::ToString() const {
        << broker_stops << " broker stops, " << power_cuts << " power cuts, " << partitions
        << " partitions, " << one_way_cuts << " one-way cuts, " << leader_cuts
        << " brief cuts of leaders, " << stream_breaks << " broken streams, " << pauses
-       << " pauses, " << disk_errors << " disk errors, " << clock_steps << " clock steps";
+       << " pauses, " << disk_errors << " disk errors, " << clock_steps << " clock steps; "
+       << snapshots_installed << " snapshots installed, " << replaced_voters << " voters replaced, "
+       << changed_addresses << " addresses changed";
   return text.str();
 }
 

@@ -34,6 +34,9 @@ struct RunCounters {
   uint64_t pauses = 0;
   uint64_t disk_errors = 0;
   uint64_t clock_steps = 0;
+  uint64_t changed_addresses = 0;
+  uint64_t replaced_voters = 0;
+  uint64_t snapshots_installed = 0;
 
   RunCounters& operator+=(const RunCounters& other);
   std::string ToString() const;

@@ -38,6 +38,9 @@ TEST_P(ControlPlaneSimulation, KeepsItsInvariantsAndRecovers) {
   EXPECT_GE(total.partitions, 30u);
   EXPECT_GE(total.one_way_cuts, 20u);
   EXPECT_GE(total.pauses, 10u);
+  EXPECT_GE(total.snapshots_installed, 5u);
+  EXPECT_GE(total.replaced_voters, 5u);
+  EXPECT_GE(total.changed_addresses, 1u);
   EXPECT_GE(total.disk_errors, 1u);
 }
 

@@ -1,0 +1,58 @@
+#include "common/metadata/contents.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "common/error/error.h"
+#include "common/metadata/image.h"
+#include "common/metadata/testing.h"
+
+namespace conclave {
+namespace {
+
+using metadata_testing::BatchOf;
+using metadata_testing::TopicNumber;
+
+TEST(MetadataContentsTest, AnUpdateCopiesOnlyTheTopicsThatItChanges) {
+  MetadataImage image;
+  ASSERT_TRUE(image
+                  .Apply({LogIndex(1), Term(1)}, BatchOf()
+                                                     .Topic(TopicNumber(1), "a")
+                                                     .Topic(TopicNumber(2), "b")
+                                                     .Topic(TopicNumber(3), "c")
+                                                     .batch())
+                  .ok());
+  const MetadataContents shared = image.contents();
+  const std::string before = shared.ToSnapshot().SerializeAsString();
+  EXPECT_EQ(&*shared.topics, &image.topics());
+
+  ASSERT_TRUE(
+      image
+          .Apply(
+              {LogIndex(2), Term(1)},
+              BatchOf().TopicConfig(TopicNumber(1), "k", "v").RemoveTopic(TopicNumber(3)).batch())
+          .ok());
+  const Topic* changed = image.FindTopic(TopicNumber(1));
+  EXPECT_NE(&*shared.topics->at(TopicNumber(1)), changed);
+  EXPECT_EQ(&*shared.topics->at(TopicNumber(2)), image.FindTopic(TopicNumber(2)));
+  EXPECT_EQ(shared.ToSnapshot().SerializeAsString(), before);
+
+  ASSERT_TRUE(
+      image.Apply({LogIndex(3), Term(1)}, BatchOf().TopicConfig(TopicNumber(1), "k", "w").batch())
+          .ok());
+  EXPECT_EQ(image.FindTopic(TopicNumber(1)), changed) << "a topic that is not shared is not copied";
+}
+
+TEST(MetadataContentsTest, ASnapshotKeepsTheHistory) {
+  MetadataContents contents;
+  contents.cluster_id = ClusterId::FromRandom(1, 1);
+  contents.history = {QuorumId::FromRandom(2, 2), {LogIndex(90), Term(4)}, 1234};
+  contents.recovered_from = {{QuorumId::FromRandom(3, 3), {LogIndex(9), Term(3)}, 123}};
+  EXPECT_TRUE(MetadataImage::FromSnapshot(contents.ToSnapshot().SerializeAsString())->contents() ==
+              contents);
+  EXPECT_EQ(ErrorCodeOf(MetadataImage::FromSnapshot("\xff").status()), v1::CORRUPT_MESSAGE);
+}
+
+}  // namespace
+}  // namespace conclave
