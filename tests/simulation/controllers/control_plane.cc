@@ -364,7 +364,7 @@ void ControlPlane::FailDisk(int controller, bool written) {
 
 void ControlPlane::NewFileSystem(int node) {
   SimFileSystem::Options disk;
-  disk.zero_tails = options.zero_tails;
+  disk.zero_tails = options_.zero_tails;
   disk.clock = host(node).clock.get();
   host(node).fs = std::make_unique<SimFileSystem>(disk);
   CHECK(CreateDirectories(*host(node).fs, kDataDir).ok());
