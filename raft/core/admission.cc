@@ -20,6 +20,8 @@ AdmissionResult Refuse(RejectionReason reason, const ReplicaKey& from, std::stri
   return {.admitted = std::nullopt, .rejection = Rejection{reason, from, std::move(detail)}};
 }
 
+bool IsComplete(const ReplicaKey& key) { return key.node >= NodeId(0) && !key.directory.IsNone(); }
+
 bool InRange(uint64_t term, uint64_t index) {
   return Term(term) <= kGreatestTerm && LogIndex(index) <= kGreatestIndex;
 }
@@ -103,8 +105,10 @@ std::string ReadBody(const v1::RaftMessage& message, Admitted& into) {
     }
     case Body::kSnapshotChunk:
       return ReadChunk(message.snapshot_chunk(), into);
-    case Body::kSnapshotProgress:
     case Body::kLeaderHint:
+      return IsComplete(FromProto(message.leader_hint().leader())) ? ""
+                                                                   : "the hint names no leader";
+    case Body::kSnapshotProgress:
     case Body::kTimeoutNow:
     case Body::kPreVoteResponse:
     case Body::kVoteResponse:
@@ -133,7 +137,7 @@ AdmissionResult Admit(const Config& config, const v1::RaftMessage& message) {
                                cluster ? cluster->ToString() : "(unreadable)", ", this replica to ",
                                config.cluster_id.ToString()));
   }
-  if (!from_directory || from_directory->IsNone() || admitted.from.node < NodeId(0)) {
+  if (!IsComplete(admitted.from)) {
     return Refuse(RejectionReason::kMalformed, admitted.from,
                   "the sender's node id or directory id is missing");
   }

@@ -94,9 +94,15 @@ TEST(AdmissionTest, RefusesMalformedMessages) {
       << "match_index exceeds received_index";
 }
 
+TEST(AdmissionTest, ALeaderHintMustNameALeader) {
+  EXPECT_EQ(ReasonAfter([](auto& m) { m.mutable_leader_hint(); }), RejectionReason::kMalformed);
+  EXPECT_EQ(ReasonAfter([](auto& m) { *m.mutable_leader_hint()->mutable_leader() = m.from(); }),
+            std::nullopt);
+}
+
 TEST(AdmissionTest, AnAnnouncementMayOmitTheDirectoryOfItsReceiver) {
   EXPECT_EQ(ReasonAfter([](auto& m) {
-              m.mutable_observer_announcement();
+              m.mutable_announcement();
               m.mutable_to()->clear_directory_id();
             }),
             std::nullopt);

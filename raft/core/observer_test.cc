@@ -34,7 +34,7 @@ TEST(RaftObserver, CountsNeitherForCommitsNorForTheLeadersQuorum) {
       << "an observer's answers do not count for the leader's quorum";
 }
 
-TEST(RaftObserver, NeverVotesAndNeverStartsAnElection) {
+TEST(RaftObserver, VotesIfAskedButNeverStartsAnElection) {
   TestCluster c(3, 1);
   c.Elect(1);
   c.Advance(Duration::Seconds(1));
@@ -46,8 +46,8 @@ TEST(RaftObserver, NeverVotesAndNeverStartsAnElection) {
   ask.mutable_vote_request()->set_last_term(8);
   ask.mutable_vote_request()->set_last_index(99);
   c.Receive(4, ask);
-  EXPECT_FALSE(c.Inbox(1).back().vote_response().granted());
-  EXPECT_EQ(c.core(4).vote(), std::nullopt);
+  EXPECT_TRUE(c.Inbox(1).back().vote_response().granted());
+  EXPECT_EQ(c.core(4).vote(), c.key(1));
 }
 
 TEST(RaftObserver, IsRemovedWhenSilentAndAddedAgainWhenItReturns) {
@@ -70,6 +70,31 @@ TEST(RaftObserver, ObserversBeyondTheLimitAreRejected) {
   EXPECT_EQ(c.core(1).GetStatus().peers.size(), 2u);
   ASSERT_FALSE(c.rejections(1).empty());
   EXPECT_EQ(c.rejections(1)[0].reason, RejectionReason::kTooManyObservers);
+}
+
+TEST(RaftObserver, FindsTheLeaderThroughTheHintOfAFollower) {
+  TestCluster c(3, 1, [](Config& config) { config.bootstrap_nodes = {NodeId(2)}; });
+  c.Elect(1);
+  c.Advance(Duration::Seconds(1));
+  EXPECT_EQ(c.core(4).leader(), c.key(1));
+}
+
+TEST(RaftObserver, AnnouncementsAndHintsDoNotRaiseTheTerm) {
+  TestCluster c(3);
+  c.Elect(1);
+  v1::RaftMessage message = c.Message(2, 1, Term(9));
+  message.mutable_announcement();
+  EXPECT_TRUE(c.core(1).Receive(message, c.now()));
+  *message.mutable_leader_hint()->mutable_leader() = ToProto(c.key(3));
+  EXPECT_TRUE(c.core(1).Receive(message, c.now()));
+  EXPECT_EQ(c.core(1).role(), Role::kLeader);
+}
+
+TEST(RaftObserver, AVoterWithoutALeaderAnnouncesItselfToo) {
+  TestCluster c(3);
+  c.TimeOut(1);
+  EXPECT_TRUE(c.Inbox(2).back().has_announcement());
+  EXPECT_EQ(c.Inbox(2).back().endpoint(), "c1:7300");
 }
 
 }  // namespace

@@ -85,6 +85,16 @@ LogPosition TestCluster::Propose(int id, const std::string& data) {
   return position.value_or(LogPosition());
 }
 
+void TestCluster::SaveSnapshot(int id, const std::string& data) {
+  Pump(id);
+  const LogIndex index = core(id).commit_index();
+  if (index <= core(id).snapshot_index()) return;
+  node(id).disk.snapshot = {core(id).log().PrefixThrough(index),
+                            std::make_shared<const std::string>(data)};
+  core(id).SnapshotSaved(*node(id).disk.snapshot, now_);
+  Pump(id);
+}
+
 void TestCluster::Isolate(int id) {
   for (int other = 1; other <= static_cast<int>(nodes_.size()); ++other) {
     Cut(id, other);
@@ -123,6 +133,7 @@ void TestCluster::Restart(int id) {
   n.core = RaftCore::Create(n.config, n.disk, Random(1000 + ++starts_), now_).value();
   n.durable = WriteTicket();
   n.committed.clear();
+  n.restored.clear();
   Pump(id);
 }
 
@@ -165,8 +176,8 @@ void TestCluster::Receive(int id, const v1::RaftMessage& message) {
 std::string TestCluster::Terms(int id) {
   std::string terms;
   const RaftLog& log = core(id).log();
-  for (LogIndex i(1); i <= log.last_index(); ++i) {
-    terms += (i > LogIndex(1) ? " " : "") + ToString(log.At(i).term);
+  for (LogIndex i = log.first_index(); i <= log.last_index(); ++i) {
+    terms += (i > log.first_index() ? " " : "") + ToString(log.At(i).term);
   }
   return terms;
 }
@@ -184,6 +195,7 @@ bool TestCluster::Pump(int id) {
       n.held.push_back(*std::move(ready.write));
       if (!n.hold_sync) Sync(id);
     }
+    if (ready.restore) n.restored.push_back(*ready.restore);
     n.committed.insert(n.committed.end(), ready.committed.begin(), ready.committed.end());
     n.rejections.insert(n.rejections.end(), ready.rejections.begin(), ready.rejections.end());
     n.reads.insert(n.reads.end(), ready.reads.begin(), ready.reads.end());
@@ -195,13 +207,8 @@ bool TestCluster::Pump(int id) {
 
 void TestCluster::Store(int id, const Write& write) {
   RecoveredState& disk = node(id).disk;
-  if (write.hard_state) disk.hard_state = *write.hard_state;
-  if (write.truncate_from) {
-    while (!disk.entries.empty() && disk.entries.back().index >= *write.truncate_from) {
-      disk.entries.pop_back();
-    }
-  }
-  disk.entries.insert(disk.entries.end(), write.entries.begin(), write.entries.end());
+  if (write.snapshot) disk.snapshot = write.snapshot;
+  disk.Apply(write);
 }
 
 void TestCluster::Send(const v1::RaftMessage& message) {

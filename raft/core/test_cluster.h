@@ -26,6 +26,8 @@ class TestCluster {
   ReplicaKey key(int id) const;
   MonotonicTime now() const { return now_; }
   const std::vector<Entry>& committed(int id) { return node(id).committed; }
+  // The snapshots that the node has restored since its start.
+  const std::vector<Snapshot>& restored(int id) { return node(id).restored; }
   const std::vector<Rejection>& rejections(int id) { return node(id).rejections; }
   const std::vector<ConfirmedRead>& reads(int id) { return node(id).reads; }
   const std::vector<ReadContext>& failed_reads(int id) { return node(id).failed_reads; }
@@ -43,6 +45,9 @@ class TestCluster {
   // Delivers messages until all nodes are idle. The time does not change.
   void DeliverAll();
   LogPosition Propose(int id, const std::string& data);
+  // Saves a snapshot of the node's committed entries, if there are new ones, and reports it to the
+  // core.
+  void SaveSnapshot(int id, const std::string& data = "0123456789");
 
   // Cuts the network in one direction.
   void Cut(int from, int to) { cut_.insert({from, to}); }
@@ -88,6 +93,7 @@ class TestCluster {
     std::vector<Write> held;
     std::vector<DeferredMessage> deferred;
     std::vector<Entry> committed;
+    std::vector<Snapshot> restored;
     std::vector<Rejection> rejections;
     std::vector<ConfirmedRead> reads;
     std::vector<ReadContext> failed_reads;

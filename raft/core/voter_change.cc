@@ -37,13 +37,18 @@ bool IsWorking(const Status& leader, const ReplicaKey& key, MonotonicTime since)
          (peer != nullptr && peer->state == PeerState::kInSync && peer->last_contact >= since);
 }
 
+bool HasWorkingMajority(const Status& leader, const VoterSet& voters, MonotonicTime since) {
+  const auto working = std::ranges::count_if(voters.members(), [&](const VoterSet::Member& member) {
+    return IsWorking(leader, member.key, since);
+  });
+  return static_cast<size_t>(working) >= MajorityOf(voters.size());
+}
+
 // Returns the step towards `target`, which differs from the current voters by one voter.
 absl::StatusOr<VoterStep> StepTo(const Status& leader, const VoterSet& target,
                                  MonotonicTime since) {
-  size_t working = 0;
   std::vector<std::string> unreachable;
   for (const VoterSet::Member& member : target.members()) {
-    if (IsWorking(leader, member.key, since)) ++working;
     if (!IsReachable(leader, member.key)) unreachable.push_back(NameOf(member.key));
   }
   const size_t majority = MajorityOf(target.size());
@@ -53,7 +58,8 @@ absl::StatusOr<VoterStep> StepTo(const Status& leader, const VoterSet& target,
                                 " voters. First start or remove those that do not answer: ",
                                 absl::StrJoin(unreachable, ", ")));
   }
-  if (working < majority) return VoterStep{"too few of the remaining voters are in sync"};
+  if (!HasWorkingMajority(leader, target, since))
+    return VoterStep{"too few of the remaining voters are in sync"};
   if (leader.voters.changed()) return VoterStep{kBeingCommitted, target};
   // A founding voter that is still joining could never take part afterwards.
   for (const PeerStatus& peer : leader.peers) {
@@ -61,6 +67,9 @@ absl::StatusOr<VoterStep> StepTo(const Status& leader, const VoterSet& target,
     if (peer.state != PeerState::kInSync)
       return VoterStep{NameOf(peer.key) + " is still copying the metadata"};
   }
+  // The founding voters must commit the mark, and the joining ones do not count for it.
+  if (!HasWorkingMajority(leader, leader.voters, since))
+    return VoterStep{"too few of the current voters are in sync"};
   return VoterStep{kBeingCommitted, leader.voters.MarkedAsChanged()};
 }
 
@@ -91,6 +100,8 @@ absl::StatusOr<VoterStep> NextVoterStep(const Status& leader, const VoterChange&
   if (!adds) return removes ? RemovalStep(leader, *change.remove, since) : VoterStep();
 
   const ReplicaKey& added = *change.add;
+  // A removed leader is about to resign. Its successor can add it again.
+  if (added == leader.self) return VoterStep{"the leadership of the quorum is changing"};
   const VoterSet::Member* same_node = leader.voters.Find(added.node);
   if (same_node != nullptr && same_node->key != change.remove) {
     return Refused(
