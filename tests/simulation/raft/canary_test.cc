@@ -32,5 +32,10 @@ TEST(RaftCanary, ALeaderThatCountsUnsyncedEntriesIsDetectedByDurabilityOfCommits
   EXPECT_GE(runs.caught, 1u);
 }
 
+TEST(RaftCanary, ACutBeforeTheSnapshotIsSyncedIsDetectedBySnapshotCoverage) {
+  const CanaryRuns runs = RunCanary(DriverFault::kCutBeforeSnapshotSync, kSnapshotCoverage, 2);
+  EXPECT_GE(runs.caught, 1u);
+}
+
 }  // namespace
 }  // namespace conclave::raft::sim

@@ -30,6 +30,21 @@ constexpr Field kFields[] = {
     {"pre-votes refused", &RunCounters::pre_votes_refused},
     {"check-quorum resignations", &RunCounters::quorum_resignations},
     {"stalled-sync resignations", &RunCounters::stall_resignations},
+    {"snapshots saved", &RunCounters::snapshots_saved},
+    {"snapshots lost", &RunCounters::snapshots_lost},
+    {"snapshots damaged", &RunCounters::snapshots_damaged},
+    {"snapshots installed", &RunCounters::snapshots_installed},
+    {"starts from snapshot", &RunCounters::starts_from_snapshot},
+    {"starts without snapshot", &RunCounters::starts_without_snapshot},
+    {"log cuts", &RunCounters::log_cuts},
+    {"voter changes", &RunCounters::voter_changes},
+    {"unguarded changes", &RunCounters::unguarded_changes},
+    {"address changes", &RunCounters::address_changes},
+    {"removed leaders", &RunCounters::removed_leaders},
+    {"replaced disks", &RunCounters::replaced_disks},
+    {"refused disks", &RunCounters::refused_disks},
+    {"ignored non-voters", &RunCounters::ignored_non_voters},
+    {"transfers", &RunCounters::transfers},
 };
 
 struct FaultName {
@@ -42,6 +57,7 @@ constexpr FaultName kFaults[] = {
     {DriverFault::kVoteForgotten, "vote-forgotten"},
     {DriverFault::kAckBeforeSync, "ack-before-sync"},
     {DriverFault::kLeaderCountsUnsynced, "leader-counts-unsynced"},
+    {DriverFault::kCutBeforeSnapshotSync, "cut-before-snapshot-sync"},
 };
 
 }  // namespace

@@ -18,6 +18,7 @@ void Nemesis::Start() {
   Every(swarm_.between_pauses, &Nemesis::PauseOne);
   if (swarm_.wipes > 0) Every(swarm_.safety_phase / 4, &Nemesis::WipeOne);
   Every(swarm_.between_exchanges, &Nemesis::ExchangeDisk);
+  Every(swarm_.between_damages, &Nemesis::DamageSnapshots);
   if (swarm_.strike_new_leader > 0) {
     world_.OnNewLeader([this](int leader) { StrikeNewLeader(leader); });
   }
@@ -46,7 +47,8 @@ void Nemesis::Work() {
     const int asked = leader >= 0 && work_.Chance(0.7)
                           ? leader
                           : static_cast<int>(work_.Below(static_cast<uint64_t>(world_.nodes())));
-    ProposeTo(asked, swarm_.burst);
+    // With bursts, a node that gets one entry in each append might never catch up.
+    ProposeTo(asked, stopped_ ? 1 : swarm_.burst);
     if (work_.Chance(swarm_.reads)) world_.Read(asked);
     Work();
   });
@@ -194,13 +196,28 @@ void Nemesis::PauseOne() {
 void Nemesis::WipeOne() {
   // Never loses more disks than the quorum survives.
   if (wipes_ >= swarm_.wipes || AVoterIsJoining()) return;
-  world_.Wipe(wipes_++);
+  const int number = Target();
+  if (!world_.budget().MayLose(world_.node(number).key())) return;
+  ++wipes_;
+  world_.Wipe(number);
 }
 
 void Nemesis::ExchangeDisk() {
   // A node that has not caught up counts as lost. Another lost disk would be too many.
   const int number = Target();
-  if (number < swarm_.voters && !AVoterIsJoining()) world_.ExchangeDisk(number);
+  if (AVoterIsJoining() || !world_.budget().MayLose(world_.node(number).key())) return;
+  // The only founding voter would found a second quorum.
+  if (swarm_.voters > 1 && world_.IsFounder(number)) world_.ExchangeDisk(number);
+}
+
+void Nemesis::DamageSnapshots() {
+  SimNode& node = world_.node(Target());
+  if (AVoterIsJoining() || !world_.budget().MayLose(node.key())) return;
+  world_.Crash(node.number);
+  for (int64_t i = random_.Between(1, 2); i > 0 && node.disk.DamageSnapshot(); --i) {
+    ++world_.counters().snapshots_damaged;
+    world_.WriteTrace("a snapshot of " + ToString(node.key().node) + " is damaged");
+  }
 }
 
 bool Nemesis::AVoterIsJoining() {

@@ -41,6 +41,7 @@ class Nemesis {
   void PauseOne();
   void WipeOne();
   void ExchangeDisk();
+  void DamageSnapshots();
   bool AVoterIsJoining();
 
   World& world_;

@@ -2,6 +2,7 @@
 #define CONCLAVE_TESTS_SIMULATION_RAFT_SIM_DISK_H_
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -29,6 +30,15 @@ class SimDisk {
   // Simulates a power loss. Returns the number of lost writes.
   size_t Crash(Random& random);
 
+  // Makes a snapshot durable. The disk keeps the two newest ones.
+  void SaveSnapshot(const Snapshot& snapshot);
+  // Makes the newest snapshot unreadable. Returns false if there is none.
+  bool DamageSnapshot();
+  // Returns true if a durable snapshot covers all entries that were removed from the log.
+  bool CoversRemovedEntries() const;
+  // True from the damage of a necessary snapshot until another one replaces it.
+  bool is_damaged() const { return is_damaged_; }
+
   const RecoveredState& durable() const { return durable_; }
   bool Holds(LogPosition position) const;
 
@@ -36,7 +46,9 @@ class SimDisk {
   void Apply(const Write& write);
 
   bool forget_votes_ = false;
+  bool is_damaged_ = false;
   RecoveredState durable_;
+  std::map<LogIndex, Snapshot> snapshots_;
   std::deque<Write> queue_;
 };
 

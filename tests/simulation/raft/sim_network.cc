@@ -23,6 +23,7 @@ MonotonicTime SimNetwork::Arrival(int from, int to, MonotonicTime now) {
 void SimNetwork::BecomePerfect() {
   std::fill(cut_.begin(), cut_.end(), 0);
   swarm_.drop = swarm_.duplicate = swarm_.slow = 0;
+  swarm_.in_order = true;
   swarm_.delay_min = Duration::Microseconds(200);
   swarm_.delay_max = Duration::Milliseconds(2);
 }

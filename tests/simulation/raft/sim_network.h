@@ -28,7 +28,7 @@ class SimNetwork {
   void Cut(int from, int to) { ++cut_[Link(from, to)]; }
   void Mend(int from, int to) { --cut_[Link(from, to)]; }
   bool IsCut(int from, int to) const { return cut_[Link(from, to)] > 0; }
-  // From now on there are no cuts, no losses, and only short delays.
+  // From now on there are no cuts, no losses, no reordering, and only short delays.
   void BecomePerfect();
 
  private:

@@ -7,6 +7,7 @@
 
 #include "raft/core/raft_core.h"
 #include "tests/simulation/raft/sim_disk.h"
+#include "tests/simulation/raft/state_machine.h"
 
 namespace conclave::raft::sim {
 
@@ -25,6 +26,7 @@ struct SimNode {
   MonotonicTime stalled_until;
 
   std::unique_ptr<RaftCore> core;  // null while the process is down
+  StateMachine state;
   WriteTicket durable;
   std::vector<DeferredMessage> deferred;
   MonotonicTime timer_at = MonotonicTime::Never();
@@ -32,6 +34,10 @@ struct SimNode {
   Term led;  // the last term in which it was seen as the leader
 
   const ReplicaKey& key() const { return config.self; }
+  // Returns true if `leader` ignores this node, because it is not a voter and has a later term.
+  bool WaitsForNextElection(const RaftCore& leader) const {
+    return core && core->term() > leader.term() && !leader.log().voters().Contains(key());
+  }
 };
 
 }  // namespace conclave::raft::sim

@@ -14,9 +14,10 @@ namespace conclave::raft::sim {
 // Deliberate bugs in the driver of the core. They prove that the invariants detect them.
 enum class DriverFault {
   kNone,
-  kVoteForgotten,         // R1: the durable hard state lacks the vote
-  kAckBeforeSync,         // messages are sent before the writes on which they depend are durable
-  kLeaderCountsUnsynced,  // a leader's writes count as durable when they are submitted
+  kVoteForgotten,          // R1: the durable hard state lacks the vote
+  kAckBeforeSync,          // messages are sent before the writes on which they depend are durable
+  kLeaderCountsUnsynced,   // a leader's writes count as durable when they are submitted
+  kCutBeforeSnapshotSync,  // the core may cut its log before the snapshot is synced
 };
 
 const char* DriverFaultName(DriverFault fault);
@@ -50,6 +51,21 @@ struct RunCounters {
   uint64_t pre_votes_refused = 0;
   uint64_t quorum_resignations = 0;
   uint64_t stall_resignations = 0;
+  uint64_t snapshots_saved = 0;
+  uint64_t snapshots_lost = 0;  // in a crash before their sync
+  uint64_t snapshots_damaged = 0;
+  uint64_t snapshots_installed = 0;
+  uint64_t starts_from_snapshot = 0;
+  uint64_t starts_without_snapshot = 0;  // the removed entries were not covered
+  uint64_t log_cuts = 0;
+  uint64_t voter_changes = 0;  // completed through NextVoterStep()
+  uint64_t unguarded_changes = 0;
+  uint64_t address_changes = 0;
+  uint64_t removed_leaders = 0;
+  uint64_t replaced_disks = 0;  // voters that the new disk of their node replaced
+  uint64_t refused_disks = 0;   // joining after the first change of the voters
+  uint64_t ignored_non_voters = 0;
+  uint64_t transfers = 0;
 
   RunCounters& operator+=(const RunCounters& other);
   std::string ToString() const;

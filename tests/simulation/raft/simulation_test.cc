@@ -41,6 +41,20 @@ TEST_P(RaftSimulation, KeepsItsInvariantsAndRecovers) {
   EXPECT_GE(total.stall_resignations, 1u);
   EXPECT_GE(total.wipes, 1u);
   EXPECT_GE(total.exchanges, 10u);
+  EXPECT_GT(total.snapshots_saved, 0u);
+  EXPECT_GT(total.snapshots_lost, 0u);
+  EXPECT_GT(total.snapshots_damaged, 0u);
+  EXPECT_GT(total.snapshots_installed, 0u);
+  EXPECT_GT(total.starts_from_snapshot, 0u);
+  EXPECT_GT(total.starts_without_snapshot, 0u);
+  EXPECT_GT(total.log_cuts, 0u);
+  EXPECT_GT(total.voter_changes, 0u);
+  EXPECT_GT(total.unguarded_changes, 0u);
+  EXPECT_GT(total.address_changes, 0u);
+  EXPECT_GT(total.removed_leaders, 0u);
+  EXPECT_GT(total.replaced_disks, 0u);
+  EXPECT_GT(total.refused_disks, 0u);
+  EXPECT_GT(total.transfers, 0u);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, RaftSimulation, testing::Range<uint64_t>(0, kBatches));

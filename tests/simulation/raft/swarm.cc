@@ -18,6 +18,28 @@ Duration AtMost(Duration d, double seconds) {
   return d.seconds() <= seconds ? d : Duration::Microseconds(static_cast<int64_t>(seconds * 1e6));
 }
 
+void DrawSnapshots(Swarm& s, Random random) {
+  if (!random.Chance(0.5)) return;
+  s.between_snapshots = Between(random, 50'000, random.Chance(0.5) ? 400'000 : 2'000'000);
+  s.snapshot_sync_max = Between(random, 1'000, random.Chance(0.5) ? 20'000 : 800'000);
+  // A chunk is as large as an append, so a snapshot has up to 12 chunks.
+  s.snapshot_bytes = 8 + random.Below(s.max_append_bytes == 1 ? 5 : 1'000);
+  if (random.Chance(0.4)) s.retained_entries = random.Below(50);
+  if (random.Chance(0.4)) s.between_damages = Between(random, 1'000'000, 10'000'000);
+}
+
+void DrawAdministration(Swarm& s, Random random) {
+  if (random.Chance(0.2)) s.between_transfers = Between(random, 200'000, 4'000'000);
+  if (!random.Chance(0.4)) return;
+  s.voters = static_cast<int>(random.Between(1, 5));
+  s.observers = static_cast<int>(random.Between(s.voters < 3 ? 2 : 0, 6 - s.voters));
+  s.between_voter_changes = Between(random, 200'000, 5'000'000);
+  if (random.Chance(0.5)) s.between_unguarded_changes = Between(random, 80'000, 1'500'000);
+  if (random.Chance(0.4)) s.between_address_changes = Between(random, 200'000, 4'000'000);
+  if (random.Chance(0.4)) s.wipes = 4;
+  if (random.Chance(0.4)) s.between_exchanges = Between(random, 1'000'000, 8'000'000);
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random) {
@@ -83,6 +105,8 @@ Swarm Swarm::Draw(Random random) {
   if (s.wipes == 0 && disks.Chance(0.25)) {
     s.between_exchanges = Between(disks, 4'000'000, 15'000'000);
   }
+  DrawSnapshots(s, random.Fork("snapshots"));
+  DrawAdministration(s, random.Fork("administration"));
   return s;
 }
 
@@ -102,6 +126,12 @@ std::string Swarm::ToString() const {
   often("disk stall", between_stalls);
   often("pause", between_pauses);
   often("exchanged disk", between_exchanges);
+  often("snapshot", between_snapshots);
+  often("damage", between_damages);
+  often("voter change", between_voter_changes);
+  often("unguarded change", between_unguarded_changes);
+  often("address change", between_address_changes);
+  often("transfer", between_transfers);
   out << ", crash after send " << crash_after_send << ", after vote " << crash_after_vote
       << ", strike at new leader " << strike_new_leader << " within " << strike_within
       << (rolling_strikes ? " rolling" : "") << ", wipes " << wipes << ", at leader " << at_leader

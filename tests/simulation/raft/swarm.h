@@ -2,6 +2,7 @@
 #define CONCLAVE_TESTS_SIMULATION_RAFT_SWARM_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 
 #include "common/random/random.h"
@@ -57,6 +58,18 @@ struct Swarm {
   Duration fault_max;      // the maximum duration of a cut, a stall or a pause
   double stream_reset_on_crash = 1;
 
+  // The mean time between the snapshots of each node, and between faults that damage snapshots.
+  Duration between_snapshots = Duration::Infinite();
+  Duration between_damages = Duration::Infinite();
+  Duration snapshot_sync_max;
+  size_t snapshot_bytes = 8;
+
+  // Mean times between the requests of the administrator.
+  Duration between_voter_changes = Duration::Infinite();
+  Duration between_unguarded_changes = Duration::Infinite();
+  Duration between_address_changes = Duration::Infinite();
+  Duration between_transfers = Duration::Infinite();
+
   // Requests of clients.
   Duration between_proposals;
   int burst = 1;
@@ -66,6 +79,9 @@ struct Swarm {
   // Limits of the core.
   size_t max_append_bytes = 1 << 20;
   size_t max_in_flight_appends = 16;
+  uint64_t retained_entries = 0;
+
+  bool changes_voters() const { return between_voter_changes != Duration::Infinite(); }
 
   static Swarm Draw(Random random);
   // Describes the swarm on one line.

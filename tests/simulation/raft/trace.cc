@@ -4,6 +4,36 @@
 #include <sstream>
 
 namespace conclave::raft::sim {
+namespace {
+
+std::string DescribeBody(const v1::AppendRequest& append) {
+  std::ostringstream out;
+  out << "append after (term " << append.prev_term() << ", index " << append.prev_index()
+      << ") commit " << append.commit_index() << " round " << append.round();
+  for (const auto& entry : append.entries()) out << " " << entry.index() << "@" << entry.term();
+  return out.str();
+}
+
+std::string DescribeBody(const v1::AppendResponse& response) {
+  std::ostringstream out;
+  if (response.accepted()) {
+    out << "appended match " << response.match_index() << " received " << response.received_index();
+  } else {
+    out << "append refused at " << response.rejected_index() << ", conflict (term "
+        << response.conflict_term() << ", index " << response.conflict_index() << ")";
+  }
+  out << " round " << response.round();
+  return out.str();
+}
+
+std::string DescribeBody(const v1::SnapshotChunk& chunk) {
+  std::ostringstream out;
+  out << "snapshot " << chunk.prefix().index() << ": " << chunk.data().size() << " of "
+      << chunk.size() << " bytes at " << chunk.offset() << " round " << chunk.round();
+  return out.str();
+}
+
+}  // namespace
 
 void Trace::Line(MonotonicTime now, const std::string& line) {
   *text_ << std::fixed << std::setprecision(3) << std::setw(10)
@@ -14,7 +44,7 @@ std::string Describe(const v1::RaftMessage& message) {
   using Body = v1::RaftMessage::BodyCase;
   std::ostringstream out;
   out << message.from().node_id() << " -> " << message.to().node_id() << " term " << message.term()
-      << " ";
+      << (message.joining() ? " joining " : " ");
   switch (message.body_case()) {
     case Body::kPreVoteRequest:
       out << "pre-vote? round " << message.pre_vote_request().round() << " last (term "
@@ -32,27 +62,26 @@ std::string Describe(const v1::RaftMessage& message) {
     case Body::kVoteResponse:
       out << "vote " << (message.vote_response().granted() ? "granted" : "refused");
       break;
-    case Body::kAppendRequest: {
-      const auto& append = message.append_request();
-      out << "append after (term " << append.prev_term() << ", index " << append.prev_index()
-          << ") commit " << append.commit_index() << " round " << append.round();
-      for (const auto& entry : append.entries()) out << " " << entry.index() << "@" << entry.term();
+    case Body::kAppendRequest:
+      out << DescribeBody(message.append_request());
       break;
-    }
-    case Body::kAppendResponse: {
-      const auto& response = message.append_response();
-      if (response.accepted()) {
-        out << "appended match " << response.match_index() << " received "
-            << response.received_index();
-      } else {
-        out << "append refused at " << response.rejected_index() << ", conflict (term "
-            << response.conflict_term() << ", index " << response.conflict_index() << ")";
-      }
-      out << " round " << response.round();
+    case Body::kAppendResponse:
+      out << DescribeBody(message.append_response());
       break;
-    }
-    case Body::kObserverAnnouncement:
-      out << "observer at " << message.observer_announcement().endpoint();
+    case Body::kSnapshotChunk:
+      out << DescribeBody(message.snapshot_chunk());
+      break;
+    case Body::kSnapshotProgress:
+      out << "snapshot progress " << message.snapshot_progress().ShortDebugString();
+      break;
+    case Body::kAnnouncement:
+      out << "announcement";
+      break;
+    case Body::kLeaderHint:
+      out << "the leader is " << message.leader_hint().leader().node_id();
+      break;
+    case Body::kTimeoutNow:
+      out << "timeout now";
       break;
     case Body::BODY_NOT_SET:
       out << "nothing";

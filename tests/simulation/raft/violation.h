@@ -21,6 +21,8 @@ inline constexpr char kLeaderCompleteness[] = "leader completeness";
 inline constexpr char kStateMachineSafety[] = "state machine safety";
 inline constexpr char kDurability[] = "durability of commits";
 inline constexpr char kCurrentReads[] = "reads are current";
+inline constexpr char kRestoredState[] = "restored state";
+inline constexpr char kSnapshotCoverage[] = "snapshot coverage";
 inline constexpr char kLiveness[] = "liveness";
 inline constexpr char kNoRejections[] = "no rejections among correct replicas";
 

@@ -29,6 +29,7 @@ World::World(const RunOptions& options, const Swarm& swarm, const Random& random
   config.cluster_id = ClusterId::FromRandom(random_.Next(), random_.Next());
   config.max_append_bytes = swarm.max_append_bytes;
   config.max_in_flight_appends = swarm.max_in_flight_appends;
+  config.retained_entries = swarm.retained_entries;
   // With a greater limit, the nodes could not catch up in time after the faults.
   config.max_uncommitted_bytes = 100 * (swarm.data_bytes + 32);
   const int count = swarm.voters + swarm.observers;
@@ -43,9 +44,9 @@ World::World(const RunOptions& options, const Swarm& swarm, const Random& random
     if (i < swarm.voters) members.push_back({node.key(), node.config.endpoint});
     if (options.fault == DriverFault::kVoteForgotten) node.disk.ForgetVotes();
   }
-  const auto voters = VoterSet::Of(members);
-  CHECK(voters.ok()) << voters.status();
-  founding_ = FormatInitialVoters(*voters);
+  founders_ = VoterSet::Of(members).value();
+  founding_ = FormatInitialVoters(founders_);
+  budget_.OnProposed(founding_.entries.front().position(), founders_);
   for (int i = 0; i < swarm.voters; ++i) node(i).disk.Format(founding_);
   for (int i = 0; i < count; ++i) Start(i);
 }
@@ -159,6 +160,7 @@ bool World::HandleDisk(SimNode& node) {
   // The storage may sync all queued writes together.
   const size_t count = disk_random_.Chance(0.5) ? 1 : node.disk.queued();
   Persisted(node, node.disk.Complete(count));
+  CheckDisk(node);
   return true;
 }
 
@@ -196,16 +198,12 @@ void World::Pump(SimNode& node) {
         node.deferred.push_back(std::move(deferred));
       }
     }
-    for (const Entry& entry : ready.committed) CheckCommitted(node, entry);
+    Apply(node, ready);
     for (const ConfirmedRead& read : ready.reads) {
       ++counters_.reads_confirmed;
       if (auto broken = commits_.OnReadConfirmed(read)) Break(*std::move(broken));
     }
-    for (const Rejection& rejection : ready.rejections) {
-      if (rejection.reason == RejectionReason::kWrongDirectory && swarm_.wipes > 0) continue;
-      Break(
-          {kNoRejections, std::string(RejectionName(rejection.reason)) + ": " + rejection.detail});
-    }
+    for (const Rejection& rejection : ready.rejections) HandleRejection(node, rejection);
     if (ready.leadership && trace_.wants_text()) {
       std::ostringstream line;
       line << node.key().node << " is " << ready.leadership->role << " in term "
@@ -217,7 +215,36 @@ void World::Pump(SimNode& node) {
   ArmTimer(node);
 }
 
+void World::Apply(SimNode& node, const Ready& ready) {
+  if (ready.restore) {
+    if (auto broken = commits_.OnRestored(node.key(), *ready.restore)) Break(*std::move(broken));
+    node.state.Restore(*ready.restore);
+  }
+  for (const Entry& entry : ready.committed) {
+    CheckCommitted(node, entry);
+    node.state.Apply(entry);
+    budget_.OnCommitted(entry);
+  }
+}
+
+void World::HandleRejection(const SimNode& node, const Rejection& rejection) {
+  if (rejection.reason == RejectionReason::kWrongDirectory && counters_.wipes > 0) return;
+  if (rejection.reason == RejectionReason::kRemovedVoter) {
+    ++counters_.ignored_non_voters;
+    return;
+  }
+  if (rejection.reason == RejectionReason::kFormattedAgain && commits_.voters_changed()) {
+    ++counters_.refused_disks;
+    // The process ends, and the operator formats the disk with a new directory id.
+    return At(now_, [this, &node, key = node.key()] {
+      if (node.key() == key) Wipe(node.number);
+    });
+  }
+  Break({kNoRejections, std::string(RejectionName(rejection.reason)) + ": " + rejection.detail});
+}
+
 void World::Submit(SimNode& node, Write write) {
+  if (write.remove) ++counters_.log_cuts;
   const WriteTicket ticket = write.ticket;
   node.disk.Submit(std::move(write));
   const Duration longest =
@@ -257,7 +284,7 @@ void World::SendOut(SimNode& node, v1::RaftMessage message) {
 }
 
 void World::ArmTimer(SimNode& node) {
-  const MonotonicTime deadline = node.core->NextDeadline();
+  const MonotonicTime deadline = std::max(node.core->NextDeadline(), now_);
   if (deadline >= node.timer_at) return;
   node.timer_at = deadline;
   Event event;
@@ -280,6 +307,13 @@ void World::CheckState(SimNode& node) {
   if (auto broken = commits_.OnLeader(node.key(), core.term(), core.log())) {
     Break(*std::move(broken));
   }
+}
+
+void World::CheckDisk(const SimNode& node) {
+  if (node.disk.CoversRemovedEntries() || node.disk.is_damaged()) return;
+  Break({kSnapshotCoverage, ToString(node.key().node) + " has removed its log through index " +
+                                ToString(node.disk.durable().removed.last.index) +
+                                ", but no durable snapshot covers that index"});
 }
 
 void World::CheckWrite(const SimNode& node, const Write& write) {
@@ -318,6 +352,9 @@ void World::Start(int number) {
                                random_.Fork("start " + std::to_string(++starts_)), now_);
   CHECK(core.ok()) << core.status();
   node.core = *std::move(core);
+  node.state = StateMachine();
+  if (node.core->snapshot_index() > LogIndex()) ++counters_.starts_from_snapshot;
+  if (node.core->lacks_snapshot()) ++counters_.starts_without_snapshot;
   node.durable = WriteTicket();
   node.deferred.clear();
   node.timer_at = MonotonicTime::Never();
@@ -325,6 +362,7 @@ void World::Start(int number) {
   node.led = Term();
   commits_.OnStart(node.key());
   if (trace_.wants_text()) WriteTrace(ToString(node.key().node) + " starts");
+  if (node.core->role() != Role::kObserver) node.core->Announce();
   Pump(node);
 }
 
@@ -335,6 +373,7 @@ void World::Crash(int number) {
   node.core.reset();
   node.deferred.clear();
   const size_t lost = node.disk.Crash(disk_random_);
+  CheckDisk(node);
   ++counters_.crashes;
   if (lost > 0) ++counters_.crashes_that_lost_writes;
   elections_.OnCrash(node.key());
@@ -391,21 +430,27 @@ void World::ResetStream(int at, int from) {
   Pump(node);
 }
 
-void World::Propose(int number, std::string data) {
+void World::Call(int number, const std::function<void(RaftCore&)>& input) {
   SimNode& node = this->node(number);
   if (!node.core || node.paused_until > now_) return;
-  if (node.core->Propose(std::move(data), now_).ok()) Pump(node);
+  input(*node.core);
+  Pump(node);
+}
+
+void World::Propose(int number, std::string data) {
+  Call(number, [&](RaftCore& core) { core.Propose(std::move(data), now_).IgnoreError(); });
 }
 
 void World::Read(int number) {
-  SimNode& node = this->node(number);
-  if (!node.core || node.paused_until > now_) return;
-  const ReadContext context(++reads_);
-  commits_.OnReadAsked(context);
-  if (node.core->ReadIndex(context, now_).ok()) Pump(node);
+  Call(number, [this](RaftCore& core) {
+    const ReadContext context(++reads_);
+    commits_.OnReadAsked(context);
+    core.ReadIndex(context, now_).IgnoreError();
+  });
 }
 
 void World::HealAll() {
+  is_healed_ = true;
   network_.BecomePerfect();
   swarm_.sync_slow = swarm_.crash_after_send = swarm_.crash_after_vote = 0;
   swarm_.sync_max = swarm_.sync_min + Duration::Milliseconds(2);
@@ -432,6 +477,7 @@ void World::Collect(const RaftCore& core) {
   const Counters& c = core.counters();
   counters_.elections_won += c.elections_won;
   counters_.truncations += c.truncations;
+  counters_.snapshots_installed += c.snapshots_installed;
   counters_.pre_votes_refused += c.pre_votes_refused;
   counters_.quorum_resignations += c.quorum_resignations;
   counters_.stall_resignations += c.stall_resignations;

@@ -14,6 +14,7 @@
 #include "tests/simulation/raft/commit_invariants.h"
 #include "tests/simulation/raft/election_invariants.h"
 #include "tests/simulation/raft/log_matching.h"
+#include "tests/simulation/raft/loss_budget.h"
 #include "tests/simulation/raft/sim_network.h"
 #include "tests/simulation/raft/sim_node.h"
 #include "tests/simulation/raft/simulation.h"
@@ -49,6 +50,8 @@ class World {
   int nodes() const { return static_cast<int>(nodes_.size()); }
   SimNode& node(int number) { return nodes_[static_cast<size_t>(number)]; }
   SimNetwork& network() { return network_; }
+  LossBudget& budget() { return budget_; }
+  DriverFault fault() const { return options_.fault; }
   void Crash(int number);
   void Start(int number);
   // Stops the node. Its new disk is empty and has another directory id.
@@ -57,6 +60,9 @@ class World {
   // like the first one.
   void ExchangeDisk(int number);
   void ResetStream(int at, int from);
+  // Calls `input` with the node's core and does the resulting work, unless the node is down or
+  // paused.
+  void Call(int number, const std::function<void(RaftCore&)>& input);
   void Propose(int number, std::string data);
   void Read(int number);
   // Ends all losses, stalls and delays, and starts all nodes.
@@ -64,6 +70,9 @@ class World {
 
   // --- State ------------------------------------------------------------------------------------
   bool IsUp(int number) { return node(number).core != nullptr; }
+  bool is_healed() const { return is_healed_; }
+  // Returns true if the node has the directory id of a founding voter.
+  bool IsFounder(int number) { return founders_.Contains(node(number).key()); }
   // Returns the leader of the highest term among the running nodes, or -1.
   int Leader();
   LogIndex last_committed() const { return commits_.last_committed(); }
@@ -96,10 +105,13 @@ class World {
   void Persisted(SimNode& node, WriteTicket ticket);
 
   void Pump(SimNode& node);
+  void Apply(SimNode& node, const Ready& ready);
+  void HandleRejection(const SimNode& node, const Rejection& rejection);
   void Submit(SimNode& node, Write write);
   void SendOut(SimNode& node, v1::RaftMessage message);
   void ArmTimer(SimNode& node);
   void CheckState(SimNode& node);
+  void CheckDisk(const SimNode& node);
   void CheckWrite(const SimNode& node, const Write& write);
   void CheckCommitted(const SimNode& node, const Entry& entry);
   bool OnDisk(const ReplicaKey& key, LogPosition position) const;
@@ -114,6 +126,8 @@ class World {
   uint64_t order_ = 0;
   std::priority_queue<Event, std::vector<Event>, Later> events_;
   std::vector<SimNode> nodes_;
+  LossBudget budget_{nodes_};
+  VoterSet founders_;
   RecoveredState founding_;
   // disks that were replaced, with their contents at that time
   std::vector<std::pair<ReplicaKey, SimDisk>> wiped_;
@@ -121,6 +135,7 @@ class World {
   uint64_t starts_ = 0;
   uint64_t reads_ = 0;
   std::function<void(int)> on_new_leader_;
+  bool is_healed_ = false;
   bool crash_wanted_ = false;  // set by a message that was just sent
 
   ElectionInvariants elections_;
