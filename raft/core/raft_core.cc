@@ -147,7 +147,10 @@ void RaftCore::Tick(MonotonicTime now) {
   Advance(now);
   switch (role_) {
     case Role::kLeader:
-      return LeaderTick();
+      LeaderTick();
+      // A removed leader that has just resigned must announce itself now.
+      if (role_ == Role::kObserver) ObserverTick();
+      return;
     case Role::kObserver:
       return ObserverTick();
     case Role::kFollower:

@@ -193,6 +193,22 @@ TEST(RaftVoterChange, ALeaderThatRemovesItselfDoesNotCountAndResignsAfterTheComm
   EXPECT_TRUE(c.core(2).leader_serves()) << "the successor does not wait for a timeout";
 }
 
+TEST(RaftVoterChange, ARemovedLeaderThatResignsInATickLeavesNoDeadlineInThePast) {
+  Quorum c(2);
+  c.MarkAsChanged();
+  c.HoldSync(2);
+  ASSERT_TRUE(c.Remove(1).ok());
+  c.DeliverAll();
+  c.Cut(1, 2);
+  c.Propose(1, "This entry delays the transfer.");
+  c.Sync(2);
+  c.DeliverAll();
+  ASSERT_EQ(c.core(1).role(), Role::kLeader);
+  c.TimeOut(1);
+  EXPECT_EQ(c.core(1).role(), Role::kObserver);
+  EXPECT_GT(c.core(1).NextDeadline(), c.now());
+}
+
 TEST(RaftVoterChange, ARemovedLeaderIsElectedAgainIfOnlyItHasTheChange) {
   Quorum c(2);
   c.MarkAsChanged();
