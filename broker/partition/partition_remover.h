@@ -37,12 +37,12 @@ class PartitionRemover {
   // Removes all partitions that the metadata does not assign to this broker.
   void RemoveAllUnassigned();
 
-  // Returns where to move the log of an unassigned partition that the broker has found at its
-  // start.
+  // Returns where to move the log of an unassigned partition.
+  DataDirectory::Quarantine FolderForUnassigned(const PartitionId& id) const;
+  // The same for a log that the broker has found at its start.
   DataDirectory::Quarantine FolderAtStart(const PartitionId& id) const;
 
  private:
-  DataDirectory::Quarantine FolderForUnassigned(const PartitionId& id) const;
   bool IsAssigned(const PartitionId& id) const;
   bool HasLog(const PartitionId& id) const;
 

@@ -218,7 +218,7 @@ void ReplicaSet::Apply(const MetadataDelta& delta) {
 
 void ReplicaSet::DeletePartitionsOf(TopicId topic) {
   for (const PartitionId& id : partitions_.PartitionsOf(topic)) {
-    remover_.Remove(id, DataDirectory::Quarantine::kDeleted);
+    remover_.Remove(id, remover_.FolderForUnassigned(id));
   }
 }
 

@@ -24,7 +24,8 @@ absl::Status MetadataStore::Load() {
   }
   history_ = {QuorumId::FromBytes(snapshot.image().quorum_id()).value_or(QuorumId()),
               {LogIndex(snapshot.position().index()), Term(snapshot.position().term())},
-              snapshot.image().changed_unix_ms()};
+              snapshot.image().changed_unix_ms(),
+              snapshot.image().term_started_unix_ms()};
   controllers_.assign(snapshot.controllers().begin(), snapshot.controllers().end());
   return absl::OkStatus();
 }

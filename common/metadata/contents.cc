@@ -1,5 +1,6 @@
 #include "common/metadata/contents.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -17,6 +18,32 @@ v1::ConfigRecord MakeConfigRecord(v1::ConfigResource resource, const std::string
 }
 
 }  // namespace
+
+bool MetadataContents::Continues(const HistoryMark& seen) const {
+  if (seen.quorum.IsNone()) return true;
+  // One leader has written all changes of a term, so their indexes can be compared.
+  const auto includes = [&](const HistoryMark& end) {
+    return end == seen || (end.quorum == seen.quorum && end.position.term == seen.position.term &&
+                           end.term_started_unix_ms == seen.term_started_unix_ms &&
+                           end.position.index > seen.position.index);
+  };
+  if (includes(history) || std::ranges::any_of(earlier_terms, includes)) return true;
+  const bool is_forgotten = earlier_terms.size() >= kMaxEarlierTerms &&
+                            seen.position.term < earlier_terms.front().position.term;
+  if (!is_forgotten && seen.position.index > LogIndex()) return false;
+  const auto is_later = [&](const HistoryMark& end) {
+    return end.quorum == seen.quorum && end.position.index >= seen.position.index;
+  };
+  return is_later(history) || std::ranges::any_of(recovered_from, is_later);
+}
+
+void MetadataContents::RecordChange(const HistoryMark& before, int64_t unix_ms) {
+  history.changed_unix_ms = unix_ms;
+  if (history.position.term == before.position.term) return;
+  history.term_started_unix_ms = unix_ms;
+  if (!before.quorum.IsNone()) earlier_terms.push_back(before);
+  if (earlier_terms.size() > kMaxEarlierTerms) earlier_terms.erase(earlier_terms.begin());
+}
 
 v1::MetadataImageProto MetadataContents::ToProto() const {
   v1::MetadataImageProto proto;
@@ -44,6 +71,8 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   if (!history.quorum.IsNone()) proto.set_quorum_id(history.quorum.ToBytes());
   for (const HistoryMark& mark : recovered_from) *proto.add_recovered_from() = mark.ToProto();
   proto.set_changed_unix_ms(history.changed_unix_ms);
+  proto.set_term_started_unix_ms(history.term_started_unix_ms);
+  for (const HistoryMark& mark : earlier_terms) *proto.add_earlier_terms() = mark.ToProto();
   return proto;
 }
 

@@ -23,14 +23,24 @@ using TopicMap = std::map<TopicId, CopyOnWrite<Topic>>;
 // thread can therefore write a snapshot from it. A later change copies the table of pointers once,
 // and the topics that it changes.
 struct MetadataContents {
+  static constexpr size_t kMaxEarlierTerms = 1000;
+
   ClusterId cluster_id;
   HistoryMark history;
   std::vector<HistoryMark> recovered_from;
+  // The last state of each earlier term, the oldest first, also from before recoveries.
+  std::vector<HistoryMark> earlier_terms;
   ProducerId next_producer_id;
   std::map<BrokerId, Broker> brokers;
   std::map<std::string, ConfigMap> broker_configs;
   CopyOnWrite<TopicMap> topics;
   CopyOnWrite<DeletedTopics> deleted_topics;
+
+  // Returns true if these contents have every change that has led to the state `seen`. A state
+  // without a quorum id is a part of every history.
+  bool Continues(const HistoryMark& seen) const;
+  // Completes `history` after its position has advanced from `before`, by a change at this time.
+  void RecordChange(const HistoryMark& before, int64_t unix_ms);
 
   // Converts everything except the position. Equal contents give equal messages.
   v1::MetadataImageProto ToProto() const;

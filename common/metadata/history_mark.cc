@@ -9,7 +9,8 @@ namespace conclave {
 HistoryMark HistoryMark::FromProto(const v1::HistoryMark& proto) {
   return {QuorumId::FromBytes(proto.quorum_id()).value_or(QuorumId()),
           {LogIndex(proto.position().index()), Term(proto.position().term())},
-          proto.changed_unix_ms()};
+          proto.changed_unix_ms(),
+          proto.term_started_unix_ms()};
 }
 
 v1::HistoryMark HistoryMark::ToProto() const {
@@ -18,6 +19,7 @@ v1::HistoryMark HistoryMark::ToProto() const {
   proto.mutable_position()->set_index(position.index.value());
   proto.mutable_position()->set_term(position.term.value());
   proto.set_changed_unix_ms(changed_unix_ms);
+  proto.set_term_started_unix_ms(term_started_unix_ms);
   return proto;
 }
 

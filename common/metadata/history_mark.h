@@ -18,6 +18,8 @@ struct HistoryMark {
   // The position of the last batch, and the time in it, in milliseconds since 1970.
   MetadataPosition position;
   int64_t changed_unix_ms = 0;
+  // The time in the first batch of the same term.
+  int64_t term_started_unix_ms = 0;
 
   // An invalid quorum id counts as none.
   static HistoryMark FromProto(const v1::HistoryMark& proto);

@@ -66,6 +66,7 @@ absl::Status MetadataImage::Apply(MetadataPosition position, const v1::MetadataB
             absl::StrCat("this image is at index ", history().position.index.value(), " (term ",
                          history().position.term.value(), "), and positions must increase")));
   }
+  const HistoryMark before = history();
   MetadataReplay replay(*this, position);
   for (int i = 0; i < batch.records_size(); ++i) {
     if (auto status = replay.Record(batch.records(i)); !status.ok()) {
@@ -77,7 +78,7 @@ absl::Status MetadataImage::Apply(MetadataPosition position, const v1::MetadataB
     replay.RollBack();
     return InBatch(position, " as a whole", status);
   }
-  contents_.history.changed_unix_ms = batch.appended_unix_ms();
+  contents_.RecordChange(before, batch.appended_unix_ms());
   if (delta != nullptr) delta->Merge(replay.delta());
   return absl::OkStatus();
 }
@@ -116,6 +117,10 @@ absl::StatusOr<MetadataImage> MetadataImage::FromProto(const v1::MetadataImagePr
   image.contents_.history.changed_unix_ms = proto.changed_unix_ms();
   for (const v1::HistoryMark& mark : proto.recovered_from()) {
     image.contents_.recovered_from.push_back(HistoryMark::FromProto(mark));
+  }
+  image.contents_.history.term_started_unix_ms = proto.term_started_unix_ms();
+  for (const v1::HistoryMark& mark : proto.earlier_terms()) {
+    image.contents_.earlier_terms.push_back(HistoryMark::FromProto(mark));
   }
   return image;
 }

@@ -130,12 +130,12 @@ absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now n
 // --- Brokers
 
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroker(
-    const v1::RegisterBrokerRequest& request, Now now, const std::optional<HistoryMark>& logged) {
+    const v1::RegisterBrokerRequest& request, Now now) {
   if (auto status = CheckActive(); !status.ok()) return status;
   if (auto status = CheckClusterId(speculative_, request.cluster_id()); !status.ok()) return status;
   const BrokerId broker(request.broker_id());
   other_histories_.erase(broker);
-  if (auto status = CheckBrokerHistory(speculative_, request, logged); !status.ok()) {
+  if (auto status = CheckBrokerHistory(speculative_, request); !status.ok()) {
     constexpr size_t kMaxRemembered = 1000;
     if (other_histories_.size() < kMaxRemembered)
       other_histories_.emplace(broker, status.message());

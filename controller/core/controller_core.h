@@ -2,7 +2,6 @@
 #define CONCLAVE_CONTROLLER_CORE_CONTROLLER_CORE_H_
 
 #include <map>
-#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -85,10 +84,8 @@ class ControllerCore {
 
   // --- Brokers
 
-  // See history_check.h for `logged`.
   absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
-      const v1::RegisterBrokerRequest& request, Now now,
-      const std::optional<HistoryMark>& logged = std::nullopt);
+      const v1::RegisterBrokerRequest& request, Now now);
   absl::StatusOr<Change<NoResponse>> UnregisterBroker(BrokerId broker, Now now);
 
   // Starts or continues the session of a broker. Call it with the broker and epoch of the first

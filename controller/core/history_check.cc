@@ -1,7 +1,6 @@
 #include "controller/core/history_check.h"
 
 #include <algorithm>
-#include <optional>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -9,12 +8,6 @@
 
 namespace conclave::controller {
 namespace {
-
-bool Includes(const HistoryMark& later, const HistoryMark& earlier) {
-  if (later.position.index == earlier.position.index) return later == earlier;
-  return later.quorum == earlier.quorum && later.position.index > earlier.position.index &&
-         later.position.term >= earlier.position.term;
-}
 
 // The stored history of a broker may be a little older than its logs, or lost.
 bool KnowsAllTopics(const MetadataImage& image, const v1::RegisterBrokerRequest& request) {
@@ -25,28 +18,20 @@ bool KnowsAllTopics(const MetadataImage& image, const v1::RegisterBrokerRequest&
 }
 
 std::string DescribeOrigin(const MetadataImage& image, const HistoryMark& seen) {
-  if (seen.quorum == image.history().quorum) return "their directories are older copies";
+  if (seen.quorum == image.history().quorum)
+    return "their directories are older copies, which lack changes even if their index is greater "
+           "now";
   if (image.recovered_from().empty()) return "they were formatted again";
   return "they were recovered from " + ToString(image.recovered_from().back());
 }
 
 }  // namespace
 
-bool Continues(const MetadataImage& image, const HistoryMark& seen,
-               const std::optional<HistoryMark>& logged) {
-  if (seen.quorum.IsNone()) return true;
-  if (seen.quorum == image.history().quorum)
-    return Includes(image.history(), seen) && (!logged || *logged == seen);
-  return std::ranges::any_of(image.recovered_from(),
-                             [&](const HistoryMark& source) { return Includes(source, seen); });
-}
-
 absl::Status CheckBrokerHistory(const MetadataImage& image,
-                                const v1::RegisterBrokerRequest& request,
-                                const std::optional<HistoryMark>& logged) {
+                                const v1::RegisterBrokerRequest& request) {
   const HistoryMark seen = HistoryMark::FromProto(request.history());
   const bool is_same_quorum = seen.quorum == image.history().quorum;
-  const bool continues = Continues(image, seen, logged);
+  const bool continues = image.contents().Continues(seen);
   if (continues && (is_same_quorum || KnowsAllTopics(image, request))) return absl::OkStatus();
   // Without a recovery, an older state would use leader epochs and producer ids a second time.
   const std::string acceptance = is_same_quorum

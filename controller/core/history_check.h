@@ -1,8 +1,6 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_HISTORY_CHECK_H_
 #define CONCLAVE_CONTROLLER_CORE_HISTORY_CHECK_H_
 
-#include <optional>
-
 #include "absl/status/status.h"
 #include "common/metadata/history_mark.h"
 #include "common/metadata/image.h"
@@ -10,18 +8,11 @@
 
 namespace conclave::controller {
 
-// Returns true if `image` contains every change up to `seen`, a state that a broker has applied.
-// `logged` is the state after this controller's log entry with the same index; nullopt if the log
-// does not have that index.
-bool Continues(const MetadataImage& image, const HistoryMark& seen,
-               const std::optional<HistoryMark>& logged);
-
 // Returns BROKER_FENCED if the broker must not use `image`, because it would set logs aside or undo
 // changes. The message names both histories and what an operator can do. The result is only valid
 // if the controller confirms its leadership afterwards.
 absl::Status CheckBrokerHistory(const MetadataImage& image,
-                                const v1::RegisterBrokerRequest& request,
-                                const std::optional<HistoryMark>& logged);
+                                const v1::RegisterBrokerRequest& request);
 
 }  // namespace conclave::controller
 

@@ -119,6 +119,8 @@ std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partitio
 std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
                                                           const Partition& partition) const {
   if (!partition.isr.empty() || !partition.elr.empty()) return std::nullopt;
+  // An election that an operator has requested after a recovery must leave a warning.
+  if (AwaitsFirstElection(image_, partition) && unclean_once_.contains(id)) return std::nullopt;
   std::optional<BrokerId> furthest;
   std::optional<ReplicaEnd> greatest;
   for (const BrokerId broker : partition.InAssignmentOrder(partition.stopped_uncleanly)) {
@@ -138,7 +140,7 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   // operator requested may choose it.
   const bool may_be_added = unclean_once_.contains(id);
   // A topic's setting must not let the first broker that reconnects after a recovery win.
-  if (!may_be_added && partition.note == kRecoveryNote) return std::nullopt;
+  if (!may_be_added && AwaitsFirstElection(image_, partition)) return std::nullopt;
   // If the brokers have reported their log ends, the one with the most records is the best.
   std::optional<BrokerId> best;
   std::optional<BrokerId> damaged;
@@ -222,6 +224,14 @@ void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
 void LeadershipPlan::ElectIfLeaderless(const PartitionId& id) {
   const Partition& partition = Current(id);
   if (partition.leader != kNoBroker) return;
+  if (AwaitsFirstElection(image_, partition) && !partition.stopped_uncleanly.empty() &&
+      !unclean_once_.contains(id)) {
+    if (std::string why = WhyOperatorMustElect(id, partition, MinimumOf(id), reports_);
+        !why.empty()) {
+      Edit(id).note = std::move(why);
+      return;
+    }
+  }
   if (CleanCandidate(partition) || FurthestCandidate(id, partition) ||
       UncleanCandidate(id, partition)) {
     Elect(id, "");
@@ -280,6 +290,8 @@ void LeadershipPlan::RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker,
   Erase(partition.stopped_uncleanly, broker);
   if (partition.leader == broker) return Elect(id, note);
   if (partition.leader != kNoBroker || !partition.isr.empty()) return;
+  if (AwaitsFirstElection(image_, partition) && !partition.stopped_uncleanly.empty())
+    return ElectIfLeaderless(id);
   partition.note = partition.elr.empty()
                        ? note
                        : absl::StrCat("no leader: ", Names(partition.elr), " can lead, but ",
@@ -291,7 +303,9 @@ void LeadershipPlan::RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker,
 void LeadershipPlan::RemoveUncleanReplica(const PartitionId& id, BrokerId broker) {
   const Partition& current = Current(id);
   if (current.flush_policy != v1::FLUSH_POLICY_REPLICATED) return;
-  if (!current.InIsr(broker) && !current.InElr(broker) && current.note != kRecoveryNote) return;
+  const bool is_awaited =
+      AwaitsFirstElection(image_, current) && current.HasStoppedUncleanly(broker);
+  if (!current.InIsr(broker) && !current.InElr(broker) && !is_awaited) return;
   Partition& partition = Edit(id);
   Erase(partition.isr, broker);
   Erase(partition.elr, broker);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/metadata/history_mark.h"
 
@@ -35,7 +37,8 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
                                                  MetadataPosition position, WallTime now) {
   MetadataContents contents = source.contents();
   contents.recovered_from.push_back(source.history());
-  contents.history = {quorum, position, now.unix_millis()};
+  contents.history = {quorum, position};
+  contents.RecordChange(source.history(), now.unix_millis());
   // The time keeps two recoveries from the same source apart.
   contents.next_producer_id = ProducerId(
       std::max(source.next_producer_id().value() + kSkippedProducerIds, now.unix_millis() * 1000));
@@ -51,6 +54,44 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
     }
   }
   return contents;
+}
+
+// Every election raises the leader epoch.
+bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition) {
+  return !image.recovered_from().empty() && partition.leader == kNoBroker &&
+         partition.leader_epoch > LeaderEpoch(0) &&
+         partition.leader_epoch.value() % kRecoveryEpochStep == 0;
+}
+
+std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partition, size_t minimum,
+                                 const ReplicaReports& reports) {
+  std::vector<int32_t> lost;
+  std::vector<int32_t> newer;
+  for (const PartitionReplica& replica : partition.replicas) {
+    const auto end = reports.EndOf(replica.broker, id);
+    if (!partition.HasStoppedUncleanly(replica.broker)) {
+      lost.push_back(replica.broker.value());
+    } else if (!end) {
+      return "";  // The partition still waits for this broker.
+    } else if (end->last_epoch >= partition.leader_epoch) {
+      newer.push_back(replica.broker.value());
+    }
+  }
+  if (lost.size() >= minimum) {
+    return absl::StrCat(
+        "possible loss of acknowledged records: the controller quorum was recovered, and the "
+        "replicas on these brokers are lost or damaged: ",
+        absl::StrJoin(lost, ", "),
+        ". They may have been the only ones in sync. To continue with the remaining records, use "
+        "'conclave topic elect-leader --unclean'");
+  }
+  if (newer.empty() || newer.size() == partition.stopped_uncleanly.size()) return "";
+  return absl::StrCat(
+      "possible loss of acknowledged records: only these brokers have records from an earlier "
+      "recovery of the quorum: ",
+      absl::StrJoin(newer, ", "),
+      ". The other replicas may have other records. Copy the partition's directories, stop the "
+      "brokers whose records you give up, and use 'conclave topic elect-leader --unclean'");
 }
 
 }  // namespace conclave::controller

@@ -1,14 +1,19 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_RECOVERED_METADATA_H_
 #define CONCLAVE_CONTROLLER_CORE_RECOVERED_METADATA_H_
 
+#include <string>
+
 #include "absl/status/statusor.h"
 #include "common/metadata/image.h"
+#include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
+#include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
 
-// The note of every partition from a recovery of the quorum until its next election.
+// The note of every partition after a recovery of the quorum. Another note replaces it if the
+// partition has a further problem.
 inline constexpr char kRecoveryNote[] =
     "no leader: the controller quorum was recovered, and the partition waits until the brokers of "
     "all its replicas are active. If one will not return, use 'conclave topic elect-leader "
@@ -22,6 +27,15 @@ inline constexpr char kRecoveryNote[] =
 // if an epoch would overflow.
 absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, QuorumId quorum,
                                                  MetadataPosition position, WallTime now);
+
+// Returns true if the partition has had no election since a recovery of the quorum.
+bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition);
+
+// For such a partition: returns why even the replica with the most records may lack acknowledged
+// ones, as a note for operators. Returns "" if it has them all, or if a report is missing.
+// `minimum` is the effective min.insync.replicas.
+std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partition, size_t minimum,
+                                 const ReplicaReports& reports);
 
 }  // namespace conclave::controller
 

@@ -20,8 +20,8 @@ class RecoveryTest : public testing::Test, public CoreHarness {
   }
 
   void Recover() {
-    const auto contents = RecoverMetadata(core.committed(), QuorumId::FromRandom(5, term.value()),
-                                          core.committed().position(), now.wall);
+    const auto contents = RecoverMetadata(core.committed(), QuorumId::FromRandom(5, ++recoveries_),
+                                          {core.committed().position().index, ++term}, now.wall);
     core.Deactivate();
     core.Restore(*MetadataImage::FromSnapshot(contents->ToSnapshot().SerializeAsString()));
     Activate();
@@ -44,6 +44,7 @@ class RecoveryTest : public testing::Test, public CoreHarness {
 
   TopicId topic_;
   HistoryMark seen_;
+  uint64_t recoveries_ = 0;
 };
 
 TEST_F(RecoveryTest, TheReplicaWithTheMostRecordsLeadsOnceAllHaveReported) {
@@ -96,12 +97,39 @@ TEST_F(RecoveryTest, LogsOfUnknownTopicsRevealALostChange) {
   EXPECT_EQ(Register(accepted, unknown), v1::NONE);
 }
 
-TEST_F(RecoveryTest, ARestoredCopyIsRecognizedAfterItHasGrown) {
-  Create("u", {{1}});
-  HistoryMark logged = seen_;
-  EXPECT_TRUE(Continues(core.committed(), seen_, logged));
-  ++logged.changed_unix_ms;
-  EXPECT_FALSE(Continues(core.committed(), seen_, logged));
+TEST_F(RecoveryTest, AnEmptyDiskDoesNotWinEvenIfUncleanElectionsAreEnabled) {
+  Recover();
+  Start(1, 2, /*generation=*/1);
+  Report(2, 0, 80);
+  EXPECT_EQ(P(topic_).note, kRecoveryNote);
+  Report(3, 0, 90);
+  EXPECT_EQ(Show(topic_), "3/1000001 [3]");
+}
+
+TEST_F(RecoveryTest, TheFirstBrokerAfterAnUncleanStopDoesNotWinEither) {
+  topic_ = Create("u", {{1, 2}},
+                  {{"unclean.leader.election.enable", "true"}, {"flush.policy", "replicated"}});
+  Recover();
+  Start(1, 2);
+  Report(1, 0, 10);
+  Report(2, 0, 90);
+  EXPECT_EQ(Show(topic_), "2/1000001 [2]");
+}
+
+TEST_F(RecoveryTest, NobodyIsElectedIfAllInSyncReplicasMayBeLost) {
+  Recover();
+  for (const int broker : {1, 2}) Start(broker, 2, /*generation=*/1);
+  Report(3, 0, 10);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  EXPECT_NE(P(topic_).note.find("lost or damaged: 1, 2"), std::string::npos);
+}
+
+TEST_F(RecoveryTest, NobodyIsElectedIfTheLogsHaveTwoHistories) {
+  Recover();
+  Report(1, 1'000'001, 11);
+  for (const int broker : {2, 3}) Report(broker, 2, 100);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  EXPECT_NE(P(topic_).note.find("earlier recovery of the quorum: 1."), std::string::npos);
 }
 
 }  // namespace

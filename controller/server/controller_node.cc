@@ -7,7 +7,6 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
-#include "controller/core/history_check.h"
 #include "controller/server/metadata_log.h"
 #include "controller/server/quorum_requests.h"
 
@@ -68,6 +67,7 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       sessions_({.opened = [this](const v1::BrokerHeartbeat& first) { return OpenSession(first); },
                  .heartbeat = [this](const v1::BrokerHeartbeat& heartbeat)
                      -> absl::StatusOr<v1::BrokerHeartbeatReply> {
+                   if (absl::Status known = CheckHistory(heartbeat); !known.ok()) return known;
                    auto change = core_.Heartbeat(heartbeat, Now());
                    if (!change.ok()) return WithLeader(change.status());
                    if (!Append(change->batches)) return NotController();
@@ -286,19 +286,23 @@ absl::Status ControllerNode::WithLeader(const absl::Status& status) const {
 }
 
 bool ControllerNode::Continues(const v1::HistoryMark& seen) const {
-  const HistoryMark mark = HistoryMark::FromProto(seen);
-  return controller::Continues(core_.committed(), mark, FindLogged(raft_->core().log(), mark));
+  return core_.committed().contents().Continues(HistoryMark::FromProto(seen));
+}
+
+absl::Status ControllerNode::CheckHistory(const v1::BrokerHeartbeat& heartbeat) const {
+  // This controller may only be a deposed leader. The registration decides, because the controller
+  // confirms its leadership for that.
+  if (core_.active() && !Continues(heartbeat.history())) {
+    return MakeError(v1::STALE_BROKER_EPOCH,
+                     "the broker has applied metadata that this controller does not have");
+  }
+  return absl::OkStatus();
 }
 
 absl::Status ControllerNode::OpenSession(const v1::BrokerHeartbeat& first) {
   // A broker of another cluster may have the same id as one of this cluster.
   if (absl::Status ours = CheckCluster(first.cluster_id()); !ours.ok()) return ours;
-  // This controller may only be a deposed leader. The registration decides, because the controller
-  // confirms its leadership for that.
-  if (core_.active() && !Continues(first.history())) {
-    return MakeError(v1::STALE_BROKER_EPOCH,
-                     "the broker has applied metadata that this controller does not have");
-  }
+  if (absl::Status known = CheckHistory(first); !known.ok()) return known;
   const absl::Status opened =
       core_.StreamOpened(BrokerId(first.broker_id()), BrokerEpoch(first.broker_epoch()), Now());
   ArmCoreTimer();

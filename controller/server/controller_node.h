@@ -146,6 +146,7 @@ class ControllerNode : private raft::RaftListener {
   absl::Status WithLeader(const absl::Status& status) const;
   // Returns true if the committed metadata contains a state that a broker has applied.
   bool Continues(const v1::HistoryMark& seen) const;
+  absl::Status CheckHistory(const v1::BrokerHeartbeat& heartbeat) const;
   absl::Status OpenSession(const v1::BrokerHeartbeat& first);
   controller::Now Now() const;
   void ArmCoreTimer();

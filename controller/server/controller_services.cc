@@ -14,7 +14,6 @@
 #include "controller/core/stop_check.h"
 #include "controller/server/broker_survey.h"
 #include "controller/server/controller_node.h"
-#include "controller/server/metadata_log.h"
 #include "controller/server/quorum_requests.h"
 
 namespace conclave::controller {
@@ -260,9 +259,7 @@ void ControllerNode::AddControllerMethods(MethodTable& table) {
   AddChangeMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
       table, controller_methods::kRegisterBroker,
       [this](const v1::RegisterBrokerRequest& request, controller::Now now) {
-        return core_.RegisterBroker(
-            request, now,
-            FindLogged(raft_->core().log(), HistoryMark::FromProto(request.history())));
+        return core_.RegisterBroker(request, now);
       });
   AddChangeMethod<v1::AlterPartitionRequest, v1::AlterPartitionResponse>(
       table, controller_methods::kAlterPartition,

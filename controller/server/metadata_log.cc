@@ -48,13 +48,4 @@ std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog&
   return batches;
 }
 
-std::optional<HistoryMark> FindLogged(const raft::RaftLog& log, const HistoryMark& seen) {
-  const LogIndex index = seen.position.index;
-  if (index < log.first_index() || index > log.last_index()) return std::nullopt;
-  const auto batch = ParseBatch(log.At(index));
-  // No broker has applied an entry without metadata.
-  if (!batch.ok()) return HistoryMark();
-  return HistoryMark{seen.quorum, {index, log.At(index).term}, batch->batch().appended_unix_ms()};
-}
-
 }  // namespace conclave::controller

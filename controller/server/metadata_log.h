@@ -5,8 +5,6 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/history_mark.h"
-#include "common/metadata/image.h"
 #include "common/metadata/position.h"
 #include "conclave/v1/controller.pb.h"
 #include "raft/node/raft_node.h"
@@ -23,10 +21,6 @@ absl::StatusOr<v1::CommittedBatch> ParseBatch(const raft::Entry& entry);
 std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog& log,
                                                             MetadataPosition position,
                                                             LogIndex through);
-
-// Returns the mark of the entry that has the same index as `seen`, for Continues(). Returns nullopt
-// if the log has no such entry.
-std::optional<HistoryMark> FindLogged(const raft::RaftLog& log, const HistoryMark& seen);
 
 }  // namespace conclave::controller
 

@@ -133,7 +133,8 @@ class VoterTest(QuorumTestCase):
                 if turn == 0:
                     old.kill()
                 new = cluster.new_controller(old.id if turn < 2 else 9)
-                cluster.must("quorum", "replace-voter", old.id, "--with", new.id)
+                cluster.must("quorum", "replace-voter", old.id, "--with", new.id,
+                             *([f"--directory-id={new.directory_id}"] if turn == 1 else []))
                 cluster.voters.pop(old.id).kill()
                 cluster.voters[new.id] = new
             self.assertEqual(self.stored_voters(), self.real_voters())
@@ -258,7 +259,8 @@ class RecoveryTest(QuorumTestCase):
         self.assert_nothing_lost()
         self.assertEqual(self.set_aside(), [])
 
-    def test_an_old_copy_needs_a_recovery_and_the_consent_of_the_operator(self):
+    def restore_old_copy(self):
+        """Loses the topic "later". The restored controller then passes the brokers' index."""
         for node_id in (2, 3):
             self.cluster.must("quorum", "remove-voter", node_id)
             self.cluster.voters.pop(node_id).kill()
@@ -273,7 +275,21 @@ class RecoveryTest(QuorumTestCase):
         os.rename(self.first.dir + ".copy", self.first.dir)
         self.first.start()
         self.cluster.brokers[0].wait_for_log("older copies")
+        for number in range(40):
+            self.cluster.must("topic", "alter", "t", "--set", f"retention.ms={10**9 + number}")
+        self.assert_refused(self.cluster.cli("cluster", "health"), "broker 1 cannot register")
         self.first.kill()
+
+    def test_the_brokers_win_against_an_old_copy(self):
+        self.restore_old_copy()
+        must("quorum", "recover", "--data-dir", self.first.dir, "--yes",
+             "--from-broker", *(broker.dir for broker in self.cluster.brokers))
+        self.first.start()
+        self.assert_nothing_lost()
+        self.assertEqual(self.consume("later"), [1])
+
+    def test_an_old_copy_needs_a_recovery_and_the_consent_of_the_operator(self):
+        self.restore_old_copy()
         quorum = must("quorum", "recover", "--data-dir", self.first.dir, "--yes")["quorum_id"]
         self.first.start()
         for broker in self.cluster.brokers:

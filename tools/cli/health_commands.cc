@@ -51,7 +51,8 @@ int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
   }
   std::cerr << "The controllers have no leader. " << quorum->voters_size() / 2 + 1 << " of the "
             << quorum->voters_size() << " controllers must run and reach each other: " << voters
-            << ". Start the missing ones; see 'The quorum has lost its majority' in "
+            << ". Start the missing ones, and read the logs of the others; see 'The quorum has "
+               "lost its majority' in "
                "docs/operations.md"
             << std::endl;
   return kUnreachable;

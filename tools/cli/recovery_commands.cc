@@ -122,6 +122,11 @@ int Accept(const Globals& globals, const AcceptArguments& arguments) {
   Explanations(globals) << "\nThe broker will use the metadata of quorum " << *quorum
                         << " instead.\nIt will move the logs that this metadata does not assign to "
                            "it into stray/, and not serve them.\n\n";
+  Explanations(globals)
+      << "Old values of retention.ms, retention.bytes and cleanup.policy can DELETE "
+         "records.\nCompare 'conclave dump metadata --data-dir "
+      << arguments.directory
+      << "'\nwith 'conclave topic describe', and correct these settings first.\n\n";
   if (!arguments.yes && !AskForConfirmation()) return kRefused;
   const auto backup = AcceptHistory(fs, arguments.directory, *quorum);
   if (!backup.ok()) return Report(backup.status());

@@ -142,8 +142,9 @@ void AddVoterCommands(Command& quorum, const Globals& globals, Run& run) {
   });
 
   for (Command* command : {add, replace}) {
-    command->AddOption("--directory-id", arguments->directory_id,
-                       "Directory id of the new controller, if several observers have its node id");
+    command->AddOption(
+        "--directory-id", arguments->directory_id,
+        "Directory id of the new controller, if another running controller has its node id");
     command->Footer(
         "First format an empty directory with 'conclave storage format', without "
         "--initial-voters.\nStart the new controller on it with controller.bootstrap=ID@HOST:PORT "

@@ -37,6 +37,19 @@ absl::StatusOr<v1::QuorumMemberId> FindAdded(const v1::DescribeQuorumResponse& q
   if (found.empty() && (arguments.remove != node || !arguments.directory_id.empty())) {
     found = Find(quorum.voters(), node, /*only_reachable=*/true, arguments.directory_id);
   }
+  // After a replacement, the old directory is the observer. The same command must not undo it.
+  if (arguments.remove == node && arguments.directory_id.empty() &&
+      !Find(quorum.voters(), node, /*only_reachable=*/true).empty() && found.size() <= 1) {
+    return MakeError(
+        v1::NOT_READY,
+        absl::StrCat("voter ", node, " is running; it may be the new controller already. ",
+                     found.empty()
+                         ? "No observer has its node id; see 'conclave quorum replace-voter --help'"
+                         : "To replace it by the observer, add --directory-id=" +
+                               DirectoryId::FromBytes(found.front().directory_id())
+                                   .value_or(DirectoryId())
+                                   .ToString()));
+  }
   if (found.size() == 1) return found.front();
   if (found.empty()) {
     return MakeError(v1::NOT_READY,

@@ -20,7 +20,8 @@ struct VoterArguments {
 
 // Looks up the directory ids in the leader's description of the quorum. A change that is complete
 // or half done is no error, so a command can be repeated. Returns NOT_READY if the new controller
-// is not an observer yet, and INVALID_REQUEST if the arguments are wrong or ambiguous.
+// is not an observer yet or the old one still answers, and INVALID_REQUEST if the arguments are
+// wrong or ambiguous.
 absl::StatusOr<v1::ChangeVotersRequest> MakeVoterRequest(const v1::DescribeQuorumResponse& quorum,
                                                          const VoterArguments& arguments);
 

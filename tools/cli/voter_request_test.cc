@@ -42,6 +42,8 @@ TEST_F(VoterRequestTest, AReplacementNeedsExactlyOneObserverThatAnswers) {
   EXPECT_EQ(Make({1, 1, IdOf('c')}), "+c-a");
   EXPECT_EQ(Make({1, 1, "?"}), "INVALID_REQUEST");
   quorum_.mutable_observers(1)->set_state(v1::QUORUM_MEMBER_STATE_UNREACHABLE);
+  EXPECT_EQ(Make({1, 1}), "NOT_READY") << "the observer may be the replaced directory";
+  quorum_.mutable_voters(0)->set_state(v1::QUORUM_MEMBER_STATE_UNREACHABLE);
   EXPECT_EQ(Make({1, 1}), "+b-a");
 }
 

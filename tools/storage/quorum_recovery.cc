@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "controller/core/recovered_metadata.h"
@@ -39,6 +41,14 @@ bool HasMetadata(const StoredMetadata& stored) {
 }
 
 QuorumId QuorumOf(const StoredMetadata& stored) { return stored.image->history().quorum; }
+
+// A broker has only committed changes, and the source needs all of them. The last entries of a
+// controller may have been replaced by a later leader.
+bool Covers(const StoredMetadata& source, const StoredMetadata& other) {
+  if (other.identity.role == NodeRole::kController && QuorumOf(source) == QuorumOf(other))
+    return true;
+  return source.image->contents().Continues(other.image->history());
+}
 
 // Copies the files of a directory, but not its subdirectories.
 absl::Status CopyFiles(FileSystem& fs, const std::string& from, const std::string& to) {
@@ -107,6 +117,12 @@ absl::Status QuorumRecovery::Add(const std::string& directory, NodeRole role) {
     locks_.push_back(*std::move(lock));
   }
   auto stored = ReadAs(role, *fs_, directory);
+  if (ErrorCodeOf(stored.status()) == v1::STORAGE_ERROR) {
+    return Refused(absl::StrCat(
+        directory,
+        " cannot be read. Leave it out, or use a newly formatted directory with --from-broker (",
+        stored.status().message(), ")"));
+  }
   if (!stored.ok()) return stored.status();
   const ClusterId cluster = stored->identity.cluster_id;
   if (!directories_.empty() && directories_.front().identity.cluster_id != cluster) {
@@ -121,30 +137,35 @@ absl::Status QuorumRecovery::Add(const std::string& directory, NodeRole role) {
 }
 
 absl::Status QuorumRecovery::ChooseSource(NodeRole deciding_role) {
-  const StoredMetadata* best = nullptr;
+  // The order is that of an election (Raft 5.4.1).
+  std::vector<const StoredMetadata*> newest_first;
   for (const StoredMetadata& stored : directories_) {
-    if (stored.identity.role != deciding_role || !HasMetadata(stored)) continue;
-    if (best != nullptr && QuorumOf(stored) != QuorumOf(*best)) {
-      return Refused(absl::StrCat(
-          best->directory, " has ", ToString(best->image->history()), ", but ", stored.directory,
-          " has ", ToString(stored.image->history()),
-          ". Name only directories of one quorum; 'conclave dump metadata' shows their contents"));
-    }
-    best = &stored;
+    if (HasMetadata(stored)) newest_first.push_back(&stored);
   }
-  if (best == nullptr) {
+  std::ranges::stable_sort(newest_first, std::greater(), &StoredMetadata::last);
+  std::vector<const StoredMetadata*> deciding = newest_first;
+  std::erase_if(deciding,
+                [&](const auto* stored) { return stored->identity.role != deciding_role; });
+  if (deciding.empty()) {
     return Refused(absl::StrCat(
         "none of these ", RoleName(deciding_role),
-        "s has readable metadata. Name a broker that has been running with --from-broker"));
+        "s has readable metadata. Name a broker that has been running with --from-broker. After "
+        "accept-history, a broker's old files are in snapshots/before-*"));
   }
-  // The rule is that of an election (Raft 5.4.1). Among equal directories the first one wins.
-  for (size_t i = directories_.size(); i-- > 0;) {
-    const StoredMetadata& stored = directories_[i];
-    if (HasMetadata(stored) && QuorumOf(stored) == QuorumOf(*best) && stored.last >= best->last)
-      best = &stored;
+  for (const StoredMetadata* candidate : newest_first) {
+    if (!std::ranges::all_of(deciding,
+                             [&](const auto* other) { return Covers(*candidate, *other); }))
+      continue;
+    source_ = static_cast<size_t>(candidate - directories_.data());
+    return absl::OkStatus();
   }
-  source_ = static_cast<size_t>(best - directories_.data());
-  return absl::OkStatus();
+  const std::string histories =
+      absl::StrJoin(deciding, "; ", [](std::string* out, const auto* stored) {
+        absl::StrAppend(out, stored->directory, " has ", ToString(stored->image->history()));
+      });
+  return Refused(
+      "the histories differ: " + histories +
+      ". Name only directories of one history; 'conclave dump metadata' shows their contents");
 }
 
 raft::LogPosition QuorumRecovery::FirstPosition() const {
@@ -185,6 +206,9 @@ absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& dir
   if (!lock.ok())
     return Refused(absl::StrCat("stop broker ", stored->identity.node_id, " first (",
                                 lock.status().message(), ")"));
+  if (quorum.ToBytes() == stored->identity.cluster_id.ToBytes()) {
+    return Refused("this is the id of the cluster. The broker's log has the id of the quorum");
+  }
   if (HasMetadata(*stored) && QuorumOf(*stored) == quorum) {
     return Refused(
         "the broker belongs to this quorum already. If the controllers were restored from older "

@@ -27,7 +27,7 @@ class QuorumRecovery {
 
   // All given directories, the controllers first.
   const std::vector<StoredMetadata>& directories() const { return directories_; }
-  // The directory with the newest metadata. If brokers are given, only their quorum counts.
+  // The directory with the newest metadata. It has every change that the given brokers have.
   const StoredMetadata& source() const { return directories_[source_]; }
   // The controller that becomes the only voter: the source, or else the first one.
   const StoredMetadata& survivor() const {

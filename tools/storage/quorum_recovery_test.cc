@@ -70,7 +70,7 @@ TEST_F(QuorumRecoveryTest, RefusesDirectoriesThatDoNotFit) {
   ExpectRefused(controller_, {}, "--from-broker");
   ExpectRefused(controller_ + "/missing", {}, "not a data directory");
   ExpectRefused(BrokerAt(7), {}, "belongs to a broker");
-  ExpectRefused(controller_, {BrokerAt(7), BrokerAt(7, kNew)}, "one quorum");
+  ExpectRefused(controller_, {BrokerAt(7), BrokerAt(7, kNew)}, "one history");
   ExpectRefused(Format(NodeRole::kController, ClusterId::FromRandom(5, 5)), {BrokerAt(7)},
                 "cluster id of the brokers");
 }

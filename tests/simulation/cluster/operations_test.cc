@@ -226,6 +226,12 @@ class Operations : public Scenario {
     EXPECT_GE(Try(admin_methods::kDescribeTopics, v1::DescribeTopicsRequest()).topics_size(), 2);
     EXPECT_EQ(Try(admin_methods::kDescribeCluster, v1::DescribeClusterRequest()).brokers_size(), 3);
     EXPECT_EQ(Try(admin_methods::kDescribeQuorum, v1::DescribeQuorumRequest()).voters_size(), 3);
+    v1::ChangeVotersRequest voters;
+    voters.mutable_add()->set_directory_id(plane().DirectoryIdOf(0).ToBytes());
+    EXPECT_EQ(Try(admin_methods::kChangeVoters, voters).waiting_for(), "");
+    v1::TransferLeaderRequest transfer;
+    transfer.set_node_id(plane().Active());
+    EXPECT_EQ(Try(admin_methods::kTransferLeader, transfer).waiting_for(), "");
     v1::DeleteRecordsRequest records;
     records.add_partitions()->set_topic("t");
     records.mutable_partitions(0)->set_before_offset(1);
