@@ -83,5 +83,25 @@ TEST(RaftDiskLoss, EntriesOnALostDiskAreNotCounted) {
   for (int id : {1, 2, 3}) EXPECT_GE(c.core(id).commit_index(), y.index) << "node " << id;
 }
 
+TEST(RaftDiskLoss, AControllerThatLosesItsDiskAgainWhileJoiningCatchesUp) {
+  TestCluster c(3, 0, [](Config& config) { config.max_append_bytes = 1; });
+  c.Elect(1);
+  for (int i = 0; i < 10; ++i) c.Propose(1, "x");
+  c.DeliverAll();
+  c.FormatAgain(2);
+  c.Restart(2);
+  c.DeliverOnlyIf([](const v1::RaftMessage& message) {
+    return message.append_request().entries_size() == 0 ||
+           message.append_request().prev_index() < 5;
+  });
+  c.Advance(kElectionTimeout);
+  ASSERT_EQ(c.core(2).log().last_index(), LogIndex(5));
+  c.FormatAgain(2);
+  c.Restart(2);
+  c.DeliverOnlyIf(nullptr);
+  c.Advance(kElectionTimeout);
+  EXPECT_EQ(c.core(2).commit_index(), c.core(1).commit_index());
+}
+
 }  // namespace
 }  // namespace conclave::raft
