@@ -1,5 +1,7 @@
 #include "raft/core/raft_core.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <utility>
 
