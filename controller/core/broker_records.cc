@@ -36,11 +36,12 @@ absl::Status CheckClusterId(ClusterId ours, std::string_view bytes) {
   if (id && *id == ours) return absl::OkStatus();
   return MakeError(
       v1::INCONSISTENT_CLUSTER_ID,
-      absl::StrCat(
-          "the caller belongs to cluster ",
-          id ? id->ToString() : absl::StrCat("(", bytes.size(), " bytes, invalid)"),
-          ", but this controller to cluster ", ours.ToString(),
-          "; check the addresses of the controllers and the data directory of the caller"));
+      absl::StrCat("the caller belongs to cluster ",
+                   id ? id->ToString() : absl::StrCat("(", bytes.size(), " bytes, invalid)"),
+                   ", but this controller to cluster ", ours.ToString(),
+                   "; check the addresses of the controllers and the data directory of the caller. "
+                   "If the controllers were formatted again, keep the brokers' directories and see "
+                   "'The quorum is lost' in docs/operations.md"));
 }
 
 v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced) {

@@ -167,5 +167,12 @@ TEST_F(HealthTest, AControllerIsSafeToStopWhileAMajorityRemains) {
             v1::INVALID_REQUEST);
 }
 
+TEST_F(HealthTest, ADeadVoterWithANewDirectoryShouldBeReplaced) {
+  quorum_.mutable_voters(2)->set_last_contact_ms(4000);
+  quorum_.add_observers()->set_node_id(3);
+  EXPECT_NE(FindQuorumProblems(quorum_, kSilence).at(0).next_step().find("replace-voter 3"),
+            std::string::npos);
+}
+
 }  // namespace
 }  // namespace conclave::controller

@@ -39,17 +39,18 @@ absl::Status CheckBrokerHistory(const MetadataImage& image,
                                        "then 'conclave quorum accept-history' on the stopped broker"
                                      : absl::StrCat(
                                            "stop the broker and run 'conclave quorum "
-                                           "accept-history --data-dir DIR --quorum-id=",
+                                           "accept-history --data-dir BROKER_DIR --quorum-id=",
                                            image.history().quorum.ToString(), "'");
   return MakeError(
       v1::BROKER_FENCED,
       absl::StrCat(
-          "the controllers have another history of the metadata than broker ", request.broker_id(),
-          ". The broker has ", ToString(seen),
+          "the controllers have a different history of the metadata than broker ",
+          request.broker_id(), ". The broker has ", ToString(seen),
           continues ? ", and logs of topics that the controllers do not know" : "",
           ". The controllers have ", ToString(image.history()), "; ", DescribeOrigin(image, seen),
           ". The broker stays fenced and keeps all its logs. To keep the broker's metadata, stop "
-          "the controllers and run 'conclave quorum recover --from-broker DIR'. To give it up, ",
+          "the controllers and run 'conclave quorum recover --from-broker BROKER_DIR --data-dir "
+          "CONTROLLER_DIR'. To discard it, ",
           acceptance));
 }
 

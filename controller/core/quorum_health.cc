@@ -40,6 +40,19 @@ std::string Silence(const v1::QuorumMember& voter) {
                       voter.last_contact_ms() / 1000, " s");
 }
 
+// Returns the next step for a voter that does not answer.
+std::string AdviceFor(const v1::DescribeQuorumResponse& quorum, const v1::QuorumMember& voter) {
+  for (const v1::QuorumMember& observer : quorum.observers()) {
+    if (observer.node_id() != voter.node_id()) continue;
+    return absl::StrCat(
+        "A controller with this id runs on another directory. To use that one, run 'conclave "
+        "quorum replace-voter ",
+        voter.node_id(), "'");
+  }
+  return "Start it, or read its log if it is running. If its disk is lost, see 'conclave quorum "
+         "replace-voter --help'";
+}
+
 }  // namespace
 
 std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumResponse& quorum,
@@ -56,11 +69,8 @@ std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumRespon
   std::vector<v1::HealthFinding> findings;
   for (const v1::QuorumMember& voter : voters) {
     if (IsDown(voter, silence)) {
-      findings.push_back(
-          Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DOWN, "does not answer", Silence(voter),
-                  absl::StrCat("Start it, or read its log if it is running. If its disk is lost, "
-                               "see 'conclave quorum replace-voter --help'",
-                               warning)));
+      findings.push_back(Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DOWN, "does not answer",
+                                 Silence(voter), AdviceFor(quorum, voter) + warning));
     } else if (IsBehind(quorum, voter)) {
       findings.push_back(Finding(
           voter, v1::HEALTH_PROBLEM_CONTROLLER_BEHIND, "is behind",

@@ -116,8 +116,9 @@ void ControllerNode::AddMethods(MethodTable& table) {
 void ControllerNode::Start(const std::string& endpoint) {
   leaderless_since_ = Now().time;
   LOG_IF(WARNING, raft_->core().log().voters().empty() && config_.bootstrap.empty())
-      << "This controller is not a voter and knows no other controller. Set controller.bootstrap "
-         "and restart it";
+      << "This controller is not a voter and knows no other controller. To join a cluster, set "
+         "controller.bootstrap and restart it. The first controller of a new cluster must be "
+         "formatted with --initial-voters";
   raft_->Start(endpoint);
   OnWatchTimer();
 }
@@ -336,6 +337,11 @@ void ControllerNode::OnWatchTimer() {
   if (failed_) return;
   const MonotonicTime now = Now().time;
   if (leaderless_since_ && now - *leaderless_since_ >= config_.election_timeout_max) {
+    // This timer fires once a second, so the warning comes once a minute.
+    LOG_IF(WARNING, (now - *leaderless_since_).milliseconds() / 1000 % 60 == 5)
+        << "This controller finds no active controller. The stored addresses of the voters are ["
+        << absl::StrJoin(VoterAddresses(*raft_), ", ")
+        << "]. Start a majority of them. If their addresses have changed, set controller.bootstrap";
     watches_.CloseAll(
         MakeError(v1::METADATA_BEHIND,
                   absl::StrCat("controller ", config_.node_id.value(),

@@ -32,8 +32,8 @@ absl::StatusOr<std::unique_ptr<RaftNode>> RaftNode::Create(Options options,
                                           log.first_index().value());
     if (log.voters().size() == 1 && log.voters().Contains(options.config.self)) {
       return MakeError(v1::STORAGE_ERROR, what +
-                                              ", and there is no other voter. Use a broker's copy "
-                                              "with 'conclave quorum recover --from-broker'");
+                                              ", and there is no other voter. To use a broker's "
+                                              "copy, see 'conclave quorum recover --help'");
     }
     LOG(ERROR)
         << what

@@ -43,6 +43,11 @@ auto AskUntilHealthy(const Globals& globals, bool wait, Ask ask, Findings findin
 int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
   const int exit_code = Report(status);
   const auto quorum = session.Call(&AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
+  if (!quorum.ok() && exit_code == kUnreachable) {
+    std::cerr << "No controller answers. Check that the controllers run, and that --bootstrap and "
+                 "the setting `controllers` of the brokers have the right addresses."
+              << std::endl;
+  }
   if (!quorum.ok() || quorum->leader_id() >= 0) return exit_code;
   std::string voters;
   for (const v1::QuorumMember& voter : quorum->voters()) {
@@ -56,6 +61,10 @@ int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
                "docs/operations.md"
             << std::endl;
   return kUnreachable;
+}
+
+std::string Count(int32_t number, const char* noun) {
+  return absl::StrCat(number, " ", noun, number == 1 ? "" : "s");
 }
 
 int ShowHealth(const Globals& globals, bool wait) {
@@ -84,9 +93,13 @@ int ShowHealth(const Globals& globals, bool wait) {
       std::cout << FindingText(finding) << "\n";
     }
     std::cout << "Cluster " << IdText(health->cluster_id())
-              << (healthy ? " is healthy: " : " is not healthy: ") << health->brokers()
-              << " brokers, " << health->controllers() << " controllers, " << health->topics()
-              << " topics with " << health->partitions() << " partitions" << std::endl;
+              << (healthy ? " is healthy: " : " is not healthy: ")
+              << Count(health->brokers(), "broker") << ", "
+              << Count(health->controllers(), "controller") << ", "
+              << Count(health->topics(), "topic") << " with "
+              << Count(health->partitions(), "partition") << std::endl;
+    if (healthy && health->brokers() == 0)
+      std::cout << "No broker has registered yet. If brokers are running, read their logs.\n";
     return healthy ? kDone : kRefused;
   });
 }

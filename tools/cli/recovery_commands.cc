@@ -68,15 +68,18 @@ void PrintDirectory(const StoredMetadata& stored, std::ostream& out) {
 
 void PrintPlan(const QuorumRecovery& recovery, std::ostream& out) {
   for (const StoredMetadata& stored : recovery.directories()) PrintDirectory(stored, out);
+  const MetadataImage& image = *recovery.source().image;
   out << "\nController " << recovery.survivor().identity.node_id << " in "
-      << recovery.survivor().directory
-      << " becomes the only voter of a new quorum,\nwith the metadata of "
-      << recovery.source().directory << ".\n"
-      << "What may be lost: topics, partitions, settings and reassignments that were changed "
-         "after\n"
-      << IsoTimeText(recovery.source().image->history().changed_unix_ms)
-      << ". A broker that knows such a change stays fenced and keeps its logs.\n"
-         "All other controllers must be stopped, and must never start on their old directories "
+      << recovery.survivor().directory << " becomes the only voter of a new quorum,\n"
+      << "with the metadata of " << recovery.source().directory << ".\n";
+  if (recovery.directories().back().identity.role == NodeRole::kBroker) {
+    out << "This is the newest metadata that has every change that these brokers know.\n";
+  } else if (image.topics().empty()) {
+    out << "WARNING: this metadata has no topics. You probably need --from-broker.\n";
+  }
+  out << "What may be lost: all topics, partitions, settings and reassignments that it lacks.\n"
+         "A broker that knows such a change stays fenced and keeps its logs.\n"
+         "All other controllers must be stopped, and must never use their old directories "
          "again.\n\n";
 }
 
@@ -158,15 +161,16 @@ void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kFiles);
   recover->AddFlag("--yes", recovery->yes, "Do not ask for confirmation");
   recover->Footer(
-      "The command uses the newest metadata in these directories, and changes only one of "
-      "them.\nIt shows its plan first. See 'The quorum is lost' in docs/operations.md.");
+      "The command uses the newest metadata that has every change that the given brokers know.\nIt "
+      "changes only the directory of the new voter, and only reads all others.\nIt shows its plan "
+      "first. See 'The quorum is lost' in docs/operations.md.");
   recover->OnParsed([&globals, &run, recovery] {
     run = [&globals, recovery] { return Recover(globals, *recovery); };
   });
 
   auto acceptance = std::make_shared<AcceptArguments>();
   Command* accept = quorum.AddCommand(
-      "accept-history", "Let a stopped broker give up metadata that the controllers have lost");
+      "accept-history", "Let a stopped broker discard metadata that the controllers have lost");
   accept->AddOption("--data-dir", acceptance->directory, "Data directory of the broker")
       ->Suggest(Suggestion::kFiles)
       ->Required();

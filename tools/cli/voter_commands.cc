@@ -124,7 +124,8 @@ void AddVoterCommands(Command& quorum, const Globals& globals, Run& run) {
   add->OnParsed([&run, change] { run = change; });
 
   Command* remove = quorum.AddCommand(
-      "remove-voter", "Take the vote from a controller. It stays an observer until you stop it");
+      "remove-voter",
+      "Remove a controller from the voters. It stays an observer until you stop it");
   remove
       ->AddOption("id", arguments->remove, "Node id of the voter; it may be the active controller")
       ->Required();

@@ -33,7 +33,8 @@ absl::StatusOr<StoredMetadata> ReadAs(NodeRole role, FileSystem& fs, const std::
   auto stored = ReadStoredMetadata(fs, directory);
   if (!stored.ok() || stored->identity.role == role) return stored;
   return Refused(absl::StrCat(directory, " belongs to a ", RoleName(stored->identity.role),
-                              ", not to a ", RoleName(role)));
+                              ", not to a ", RoleName(role),
+                              role == NodeRole::kController ? "; name it with --from-broker" : ""));
 }
 
 bool HasMetadata(const StoredMetadata& stored) {
@@ -107,12 +108,13 @@ absl::StatusOr<QuorumRecovery> QuorumRecovery::Prepare(FileSystem& fs,
 }
 
 absl::Status QuorumRecovery::Add(const std::string& directory, NodeRole role) {
+  if (std::ranges::count(directories_, directory, &StoredMetadata::directory) > 0)
+    return Refused(directory + " is named twice");
   if (const auto identity = ReadIdentity(*fs_, directory);
       identity.ok() && role == NodeRole::kController && identity->role == role) {
     auto lock = LockDirectory(*fs_, directory);
     if (!lock.ok())
-      return Refused(absl::StrCat("stop controller ", identity->node_id,
-                                  " first, and name each directory only once (",
+      return Refused(absl::StrCat("stop controller ", identity->node_id, " first (",
                                   lock.status().message(), ")"));
     locks_.push_back(*std::move(lock));
   }
