@@ -67,11 +67,12 @@ class CliTest(unittest.TestCase):
     def test_quorum_status_has_the_fields_scripts_rely_on(self):
         quorum = self.cluster.quorum()
         self.assertEqual(set(quorum), {"cluster_id", "leader_id", "term", "commit_index", "voters",
-                                       "observers"})
+                                       "observers", "quorum_id", "snapshot_index",
+                                       "log_start_index"})
         self.assertEqual(quorum["cluster_id"], self.cluster.cluster_id)
         self.assertEqual([v["node_id"] for v in quorum["voters"]], [1, 2, 3])
         self.assertEqual(set(quorum["voters"][0]), {
-            "node_id", "directory_id", "endpoint", "last_index", "last_contact_ms"})
+            "node_id", "directory_id", "endpoint", "state", "last_index", "last_contact_ms"})
         self.assertEqual(quorum["observers"], [])
 
     def test_broker_list_has_the_fields_scripts_rely_on(self):

@@ -167,7 +167,8 @@ class VoterTest(QuorumTestCase):
 
     def test_the_initial_voters_do_not_work_after_a_change(self):
         cluster = self.start(brokers=0)
-        voters = ",".join(f"{i}@{address}#{directory}" for i, address, directory in self.real_voters())
+        voters = ",".join(f"{i}@{address}#{directory}"
+                          for i, address, directory in self.real_voters())
         node = cluster.voters[3]
         node.kill()
         node.format(voters).start()

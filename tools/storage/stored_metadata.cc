@@ -40,7 +40,7 @@ absl::StatusOr<MetadataImage> Replay(const raft::RecoveredState& state,
   return image;
 }
 
-// A controller that starts discards a log that does not lead to its snapshot.
+// Discards the log if it lacks the snapshot's last entry, as a controller does at its start.
 void AddSnapshot(raft::Snapshot snapshot, raft::RecoveredState& state) {
   if (snapshot.index() > state.removed.last.index &&
       std::ranges::count(state.entries, snapshot.prefix.last, &raft::Entry::position) == 0) {
