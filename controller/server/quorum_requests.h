@@ -16,14 +16,14 @@ namespace conclave::controller {
 // Describes the quorum as this node sees it. The caller adds the ids of the cluster and the quorum.
 v1::DescribeQuorumResponse DescribeMembers(const raft::RaftNode& node, MonotonicTime now);
 
-// Takes one step. The node must be the leader. Only controllers that have answered after the
-// request's `arrival` count as working.
+// Takes the next step to add or remove a voter. The node must be the leader. Only controllers that
+// have answered after the request's `arrival` count as working.
 absl::StatusOr<v1::ChangeVotersResponse> ChangeVoters(raft::RaftNode& node,
                                                       const v1::ChangeVotersRequest& request,
                                                       MonotonicTime arrival);
 
-// The node must be the leader. Returns INVALID_REQUEST unless the request names a voter that
-// answers.
+// Starts to hand over the leadership. The node must be the leader. Returns INVALID_REQUEST unless
+// the request names a voter that answers.
 absl::StatusOr<v1::TransferLeaderResponse> TransferLeader(raft::RaftNode& node,
                                                           const v1::TransferLeaderRequest& request,
                                                           MonotonicTime arrival);

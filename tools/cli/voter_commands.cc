@@ -36,7 +36,7 @@ auto Repeat(Duration limit, Attempt attempt) {
 
 absl::StatusOr<v1::DescribeQuorumResponse> AskLeader(const Globals& globals,
                                                      AdminSession& session) {
-  // Only the active controller answers this request, so the next one goes to it, too.
+  // Only the active controller answers DescribeCluster, so DescribeQuorum then goes to it, too.
   return Repeat(
       Duration::Seconds(globals.timeout_seconds),
       [&]() -> absl::StatusOr<v1::DescribeQuorumResponse> {
