@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import test_main
 from conclave_cluster import CONCLAVE, files_of, run
-from manual_cluster import ANY_PORT, ManualCluster, must
+from manual_cluster import ANY_PORT, ManualCluster, must, random_id
 from waiting import wait_until
 
 FREQUENT_SNAPSHOTS = {"metadata.log.max.record.bytes.between.snapshots": 1000,
@@ -269,6 +269,7 @@ class RecoveryTest(QuorumTestCase):
         shutil.copytree(self.first.dir, self.first.dir + ".copy")
         self.first.start()
         self.cluster.must("topic", "create", "later", "--partitions", 1, "--replicas", 3)
+        self.cluster.must("topic", "alter", "t", "--set", "retention.ms=-1")
         self.produce("later", [1])
         self.wait_until_stored(self.cluster.brokers)
         self.first.kill()
@@ -296,10 +297,23 @@ class RecoveryTest(QuorumTestCase):
         for broker in self.cluster.brokers:
             broker.wait_for_log(f"--quorum-id={quorum}")
         self.assertEqual(self.set_aside(), [])
+
+        def accept(broker, quorum_id, *options):
+            return run(CONCLAVE, "--bootstrap", self.first.address, "quorum", "accept-history",
+                       "--data-dir", broker.dir, f"--quorum-id={quorum_id}", "--yes", *options)
         for broker in self.cluster.brokers:
             broker.kill()
-            must("quorum", "accept-history", "--data-dir", broker.dir, f"--quorum-id={quorum}",
-                 "--yes")
+        one, *others = self.cluster.brokers
+        before = files_of(one.dir)
+        self.assert_refused(accept(one, random_id()), f"belong to quorum {quorum}")
+        correction = "topic alter t --set retention.ms=-1"
+        self.assert_refused(accept(one, quorum), f"conclave {correction}\n")
+        self.assertEqual(files_of(one.dir), before)
+        self.assertEqual(accept(one, quorum, "--allow-deletion").returncode, 0)
+        must("--bootstrap", self.first.address, *correction.split())
+        for broker in others:
+            self.assertEqual(accept(broker, quorum).returncode, 0)
+        for broker in self.cluster.brokers:
             broker.start()
         self.assert_nothing_lost()
         for broker in self.cluster.brokers:

@@ -6,11 +6,14 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/clock/system_clock.h"
+#include "common/config/retention_changes.h"
 #include "common/error/error.h"
 #include "common/fs/posix_file_system.h"
 #include "common/random/entropy.h"
 #include "common/random/random.h"
+#include "tools/cli/admin_session.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
 #include "tools/cli/time_parser.h"
@@ -28,6 +31,7 @@ struct RecoverArguments {
 struct AcceptArguments {
   std::string directory;
   std::string quorum_id;
+  bool allow_deletion = false;
   bool yes = false;
 };
 
@@ -110,6 +114,58 @@ int Recover(const Globals& globals, const RecoverArguments& arguments) {
   return kDone;
 }
 
+// Returns one line for each topic that would lose records: the command that prevents this.
+std::string CommandsToKeepRecords(const MetadataImage& stored,
+                                  const v1::DescribeTopicsResponse& topics) {
+  std::string commands;
+  for (const v1::TopicDescription& topic : topics.topics()) {
+    const Topic* known = stored.FindTopic(TopicId::FromBytes(topic.topic_id()).value_or(TopicId()));
+    if (known == nullptr) continue;
+    ConfigMap next;
+    for (const v1::ConfigEntry& entry : topic.configs()) next[entry.key()] = entry.value();
+    const ConfigMap needed = SettingsToKeepRecords(known->configs, next);
+    if (needed.empty()) continue;
+    absl::StrAppend(&commands, "  conclave topic alter ", topic.name(), " --set ",
+                    absl::StrJoin(needed, " --set ", absl::PairFormatter("=")), "\n");
+  }
+  return commands;
+}
+
+// Returns an error unless the controllers belong to `quorum` and, if deletion is not allowed, their
+// topic settings keep all records that the broker's settings keep.
+absl::Status CheckControllers(AdminSession& session, const StoredMetadata& stored, QuorumId quorum,
+                              bool allow_deletion) {
+  // This request comes first because it waits for an active controller, which knows its quorum id.
+  v1::DescribeTopicsRequest request;
+  request.set_cluster_id(stored.identity.cluster_id.ToBytes());
+  const auto topics = session.Call(&AdminClient::DescribeTopics, std::move(request));
+  if (!topics.ok()) return topics.status();
+  const auto state = session.Call(&AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
+  if (!state.ok()) return state.status();
+  if (state->quorum_id() != quorum.ToBytes()) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("the controllers belong to quorum ", IdText(state->quorum_id()),
+                                  ", not to ", quorum.ToString(),
+                                  ". Check --quorum-id and --bootstrap. Nothing was changed"));
+  }
+  if (allow_deletion) return absl::OkStatus();
+  if (!stored.image.ok() || stored.image->position().index == LogIndex()) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        "the broker has no metadata to compare with, so the controllers' topic settings may delete "
+        "its records. Check the retention settings and cleanup.policy in 'conclave topic "
+        "describe', and then add --allow-deletion. Nothing was changed");
+  }
+  const std::string commands = CommandsToKeepRecords(*stored.image, *topics);
+  if (commands.empty()) return absl::OkStatus();
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat("the controllers' topic settings would delete records that this broker keeps. "
+                   "Restore the broker's settings, and then repeat this command:\n",
+                   commands,
+                   "If the deletion is intended, add --allow-deletion. Nothing was changed"));
+}
+
 int Accept(const Globals& globals, const AcceptArguments& arguments) {
   const auto quorum = QuorumId::Parse(arguments.quorum_id);
   if (!quorum || quorum->IsNone()) {
@@ -121,15 +177,19 @@ int Accept(const Globals& globals, const AcceptArguments& arguments) {
   PosixFileSystem fs;
   const auto stored = ReadStoredMetadata(fs, arguments.directory);
   if (!stored.ok()) return Report(stored.status());
+  if (const absl::Status status = CheckCanAcceptHistory(*stored, *quorum); !status.ok()) {
+    return Report(status);
+  }
+  const int checked = WithSession(globals, [&](AdminSession& session) -> int {
+    const absl::Status status =
+        CheckControllers(session, *stored, *quorum, arguments.allow_deletion);
+    return status.ok() ? kDone : Report(status);
+  });
+  if (checked != kDone) return checked;
   PrintDirectory(*stored, Explanations(globals));
   Explanations(globals) << "\nThe broker will use the metadata of quorum " << *quorum
                         << " instead.\nIt will move the logs that this metadata does not assign to "
                            "it into stray/, and not serve them.\n\n";
-  Explanations(globals)
-      << "Old values of retention.ms, retention.bytes and cleanup.policy can DELETE "
-         "records.\nCompare 'conclave dump metadata --data-dir "
-      << arguments.directory
-      << "'\nwith 'conclave topic describe', and correct these settings first.\n\n";
   if (!arguments.yes && !AskForConfirmation()) return kRefused;
   const auto backup = AcceptHistory(fs, arguments.directory, *quorum);
   if (!backup.ok()) return Report(backup.status());
@@ -178,7 +238,14 @@ void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
       ->AddOption("--quorum-id", acceptance->quorum_id,
                   "Id of the controllers' quorum, from 'conclave quorum status'")
       ->Required();
+  accept->AddFlag(
+      "--allow-deletion", acceptance->allow_deletion,
+      "Continue even if the controllers' retention or cleanup settings delete more records");
   accept->AddFlag("--yes", acceptance->yes, "Do not ask for confirmation");
+  accept->Footer(
+      "The command first compares the broker's topic settings with those of the controllers,\n"
+      "so --bootstrap must name a running controller.\n"
+      "See 'The quorum is lost' in docs/operations.md.");
   accept->OnParsed([&globals, &run, acceptance] {
     run = [&globals, acceptance] { return Accept(globals, *acceptance); };
   });

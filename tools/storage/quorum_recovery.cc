@@ -200,22 +200,30 @@ absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime no
   return backup;
 }
 
-absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,
-                                          QuorumId quorum) {
-  const auto stored = ReadAs(NodeRole::kBroker, fs, directory);
-  if (!stored.ok()) return stored.status();
-  const auto lock = LockDirectory(fs, directory);
-  if (!lock.ok())
-    return Refused(absl::StrCat("stop broker ", stored->identity.node_id, " first (",
-                                lock.status().message(), ")"));
-  if (quorum.ToBytes() == stored->identity.cluster_id.ToBytes()) {
+absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum) {
+  if (stored.identity.role != NodeRole::kBroker) {
+    return Refused(stored.directory + " belongs to a controller, not to a broker");
+  }
+  if (quorum.ToBytes() == stored.identity.cluster_id.ToBytes()) {
     return Refused("this is the id of the cluster. The broker's log has the id of the quorum");
   }
-  if (HasMetadata(*stored) && QuorumOf(*stored) == quorum) {
+  if (HasMetadata(stored) && QuorumOf(stored) == quorum) {
     return Refused(
         "the broker belongs to this quorum already. If the controllers were restored from older "
         "copies, run 'conclave quorum recover' first, which gives the quorum a new id");
   }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,
+                                          QuorumId quorum) {
+  const auto stored = ReadStoredMetadata(fs, directory);
+  if (!stored.ok()) return stored.status();
+  if (absl::Status status = CheckCanAcceptHistory(*stored, quorum); !status.ok()) return status;
+  const auto lock = LockDirectory(fs, directory);
+  if (!lock.ok())
+    return Refused(absl::StrCat("stop broker ", stored->identity.node_id, " first (",
+                                lock.status().message(), ")"));
   SnapshotDirectory snapshots(fs, directory);
   const std::string folder = "before-" + quorum.ToString();
   // Every state of the quorum continues this empty one.

@@ -51,6 +51,9 @@ class QuorumRecovery {
   size_t source_ = 0;
 };
 
+// Returns INVALID_REQUEST unless `stored` belongs to a broker and `quorum` is new to it.
+absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum);
+
 // Lets the stopped broker in `directory` use the metadata of `quorum`, although that lacks changes
 // that the broker has applied. Returns the folder that keeps the broker's old snapshots.
 absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,
