@@ -10,6 +10,7 @@
 #include "broker/partition/sync_pool.h"
 #include "broker/server/broker_metrics.h"
 #include "broker/server/broker_node.h"
+#include "broker/server/partition_metrics.h"
 #include "broker/server/topic_series.h"
 #include "common/clock/system_clock.h"
 #include "common/config/broker_config.h"
@@ -69,6 +70,10 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
                                [&node, &samples, done = std::move(done)] {
                                  node.AddGroupMetrics(samples, done);
                                });
+            },
+            [&node, &partitions](const std::string& topic, MetricSamples& samples,
+                                 std::function<void()> done) {
+              AddPartitionMetrics(node.replicas(), topic, partitions, samples, std::move(done));
             }}},
           [&methods, &fs, listener](MetricSamples& samples) {
             AddProcessMetrics(samples);

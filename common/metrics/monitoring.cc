@@ -8,10 +8,15 @@ namespace conclave {
 namespace {
 
 constexpr char kPages[] =
-    "/metrics                 all metrics, for Prometheus\n"
-    "/livez                   200 if this node works\n"
-    "/readyz                  200 if this node serves requests\n"
-    "/readyz?in-sync=1        200 if all replicas of this broker are in sync, too\n";
+    "/metrics                        the metrics of this node, for Prometheus\n"
+    "/metrics/partitions?topic=NAME  the metrics of each replica of a topic on this broker\n"
+    "/livez                          200 if this node works\n"
+    "/readyz                         200 if this node serves requests\n"
+    "/readyz?in-sync=1               200 if all replicas of this broker are in sync, too\n";
+
+HttpResponse PageOf(const MetricSamples& samples) {
+  return {200, samples.ToText(), "text/plain; version=0.0.4; charset=utf-8"};
+}
 
 }  // namespace
 
@@ -21,6 +26,23 @@ void Monitoring::VisitSources(size_t next, Visit visit, std::function<void()> do
   source.executor.Post([this, next, &source, visit = std::move(visit), done = std::move(done)]() {
     visit(source, [this, next, visit, done] { VisitSources(next + 1, visit, done); });
   });
+}
+
+void Monitoring::ServePartitions(const HttpRequest& request, HttpServer::Respond respond) const {
+  const auto topic = request.query.find("topic");
+  if (topic == request.query.end() || topic->second.empty()) {
+    return respond([] {
+      return HttpResponse{400, "this page needs a topic: /metrics/partitions?topic=NAME\n"};
+    });
+  }
+  const auto samples = std::make_shared<MetricSamples>();
+  VisitSources(
+      0,
+      [samples, name = topic->second](const Source& source, std::function<void()> finished) {
+        if (!source.collect_partitions) return finished();
+        source.collect_partitions(name, *samples, std::move(finished));
+      },
+      [samples, respond = std::move(respond)] { respond([samples] { return PageOf(*samples); }); });
 }
 
 void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond) const {
@@ -36,10 +58,11 @@ void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond)
         [this, samples, respond = std::move(respond)] {
           respond([this, samples] {
             own_metrics_(*samples);
-            return HttpResponse{200, samples->ToText(), "text/plain; version=0.0.4; charset=utf-8"};
+            return PageOf(*samples);
           });
         });
   }
+  if (request.path == "/metrics/partitions") return ServePartitions(request, std::move(respond));
   if (request.path == "/livez") {
     return VisitSources(
         0, [](const Source&, const std::function<void()>& finished) { finished(); },

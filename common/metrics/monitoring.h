@@ -17,6 +17,7 @@ namespace conclave {
 
 // Answers the HTTP requests of monitoring systems to one node:
 // - /metrics: all metrics in the text format of Prometheus
+// - /metrics/partitions?topic=NAME: the metrics of each replica of one topic on a broker
 // - /livez: 200 if all executors of the node work. It does not depend on other nodes.
 // - /readyz: 200 if the node serves requests; otherwise 503 and the reason. With `?in-sync=1`, a
 //   broker must also have all its replicas in sync.
@@ -32,6 +33,10 @@ class Monitoring {
     // Adds metrics that are only known later, and then calls the function; may be empty. Called on
     // the executor after `collect`.
     std::function<void(MetricSamples&, std::function<void()>)> collect_later = nullptr;
+    // Adds the metrics of each partition of the named topic, and then calls the function; may be
+    // empty. Called on the executor.
+    std::function<void(const std::string&, MetricSamples&, std::function<void()>)>
+        collect_partitions = nullptr;
   };
   // Returns the reason why the node is not ready; empty if it is ready.
   using WhyNotReady = std::function<std::string(bool in_sync)>;
@@ -51,6 +56,7 @@ class Monitoring {
   using Visit = std::function<void(const Source&, std::function<void()>)>;
   // Calls `visit` for each source on its executor, one after the other, and then `done`.
   void VisitSources(size_t next, Visit visit, std::function<void()> done) const;
+  void ServePartitions(const HttpRequest& request, HttpServer::Respond respond) const;
 
   const std::vector<Source> sources_;
   const std::function<void(MetricSamples&)> own_metrics_;

@@ -40,6 +40,10 @@ class MonitoringTest : public testing::Test {
             samples.Add(kLater, 2);
             done();
           });
+        },
+        [](const std::string& topic, MetricSamples& samples, const std::function<void()>& done) {
+          samples.Add(kLater, 4, {{"topic", topic}});
+          done();
         }}},
       [](MetricSamples& samples) { samples.Add(kOwn, 3); },
       [this](bool in_sync) { return in_sync ? "a replica is missing" : why_not_ready_; }};
@@ -51,6 +55,13 @@ TEST_F(MonitoringTest, CollectsTheMetricsOfAllParts) {
   for (const char* line : {"\nfirst 1\n", "\nlater 2\n", "\nown 3\n"}) {
     EXPECT_NE(response.body.find(line), std::string::npos) << response.body;
   }
+}
+
+TEST_F(MonitoringTest, ServesThePartitionsOfANamedTopicOnly) {
+  EXPECT_EQ(Get("/metrics/partitions", {{"topic", "t"}}).body,
+            "# HELP later Known later.\n# TYPE later gauge\nlater{topic=\"t\"} 4\n");
+  EXPECT_EQ(Get("/metrics/partitions").status, 400);
+  EXPECT_EQ(Get("/metrics/partitions", {{"topic", ""}}).status, 400);
 }
 
 TEST_F(MonitoringTest, ReadinessHasAReason) {

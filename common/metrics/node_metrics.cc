@@ -4,10 +4,9 @@
 #include <sys/socket.h>
 
 #include <cstdint>
-#include <cstdlib>
-#include <filesystem>
 
 #include "common/config/endpoint.h"
+#include "common/metrics/open_descriptors.h"
 #include "common/process/version.h"
 
 namespace conclave {
@@ -40,12 +39,11 @@ bool IsConnectionAt(int descriptor, uint16_t port) {
 
 // Asks the kernel, because gRPC does not notify a server of its connections.
 void AddConnections(uint16_t port, MetricSamples& samples) {
+  const auto descriptors = OpenDescriptors();
+  if (!descriptors) return;
   double count = 0;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
-    if (IsConnectionAt(std::atoi(entry.path().filename().c_str()), port)) ++count;
-  }
-  if (!error) samples.Add(kConnections, count);
+  for (const int descriptor : *descriptors) count += IsConnectionAt(descriptor, port) ? 1 : 0;
+  samples.Add(kConnections, count);
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include <sstream>
 #include <string>
 
+#include "common/metrics/open_descriptors.h"
+
 namespace conclave {
 namespace {
 
@@ -105,9 +107,9 @@ void AddProcessMetrics(MetricSamples& samples) {
   samples.Add(kCpu, stat.cpu_seconds);
   samples.Add(kMemory, stat.memory_bytes);
   samples.Add(kStart, BootTime() + stat.start_seconds);
-  std::error_code error;
-  const std::filesystem::directory_iterator files("/proc/self/fd", error);
-  samples.Add(kOpenFiles, static_cast<double>(std::distance(begin(files), end(files))));
+  if (const auto descriptors = OpenDescriptors()) {
+    samples.Add(kOpenFiles, static_cast<double>(descriptors->size()));
+  }
   rlimit limit;
   if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
     samples.Add(kMaxFiles, static_cast<double>(limit.rlim_cur));

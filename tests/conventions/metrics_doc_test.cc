@@ -8,6 +8,7 @@
 
 #include "broker/server/broker_metrics.h"
 #include "broker/server/group_lag.h"
+#include "broker/server/partition_metrics.h"
 #include "common/metrics/metric_samples.h"
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
@@ -36,7 +37,7 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   std::set<std::string> names;
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::GroupMetrics(),
-        controller::ControllerMetrics(), ProcessMetrics()}) {
+        broker::PartitionMetrics(), controller::ControllerMetrics(), ProcessMetrics()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

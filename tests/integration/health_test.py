@@ -24,9 +24,9 @@ def get(address, page):
         return error.code, error.read().decode()
 
 
-def metrics(address):
+def metrics(address, page="/metrics"):
     """Returns the samples of a node as {(name, labels): value}."""
-    status, text = get(address, "/metrics")
+    status, text = get(address, page)
     assert status == 200, text
     if shutil.which("promtool"):
         check = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
@@ -146,6 +146,25 @@ class HealthTest(unittest.TestCase):
                          active["conclave_partitions", ()])
         self.assertEqual(active["conclave_brokers", (("state", "active"),)], 3)
         self.assertGreater(active["conclave_sync_duration_seconds_count", (("log", "raft"),)], 0)
+
+    def test_single_partitions_have_series_only_on_request(self):
+        self.cluster.must("topic", "create", "t", "--partitions", 120, "--replicas", 2)
+        subprocess.run([CONCLAVE, "--bootstrap", self.cluster.bootstrap, "produce", "t",
+                        "--partition", "119"], input="a\nb\nc\n", text=True, check=True)
+        self.cluster.must("topic", "delete-records", "t", "--partition", 119, "--before", 1)
+        brokers = [self.http(f"broker-{number}") for number in (1, 2, 3)]
+
+        def values(name, partition):
+            key = (f"conclave_partition_{name}", (("partition", str(partition)), ("topic", "t")))
+            pages = [metrics(broker, "/metrics/partitions?topic=t") for broker in brokers]
+            return sorted(page[key] for page in pages if key in page)
+        for name, expected in {"leader": [0, 1], "in_sync": [1, 1], "log_start_offset": [1, 1],
+                               "high_watermark": [3, 3], "log_end_offset": [3, 3]}.items():
+            wait_until(lambda: values(name, 119) == expected, f"{name} = {expected}")
+        self.assertGreater(min(values("size_bytes", 119)), 0)
+        wait_until(lambda: values("size_bytes", 0) == [0, 0], "two empty replicas")
+        self.assertNotIn("conclave_partition_", get(brokers[0], "/metrics")[1])
+        self.assertEqual(get(brokers[0], "/metrics/partitions?topic=unknown"), (200, ""))
 
     def test_nodes_export_their_version_connections_and_disk_size(self):
         version = (("version", run(CONCLAVE, "--version").stdout.split()[1]),)
