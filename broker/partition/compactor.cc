@@ -81,6 +81,9 @@ void Compactor::CheckNextLog() {
 }
 
 absl::StatusOr<std::unique_ptr<Compactor::Job>> Compactor::BeginJob(Replica& replica) {
+  // A partition without a leader is not compacted. After a recovery of the quorum, its settings may
+  // be outdated until the brokers of all its replicas have joined (docs/decisions/0038).
+  if (replica.leader() == nullptr && replica.follower() == nullptr) return nullptr;
   PartitionLog& log = replica.log();
   const WallTime now = executor_.clock().WallNow();
   if (absl::Status status = log.RollIfAged(now); !status.ok()) return status;

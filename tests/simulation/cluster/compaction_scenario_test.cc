@@ -22,11 +22,12 @@ class CompactionScenario : public testing::TestWithParam<uint64_t> {
   }
   ~CompactionScenario() override { cluster_.executor().Stop(); }
 
-  void StartLoad(const std::string& delete_retention_ms) {
+  void StartLoad(const std::string& delete_retention_ms, const std::string& min_lag_ms = "0") {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3,
                                    {{"cleanup.policy", "compact"},
                                     {"segment.bytes", "1024"},
                                     {"min.cleanable.dirty.ratio", "0"},
+                                    {"min.compaction.lag.ms", min_lag_ms},
                                     {"delete.retention.ms", delete_retention_ms}}),
               "");
     load_.emplace(cluster_, Random(GetParam()), "t");
@@ -78,6 +79,24 @@ TEST_P(CompactionScenario, ADamagedCompactedLogIsReplaced) {
       cluster_.RunUntil(Duration::Seconds(30), [this] { return cluster_.RotAtLeader("t", 0); }));
   ExpectLatestValues();
   EXPECT_EQ(cluster_.counters().replaced, 1u);
+}
+
+// The other brokers have newer metadata, in which the topic might not be compacted any more.
+TEST_P(CompactionScenario, AnOutdatedBrokerDoesNotCompactBeforeTheOthersHaveJoinedARecovery) {
+  StartLoad("100000", /*min_lag_ms=*/"40000");
+  load_->Stop();
+  ControlPlane& plane = cluster_.plane();
+  const MetadataImage old = plane.ImageOf(follower_);
+  plane.Crash(follower_);
+  cluster_.RunFor(Duration::Seconds(12));
+  for (int node = 0; node < ControlPlane::kControllers; ++node) plane.Crash(node);
+  plane.RecoverQuorum(0, old);
+  plane.Start(0);
+  plane.Start(follower_);
+  cluster_.RunFor(Duration::Seconds(60));
+  ASSERT_TRUE(plane.IsServing(follower_));
+  EXPECT_EQ(plane.BrokerAt(follower_).replicas().compactor().totals().passes, 0u);
+  EXPECT_EQ(cluster_.violation(), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, CompactionScenario, testing::Range<uint64_t>(1, 6));
