@@ -312,7 +312,9 @@ class RecoveryTest(QuorumTestCase):
         self.assertEqual(accept(one, quorum, "--allow-deletion").returncode, 0)
         must("--bootstrap", self.first.address, *correction.split())
         for broker in others:
-            self.assertEqual(accept(broker, quorum).returncode, 0)
+            accepted = accept(broker, quorum)
+            self.assertEqual(accepted.returncode, 0, accepted.stderr)
+            self.assertIn("records:\n  topic later, partitions: 0\nTo keep", accepted.stdout)
         for broker in self.cluster.brokers:
             broker.start()
         self.assert_nothing_lost()

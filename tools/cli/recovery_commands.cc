@@ -6,9 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "common/clock/system_clock.h"
-#include "common/config/retention_changes.h"
 #include "common/error/error.h"
 #include "common/fs/posix_file_system.h"
 #include "common/random/entropy.h"
@@ -17,6 +15,7 @@
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
 #include "tools/cli/time_parser.h"
+#include "tools/storage/lost_changes.h"
 #include "tools/storage/quorum_recovery.h"
 
 namespace conclave::tools {
@@ -83,6 +82,9 @@ void PrintPlan(const QuorumRecovery& recovery, std::ostream& out) {
   }
   out << "What may be lost: all topics, partitions, settings and reassignments that it lacks.\n"
          "A broker that knows such a change stays fenced and keeps its logs.\n"
+         "A broker that was down during such a change joins, and old retention settings can then "
+         "DELETE its records.\n"
+         "So check 'conclave topic describe' before you start brokers that were down.\n"
          "All other controllers must be stopped, and must never use their old directories "
          "again.\n\n";
 }
@@ -114,31 +116,13 @@ int Recover(const Globals& globals, const RecoverArguments& arguments) {
   return kDone;
 }
 
-// Returns one line for each topic that would lose records: the command that prevents this.
-std::string CommandsToKeepRecords(const MetadataImage& stored,
-                                  const v1::DescribeTopicsResponse& topics) {
-  std::string commands;
-  for (const v1::TopicDescription& topic : topics.topics()) {
-    const Topic* known = stored.FindTopic(TopicId::FromBytes(topic.topic_id()).value_or(TopicId()));
-    if (known == nullptr) continue;
-    ConfigMap next;
-    for (const v1::ConfigEntry& entry : topic.configs()) next[entry.key()] = entry.value();
-    const ConfigMap needed = SettingsToKeepRecords(known->configs, next);
-    if (needed.empty()) continue;
-    absl::StrAppend(&commands, "  conclave topic alter ", topic.name(), " --set ",
-                    absl::StrJoin(needed, " --set ", absl::PairFormatter("=")), "\n");
-  }
-  return commands;
-}
-
-// Returns an error unless the controllers belong to `quorum` and, if deletion is not allowed, their
-// topic settings keep all records that the broker's settings keep.
-absl::Status CheckControllers(AdminSession& session, const StoredMetadata& stored, QuorumId quorum,
-                              bool allow_deletion) {
+// Returns the topics of the controllers. Returns an error unless they belong to `quorum`.
+absl::StatusOr<v1::DescribeTopicsResponse> TopicsOf(AdminSession& session, ClusterId cluster,
+                                                    QuorumId quorum) {
   // This request comes first because it waits for an active controller, which knows its quorum id.
   v1::DescribeTopicsRequest request;
-  request.set_cluster_id(stored.identity.cluster_id.ToBytes());
-  const auto topics = session.Call(&AdminClient::DescribeTopics, std::move(request));
+  request.set_cluster_id(cluster.ToBytes());
+  auto topics = session.Call(&AdminClient::DescribeTopics, std::move(request));
   if (!topics.ok()) return topics.status();
   const auto state = session.Call(&AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
   if (!state.ok()) return state.status();
@@ -148,7 +132,12 @@ absl::Status CheckControllers(AdminSession& session, const StoredMetadata& store
                                   ", not to ", quorum.ToString(),
                                   ". Check --quorum-id and --bootstrap. Nothing was changed"));
   }
-  if (allow_deletion) return absl::OkStatus();
+  return topics;
+}
+
+// Returns an error unless the settings of `topics` keep all records that the broker's settings
+// keep.
+absl::Status CheckSettings(const StoredMetadata& stored, const v1::DescribeTopicsResponse& topics) {
   if (!stored.image.ok() || stored.image->position().index == LogIndex()) {
     return MakeError(
         v1::INVALID_REQUEST,
@@ -156,14 +145,41 @@ absl::Status CheckControllers(AdminSession& session, const StoredMetadata& store
         "its records. Check the retention settings and cleanup.policy in 'conclave topic "
         "describe', and then add --allow-deletion. Nothing was changed");
   }
-  const std::string commands = CommandsToKeepRecords(*stored.image, *topics);
+  const std::string commands = CommandsToKeepRecords(*stored.image, topics);
   if (commands.empty()) return absl::OkStatus();
   return MakeError(
       v1::INVALID_REQUEST,
-      absl::StrCat("the controllers' topic settings would delete records that this broker keeps. "
-                   "Restore the broker's settings, and then repeat this command:\n",
-                   commands,
-                   "If the deletion is intended, add --allow-deletion. Nothing was changed"));
+      absl::StrCat(
+          "the controllers' topic settings would delete records that this broker's settings keep. "
+          "Restore the broker's settings, and then repeat this command:\n",
+          commands, "If the deletion is intended, add --allow-deletion. Nothing was changed"));
+}
+
+// Compares the broker's metadata with that of the controllers, and prints what would change.
+// Returns the exit code.
+int PlanAcceptance(const Globals& globals, AdminSession& session, const StoredMetadata& stored,
+                   QuorumId quorum, bool allow_deletion) {
+  const auto topics = TopicsOf(session, stored.identity.cluster_id, quorum);
+  if (!topics.ok()) return Report(topics.status());
+  if (const absl::Status status = CheckSettings(stored, *topics); !status.ok() && !allow_deletion) {
+    return Report(status);
+  }
+  std::ostream& out = Explanations(globals);
+  PrintDirectory(stored, out);
+  out << "\nThe broker will use the metadata of quorum " << quorum
+      << " instead.\nIt will move the logs that this metadata does not assign to it into stray/, "
+         "and not serve them.\n";
+  const std::string replicas =
+      stored.image.ok()
+          ? UnassignedReplicas(*stored.image, BrokerId(stored.identity.node_id), *topics)
+          : "";
+  if (!replicas.empty()) {
+    out << "These logs may have the only copy of their records:\n"
+        << replicas
+        << "To keep serving them, use 'conclave quorum recover --from-broker' instead.\n";
+  }
+  out << "\n";
+  return kDone;
 }
 
 int Accept(const Globals& globals, const AcceptArguments& arguments) {
@@ -180,16 +196,14 @@ int Accept(const Globals& globals, const AcceptArguments& arguments) {
   if (const absl::Status status = CheckCanAcceptHistory(*stored, *quorum); !status.ok()) {
     return Report(status);
   }
-  const int checked = WithSession(globals, [&](AdminSession& session) -> int {
-    const absl::Status status =
-        CheckControllers(session, *stored, *quorum, arguments.allow_deletion);
-    return status.ok() ? kDone : Report(status);
+  const int planned = WithSession(globals, [&](AdminSession& session) {
+    return PlanAcceptance(globals, session, *stored, *quorum, arguments.allow_deletion);
   });
-  if (checked != kDone) return checked;
-  PrintDirectory(*stored, Explanations(globals));
-  Explanations(globals) << "\nThe broker will use the metadata of quorum " << *quorum
-                        << " instead.\nIt will move the logs that this metadata does not assign to "
-                           "it into stray/, and not serve them.\n\n";
+  if (planned == kUnreachable) {
+    std::cerr
+        << "This command needs an active controller. Start it, and name it with --bootstrap.\n";
+  }
+  if (planned != kDone) return planned;
   if (!arguments.yes && !AskForConfirmation()) return kRefused;
   const auto backup = AcceptHistory(fs, arguments.directory, *quorum);
   if (!backup.ok()) return Report(backup.status());

@@ -207,6 +207,9 @@ absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum
   if (quorum.ToBytes() == stored.identity.cluster_id.ToBytes()) {
     return Refused("this is the id of the cluster. The broker's log has the id of the quorum");
   }
+  if (stored.image.ok() && !HasMetadata(stored) && QuorumOf(stored) == quorum) {
+    return Refused("the broker has accepted this quorum already; start the broker");
+  }
   if (HasMetadata(stored) && QuorumOf(stored) == quorum) {
     return Refused(
         "the broker belongs to this quorum already. If the controllers were restored from older "

@@ -81,6 +81,8 @@ TEST_F(QuorumRecoveryTest, ABrokerAcceptsOnlyAnotherQuorumAndKeepsItsOldSnapshot
   const auto backup = AcceptHistory(fs_, broker, kNew);
   ASSERT_TRUE(backup.ok()) << backup.status();
   EXPECT_EQ(fs_.List(*backup)->size(), 1u);
+  EXPECT_NE(AcceptHistory(fs_, broker, kNew).status().message().find("start the broker"),
+            std::string::npos);
   EXPECT_EQ(ReadStoredMetadata(fs_, broker)->image->history(),
             (HistoryMark{kNew, MetadataPosition()}));
 }

@@ -1,0 +1,59 @@
+#include "tools/storage/lost_changes.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "common/config/retention_changes.h"
+
+namespace conclave::tools {
+namespace {
+
+TopicId IdOf(const v1::TopicDescription& topic) {
+  return TopicId::FromBytes(topic.topic_id()).value_or(TopicId());
+}
+
+}  // namespace
+
+std::string CommandsToKeepRecords(const MetadataImage& stored,
+                                  const v1::DescribeTopicsResponse& topics) {
+  std::string commands;
+  for (const v1::TopicDescription& topic : topics.topics()) {
+    const Topic* known = stored.FindTopic(IdOf(topic));
+    if (known == nullptr) continue;
+    ConfigMap next;
+    for (const v1::ConfigEntry& entry : topic.configs()) next[entry.key()] = entry.value();
+    const ConfigMap needed = SettingsToKeepRecords(known->configs, next);
+    if (needed.empty()) continue;
+    absl::StrAppend(&commands, "  conclave topic alter ", topic.name(), " --set ",
+                    absl::StrJoin(needed, " --set ", absl::PairFormatter("=")), "\n");
+  }
+  return commands;
+}
+
+std::string UnassignedReplicas(const MetadataImage& stored, BrokerId broker,
+                               const v1::DescribeTopicsResponse& topics) {
+  std::set<PartitionId> unassigned = stored.PartitionsOn(broker);
+  for (const v1::TopicDescription& topic : topics.topics()) {
+    for (const v1::PartitionDescription& partition : topic.partitions()) {
+      if (std::ranges::count(partition.replicas(), broker.value(), &v1::Replica::broker_id) > 0) {
+        unassigned.erase({IdOf(topic), PartitionIndex(partition.partition())});
+      }
+    }
+  }
+  std::map<std::string, std::vector<int32_t>> by_topic;
+  for (const PartitionId& id : unassigned) {
+    by_topic[stored.FindTopic(id.topic)->name].push_back(id.index.value());
+  }
+  std::string lines;
+  for (const auto& [name, indexes] : by_topic) {
+    absl::StrAppend(&lines, "  topic ", name, ", partitions: ", absl::StrJoin(indexes, ", "), "\n");
+  }
+  return lines;
+}
+
+}  // namespace conclave::tools
