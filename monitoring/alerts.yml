@@ -171,6 +171,15 @@ groups:
             nothing. Run 'conclave cluster health' to see what is damaged. If the only replica is
             damaged, see 'A disk is damaged' in docs/operations.md. Replace a disk that does this
             repeatedly.
+      # A repair often begins and ends between two scrapes.
+      - alert: ConclaveReplicaRepaired
+        expr: increase(conclave_replica_repairs_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged replica within the last hour"
+          description: >-
+            The broker copies the records from the leader by itself; 'conclave cluster health' shows
+            whether it has finished. Search its log for 'this replica is damaged', and check the disk.
       - alert: ConclaveCompactionFails
         expr: conclave_compaction_failing_replicas > 0
         labels: {severity: warning}

@@ -183,6 +183,18 @@ tests:
           - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}
       - {expr: *firing, eval_time: 3m, exp_samples: []}
 
+  - name: A replica that was repaired between two scrapes
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_replica_repairs_total{job="conclave", instance="b1"}', values: 0x3 1x76}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 3m, exp_samples: []}
+      - expr: *firing
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="ConclaveReplicaRepaired", instance="b1"}', value: 1}]
+      - {expr: *firing, eval_time: 70m, exp_samples: []}
+
   - name: A disk that fills within a day, but not one that fills slowly or receives a copy
     interval: 5m
     input_series:

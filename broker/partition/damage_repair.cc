@@ -49,9 +49,8 @@ void DamageRepair::Repair(const PartitionId& id, const Partition& partition) {
     // If a reassignment has just added this replica, it has lost nothing: the files of the data
     // directory still mention an earlier replica, which was moved away.
     if (!partition.IsBeingAdded(self_)) {
-      LOG(WARNING) << name << ": this replica is damaged. It copies all records from broker "
-                   << partition.leader << ", so nothing else needs to be done. The damage was: "
-                   << (damaged.damage ? DescribeDamage(*damaged.damage) : damaged.what);
+      ReportRepair(name, partition.leader,
+                   damaged.damage ? DescribeDamage(*damaged.damage) : damaged.what);
     }
     return parts_.remover.Remove(id, FolderForReplaced(partition));
   }
@@ -107,10 +106,15 @@ void DamageRepair::RemoveDamagedLog(const PartitionId& id) {
   const Replica* replica = parts_.partitions.FindReplica(id);
   // If the damaged records have been deleted meanwhile, the replica keeps its log.
   if (partition == nullptr || replica == nullptr || !NeedsFullCopy(*partition, *replica)) return;
-  LOG(WARNING) << replica->name() << ": this replica is damaged. It copies all records from broker "
-               << partition->leader << ", so nothing else needs to be done. The damage was: "
-               << *replica->damage(/*with_advice=*/false);
+  ReportRepair(replica->name(), partition->leader, *replica->damage(/*with_advice=*/false));
   parts_.remover.Remove(id, FolderForReplaced(*partition));
+}
+
+void DamageRepair::ReportRepair(const std::string& name, BrokerId leader,
+                                const std::string& damage) {
+  ++repairs_;
+  LOG(WARNING) << name << ": this replica is damaged. It copies all records from broker " << leader
+               << " by itself. Check the disk and the kernel's log. The damage was: " << damage;
 }
 
 void DamageRepair::DeleteReplacedLogs() {

@@ -1,6 +1,9 @@
 #ifndef CONCLAVE_BROKER_PARTITION_DAMAGE_REPAIR_H_
 #define CONCLAVE_BROKER_PARTITION_DAMAGE_REPAIR_H_
 
+#include <cstdint>
+#include <string>
+
 #include "broker/partition/checkpointer.h"
 #include "broker/partition/data_directory.h"
 #include "broker/partition/log_remover.h"
@@ -54,6 +57,9 @@ class DamageRepair {
   // broker any more.
   void DeleteReplacedLogs();
 
+  // The number of damaged logs that this process has begun to replace by a copy from the leader.
+  uint64_t repairs() const { return repairs_; }
+
  private:
   // Returns true if the controller may still elect this replica in a clean election. That ends when
   // the controller has handled the report of the damage, unless no other replica can lead.
@@ -62,10 +68,13 @@ class DamageRepair {
   static DataDirectory::Quarantine FolderForReplaced(const Partition& partition);
   // Opens what is left of a damaged log, although records are missing.
   void AcceptLoss(const PartitionId& id);
+  // Logs and counts that the replica `name` is copied from `leader` because of `damage`.
+  void ReportRepair(const std::string& name, BrokerId leader, const std::string& damage);
 
   const BrokerId self_;
   const MetadataImage& image_;
   const Parts parts_;
+  uint64_t repairs_ = 0;
 };
 
 }  // namespace conclave::broker

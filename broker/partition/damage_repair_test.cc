@@ -84,6 +84,7 @@ TEST_F(DamageRepairTest, KeepsTheLogWhileTheControllerCountsOnIt) {
   EXPECT_NE(world_.partitions.FindDamagedLog(Id()), nullptr);
   repair_.Repair(Id(), State(kNoBroker.value(), {2}));
   EXPECT_NE(world_.partitions.FindDamagedLog(Id()), nullptr) << "there is no leader to copy from";
+  EXPECT_EQ(repair_.repairs(), 0u);
 }
 
 TEST_F(DamageRepairTest, NeverDeletesTheLogWhenTheLeaderMayLackRecords) {
@@ -100,6 +101,7 @@ TEST_F(DamageRepairTest, RemovesTheLogWhenTheLeaderHasAllRecords) {
   repair_.Repair(Id(), State(2, {2}));
   EXPECT_EQ(world_.partitions.FindDamagedLog(Id()), nullptr);
   EXPECT_TRUE(checkpointer_.IsStale(Id()));
+  EXPECT_EQ(repair_.repairs(), 1u);
   EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kDamaged)->size(), 1u);
 }
 

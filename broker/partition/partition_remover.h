@@ -39,7 +39,7 @@ class PartitionRemover {
 
   // Returns where to move the log of an unassigned partition.
   DataDirectory::Quarantine FolderForUnassigned(const PartitionId& id) const;
-  // The same for a log that the broker has found at its start.
+  // Returns where to move an unassigned log that the broker has found at its start.
   DataDirectory::Quarantine FolderAtStart(const PartitionId& id) const;
 
  private:

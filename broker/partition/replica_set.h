@@ -122,6 +122,7 @@ class ReplicaSet {
   }
   const PartitionStates& partitions() const { return partitions_; }
   const Compactor& compactor() const { return compactor_; }
+  const DamageRepair& damage_repair() const { return repair_; }
   const FreeSpace& space() const { return opener_.space(); }
   TrafficByTopic& traffic() { return opener_.traffic(); }
   // See ReplicationReceiver::UnreachableLeaders().

@@ -30,6 +30,9 @@ constexpr Metric kLed{"conclave_leader_partitions", MetricType::kGauge,
                       "The number of partitions that the broker leads."};
 constexpr Metric kDamaged{"conclave_damaged_replicas", MetricType::kGauge,
                           "The number of replicas whose records are damaged."};
+constexpr Metric kRepairs{
+    "conclave_replica_repairs_total", MetricType::kCounter,
+    "The number of damaged replicas that the broker has begun to copy again from their leaders."};
 constexpr Metric kUnreachable{
     "conclave_unreachable_leaders", MetricType::kGauge,
     "The number of brokers that lead partitions of this broker but cannot "
@@ -78,6 +81,7 @@ constexpr const Metric* kAll[] = {&kActive,
                                   &kReplicas,
                                   &kLed,
                                   &kDamaged,
+                                  &kRepairs,
                                   &kUnreachable,
                                   &kLogBytes,
                                   &kReceivedBytes,
@@ -180,6 +184,7 @@ void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& execu
   samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
   samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
+  samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
   AddCompaction(replicas, executor.clock().Now(), samples);
   const auto sums = std::make_shared<PartitionSums>();
   AddPartitions(replicas, executor, PartitionId(), sums,

@@ -325,7 +325,7 @@ void BrokerNode::UpdateBrokerEpoch() {
 void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   metadata_.SetActiveCommitIndex(LogIndex(reply.commit_index()));
   if (reply.fenced() && reply.fenced_reason() != fenced_reason_) {
-    LOG(INFO) << "the controller fences this broker: " << reply.fenced_reason();
+    LOG(INFO) << "this broker is not active: " << reply.fenced_reason();
   }
   fenced_reason_ = reply.fenced_reason();
   if (serving_ == reply.fenced()) {

@@ -64,8 +64,9 @@ HttpRequest ParseTarget(std::string_view target) {
     const size_t end = query.find('&');
     const std::string_view parameter = query.substr(0, end);
     const size_t equals = parameter.find('=');
-    request.query[DecodeUrl(parameter.substr(0, equals))] =
-        equals == std::string_view::npos ? "" : DecodeUrl(parameter.substr(equals + 1));
+    const auto [entry, is_new] = request.query.try_emplace(DecodeUrl(parameter.substr(0, equals)));
+    if (!is_new) entry->second += ',';
+    if (equals != std::string_view::npos) entry->second += DecodeUrl(parameter.substr(equals + 1));
     query = end == std::string_view::npos ? std::string_view() : query.substr(end + 1);
   }
   return request;

@@ -14,7 +14,8 @@ namespace conclave {
 struct HttpRequest {
   // The path without the query, such as "/metrics".
   std::string path;
-  // The decoded parameters of the query, such as {"topic", "orders"}.
+  // The decoded parameters of the query, such as {"topic", "orders"}. The values of a repeated
+  // parameter are joined by commas.
   std::map<std::string, std::string> query;
 };
 

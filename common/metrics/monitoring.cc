@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include "absl/strings/str_split.h"
 #include "common/error/error.h"
 
 namespace conclave {
@@ -35,14 +36,25 @@ void Monitoring::ServePartitions(const HttpRequest& request, HttpServer::Respond
       return HttpResponse{400, "this page needs a topic: /metrics/partitions?topic=NAME\n"};
     });
   }
-  const auto samples = std::make_shared<MetricSamples>();
+  std::set<std::string> topics = absl::StrSplit(topic->second, ',');
+  AddPartitions(std::make_shared<std::set<std::string>>(std::move(topics)),
+                std::make_shared<MetricSamples>(), std::move(respond));
+}
+
+void Monitoring::AddPartitions(std::shared_ptr<std::set<std::string>> topics,
+                               std::shared_ptr<MetricSamples> samples,
+                               HttpServer::Respond respond) const {
+  if (topics->empty()) return respond([samples] { return PageOf(*samples); });
+  const std::string topic = topics->extract(topics->begin()).value();
   VisitSources(
       0,
-      [samples, name = topic->second](const Source& source, std::function<void()> finished) {
+      [samples, topic](const Source& source, std::function<void()> finished) {
         if (!source.collect_partitions) return finished();
-        source.collect_partitions(name, *samples, std::move(finished));
+        source.collect_partitions(topic, *samples, std::move(finished));
       },
-      [samples, respond = std::move(respond)] { respond([samples] { return PageOf(*samples); }); });
+      [this, topics, samples, respond = std::move(respond)] {
+        AddPartitions(topics, samples, respond);
+      });
 }
 
 void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond) const {

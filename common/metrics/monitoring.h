@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,7 +18,7 @@ namespace conclave {
 
 // Answers the HTTP requests of monitoring systems to one node:
 // - /metrics: all metrics in the text format of Prometheus
-// - /metrics/partitions?topic=NAME: the metrics of each replica of one topic on a broker
+// - /metrics/partitions?topic=NAME: the metrics of a broker's replicas of the named topics
 // - /livez: 200 if all executors of the node work. It does not depend on other nodes.
 // - /readyz: 200 if the node serves requests; otherwise 503 and the reason. With `?in-sync=1`, a
 //   broker must also have all its replicas in sync.
@@ -57,6 +58,9 @@ class Monitoring {
   // Calls `visit` for each source on its executor, one after the other, and then `done`.
   void VisitSources(size_t next, Visit visit, std::function<void()> done) const;
   void ServePartitions(const HttpRequest& request, HttpServer::Respond respond) const;
+  // Adds the partitions of the topics, one topic after the other, and then responds.
+  void AddPartitions(std::shared_ptr<std::set<std::string>> topics,
+                     std::shared_ptr<MetricSamples> samples, HttpServer::Respond respond) const;
 
   const std::vector<Source> sources_;
   const std::function<void(MetricSamples&)> own_metrics_;

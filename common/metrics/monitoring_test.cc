@@ -57,9 +57,10 @@ TEST_F(MonitoringTest, CollectsTheMetricsOfAllParts) {
   }
 }
 
-TEST_F(MonitoringTest, ServesThePartitionsOfANamedTopicOnly) {
-  EXPECT_EQ(Get("/metrics/partitions", {{"topic", "t"}}).body,
-            "# HELP later Known later.\n# TYPE later gauge\nlater{topic=\"t\"} 4\n");
+TEST_F(MonitoringTest, ServesThePartitionsOfNamedTopicsOnly) {
+  EXPECT_EQ(Get("/metrics/partitions", {{"topic", "t,u,t"}}).body,
+            "# HELP later Known later.\n# TYPE later gauge\nlater{topic=\"t\"} "
+            "4\nlater{topic=\"u\"} 4\n");
   EXPECT_EQ(Get("/metrics/partitions").status, 400);
   EXPECT_EQ(Get("/metrics/partitions", {{"topic", ""}}).status, 400);
 }

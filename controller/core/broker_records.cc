@@ -40,8 +40,8 @@ absl::Status CheckClusterId(ClusterId ours, std::string_view bytes) {
                    id ? id->ToString() : absl::StrCat("(", bytes.size(), " bytes, invalid)"),
                    ", but this controller to cluster ", ours.ToString(),
                    "; check the addresses of the controllers and the data directory of the caller. "
-                   "If the controllers were formatted again, keep the brokers' directories and see "
-                   "'The quorum is lost' in docs/operations.md"));
+                   "Keep the brokers' directories, and see 'A broker belongs to another cluster' "
+                   "in docs/operations.md"));
 }
 
 v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced) {

@@ -364,7 +364,10 @@ void LeadershipPlan::RemoveDamagedReplicas(BrokerId broker) {
             ". No other replica can lead. When its log is repaired, broker ", broker.value(),
             " becomes the leader again. To give up the missing records and those after them, use "
             "'conclave topic elect-leader --unclean'. First compare the replicas: another one may "
-            "have the missing segments, which can be copied to this broker while it is stopped"));
+            "have the missing segments, which can be copied to this broker while it is stopped",
+            image_.recovered_from().empty()
+                ? ""
+                : ". The quorum was recovered, so also look into stray/ on all brokers"));
     if (!damage.open) AwaitRepair(id, broker);
   }
 }

@@ -86,7 +86,9 @@ class HealthTest(unittest.TestCase):
         def message():
             code, _, error = self.command("--timeout", 5, "cluster", "health")
             return error if code == 3 and "2 of the 3 controllers must run" in error else None
-        self.assertIn("controllers have no leader", wait_until(message, "the missing majority"))
+        self.assertRegex(wait_until(message, "the missing majority"),
+                         r"controller 1 .* does not answer\n.*controller 2 .* does not answer\n"
+                         r".*controller 3 .* is running\n")
 
     def test_a_rolling_restart_loses_no_record(self):
         self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)
@@ -156,7 +158,7 @@ class HealthTest(unittest.TestCase):
 
         def values(name, partition):
             key = (f"conclave_partition_{name}", (("partition", str(partition)), ("topic", "t")))
-            pages = [metrics(broker, "/metrics/partitions?topic=t") for broker in brokers]
+            pages = [metrics(broker, "/metrics/partitions?topic=t&topic=u") for broker in brokers]
             return sorted(page[key] for page in pages if key in page)
         for name, expected in {"leader": [0, 1], "in_sync": [1, 1], "log_start_offset": [1, 1],
                                "high_watermark": [3, 3], "log_end_offset": [3, 3]}.items():

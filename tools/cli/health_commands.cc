@@ -38,6 +38,13 @@ auto AskUntilHealthy(const Globals& globals, bool wait, Ask ask, Findings findin
   }
 }
 
+// Asks the controller directly. Without a leader, no node knows which of the others are running.
+bool Answers(const v1::QuorumMember& voter) {
+  if (voter.endpoint().empty()) return false;
+  AdminSession session({voter.endpoint()}, Duration::Seconds(2));
+  return session.Call(&AdminClient::DescribeQuorum, v1::DescribeQuorumRequest()).ok();
+}
+
 // Reports why no controller answered. If the controllers have no majority, says so, because that is
 // not the fault of the node that refused the request.
 int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
@@ -49,17 +56,14 @@ int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
               << std::endl;
   }
   if (!quorum.ok() || quorum->leader_id() >= 0) return exit_code;
-  std::string voters;
-  for (const v1::QuorumMember& voter : quorum->voters()) {
-    absl::StrAppend(&voters, voters.empty() ? "" : ", ", voter.node_id(), " (", voter.endpoint(),
-                    ")");
-  }
   std::cerr << "The controllers have no leader. " << quorum->voters_size() / 2 + 1 << " of the "
-            << quorum->voters_size() << " controllers must run and reach each other: " << voters
-            << ". Start the missing ones, and read the logs of the others; see 'The quorum has "
-               "lost its majority' in "
-               "docs/operations.md"
-            << std::endl;
+            << quorum->voters_size() << " controllers must run and reach each other:\n";
+  for (const v1::QuorumMember& voter : quorum->voters()) {
+    std::cerr << "  controller " << voter.node_id() << " (" << voter.endpoint() << ") "
+              << (Answers(voter) ? "is running" : "does not answer") << "\n";
+  }
+  std::cerr << "Start the missing ones, and read the logs of the others; see 'The quorum has lost "
+               "its majority' in docs/operations.md\n";
   return kUnreachable;
 }
 
@@ -98,8 +102,11 @@ int ShowHealth(const Globals& globals, bool wait) {
               << Count(health->controllers(), "controller") << ", "
               << Count(health->topics(), "topic") << " with "
               << Count(health->partitions(), "partition") << std::endl;
-    if (healthy && health->brokers() == 0)
-      std::cout << "No broker has registered yet. If brokers are running, read their logs.\n";
+    if (healthy) {
+      std::cout << (health->brokers() == 0
+                        ? "No broker has registered yet. If brokers are running, read their logs.\n"
+                        : "For the lag of consumer groups, see 'conclave group list'.\n");
+    }
     return healthy ? kDone : kRefused;
   });
 }

@@ -231,7 +231,8 @@ absl::Status CheckClusterId(const LocalCluster& cluster,
           MakeError(v1::INCONSISTENT_CLUSTER_ID,
                     absl::StrCat(node->name, " ", NotOurs(cluster, *node, response->cluster_id()),
                                  "; nothing was changed. Choose the cluster with --bootstrap, or "
-                                 "restart the local one"));
+                                 "restart the local one. If its controllers were formatted again, "
+                                 "see 'The quorum is lost' in docs/operations.md instead"));
     }
   };
   check(brokers);
