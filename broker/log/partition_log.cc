@@ -221,7 +221,10 @@ absl::Status PartitionLog::RollFor(const BatchHeader& header, size_t bytes, Wall
   if (active().empty()) return absl::OkStatus();
   const bool full = active().size_bytes() + bytes > static_cast<uint64_t>(config_.segment_bytes) ||
                     !active().HasRoomFor(header, bytes);
-  return full || IsActiveAged(now) ? Roll() : absl::OkStatus();
+  if (!full && !IsActiveAged(now)) return absl::OkStatus();
+  // As after a failed append, a sync must follow a failed roll: it shows whether the disk works.
+  durability_.SegmentChanged(active().base_offset(), /*with_indexes=*/false);
+  return Roll();
 }
 
 absl::Status PartitionLog::RollIfAged(WallTime now) {

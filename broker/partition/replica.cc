@@ -11,6 +11,16 @@
 #include "common/record/batch_check.h"
 
 namespace conclave::broker {
+namespace {
+
+// After a failed write, a sync of the segments shows whether the disk still works. If that fails,
+// too, the broker ends and other replicas take over. While the journal has all earlier records, no
+// sync would be due by itself.
+void CheckDiskAfter(const absl::Status& append, Replica& replica) {
+  if (ErrorCodeOf(append) == v1::STORAGE_ERROR) replica.RequestSegmentSync();
+}
+
+}  // namespace
 
 using replication::FollowerReplica;
 using replication::LeaderReplica;
@@ -169,6 +179,7 @@ absl::StatusOr<AppendResult> Replica::Append(const Buffer& batch, const BatchHea
   options_.space->AboutToWrite(batch.size());
   if (const absl::Status& space = options_.space->Check(); !space.ok()) return space;
   auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), clock_.WallNow());
+  CheckDiskAfter(appended.status(), *this);
   if (appended.ok() && !appended->duplicate) {
     leader_->Appended(log_->log_end(), clock_.Now());
     options_.traffic->received_bytes += batch.size();
@@ -376,7 +387,9 @@ absl::Status Replica::Append(const Buffer& batches) {
   if (!space.ok()) return space;
   const auto checked = CheckBatchRun(batches);
   if (!checked.ok()) return checked.status();
-  return log_->AppendAsFollower(batches, *checked, clock_.WallNow());
+  absl::Status appended = log_->AppendAsFollower(batches, *checked, clock_.WallNow());
+  CheckDiskAfter(appended, *this);
+  return appended;
 }
 
 }  // namespace conclave::broker

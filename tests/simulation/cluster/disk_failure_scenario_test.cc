@@ -74,6 +74,26 @@ TEST_P(DiskFailureScenario, AFailedSyncAtTheLeaderLosesNoRecord) {
   ExpectEveryRecordAcknowledged([this](int leader) { plane().DiskOf(leader).FailSync(1); }, false);
 }
 
+// The journal has all earlier records, so no sync is due that would show the failure of the disk.
+TEST_P(DiskFailureScenario, AnIdleLeaderEndsWhenItsDiskNeitherWritesNorSyncs) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  const int leader = cluster_.LeaderOf("t", 0);
+  for (const char* value : {"a", "b", "c"}) {
+    SendAndWait(leader, value);
+    cluster_.RunFor(Duration::Milliseconds(300));
+  }
+  const PartitionLog& log = plane().BrokerAt(leader).replicas().Find(cluster_.IdOf("t", 0))->log();
+  ASSERT_LT(log.durable_offset(), log.recoverable_offset());
+  plane().LetFail(leader);
+  plane().DiskOf(leader).FailAppend(1);
+  plane().DiskOf(leader).FailSync(1);
+  SendAndWait(leader, "refused");
+  ASSERT_TRUE(
+      cluster_.RunUntil(Duration::Milliseconds(500), [&] { return !plane().IsUp(leader); }));
+  plane().Start(leader);
+  ExpectWholeAndNothingLost();
+}
+
 // Another replica leads within seconds, and the old leader does not lead again before its disk has
 // worked for a minute.
 TEST_P(DiskFailureScenario, ALeaderWhoseDiskHangsHandsOver) {
