@@ -44,9 +44,9 @@ absl::Status Extend(File& file, uint64_t size) {
 
 }  // namespace
 
-absl::Status Journal::StoreKey(JournalKey key) {
+absl::Status Journal::StoreKey(JournalKey key, const JournalFileSizes& sizes) {
   const std::string path = JoinPath(directory_, kJournalKeyFile);
-  const Buffer block(EncodeJournalKey(key));
+  const Buffer block(EncodeJournalKeyFile(key, sizes));
   const auto file = fs_.Open(path, FileSystem::OpenMode::kExisting);
   // This works on a full disk. The key lies in one sector, which a disk writes completely or not at
   // all.
@@ -55,6 +55,15 @@ absl::Status Journal::StoreKey(JournalKey key) {
     return written.ok() ? (*file)->Sync() : written;
   }
   return WriteFileAtomically(fs_, path, block.ToString());
+}
+
+absl::Status Journal::ListFile(int number, uint64_t size) {
+  const std::lock_guard list_lock(list_mutex_);
+  listed_[number] = size;
+  std::unique_lock lock(mutex_);
+  const JournalKey key = key_;
+  lock.unlock();
+  return StoreKey(key, listed_);
 }
 
 absl::Status Journal::RemoveOldFiles() {
@@ -129,10 +138,7 @@ absl::Status Journal::Truncate(const PartitionId& log, Offset end) {
     // A truncation cannot wait until there is space.
     auto file = CreateFile(options_.min_file_bytes);
     if (!file.ok()) return file.status();
-    {
-      const std::lock_guard lock(mutex_);
-      files_.push_back(*std::move(file));
-    }
+    if (absl::Status added = Add(*std::move(file)); !added.ok()) return added;
     written = WriteGroup(group, {});
   }
   if (!written.ok()) return written.status();
@@ -279,13 +285,14 @@ bool Journal::NeedsFile() const {
 }
 
 absl::StatusOr<std::unique_ptr<Journal::JournalFile>> Journal::CreateFile(uint64_t size) {
-  std::string path;
+  int number = 0;
   JournalKey key = 0;
   {
     const std::lock_guard lock(mutex_);
-    path = JoinPath(directory_, absl::StrCat(++last_file_number_));
+    number = ++last_file_number_;
     key = key_;
   }
+  const std::string path = JoinPath(directory_, absl::StrCat(number));
   auto file = fs_.Open(path, FileSystem::OpenMode::kCreateNew);
   if (!file.ok()) return file.status();
   absl::Status status = (*file)->Append(Buffer(EncodeJournalKey(key)));
@@ -298,6 +305,7 @@ absl::StatusOr<std::unique_ptr<Journal::JournalFile>> Journal::CreateFile(uint64
   }
   auto created = std::make_unique<JournalFile>();
   created->file = *std::move(file);
+  created->number = number;
   created->size = size;
   return created;
 }
@@ -314,16 +322,22 @@ absl::Status Journal::AddFile() {
   }
   if (grown != nullptr) {
     absl::Status status = Extend(*grown->file, size);
+    if (status.ok()) status = ListFile(grown->number, size);
     const std::lock_guard lock(mutex_);
     grown->is_taken = false;
     if (status.ok()) grown->size = size;
     return status;
   }
   auto file = CreateFile(size);
-  if (!file.ok()) return file.status();
+  return file.ok() ? Add(*std::move(file)) : file.status();
+}
+
+// The file is kept and used even after an error, because the list on disk may contain it.
+absl::Status Journal::Add(std::unique_ptr<JournalFile> file) {
+  absl::Status listed = ListFile(file->number, file->size);
   const std::lock_guard lock(mutex_);
-  files_.push_back(*std::move(file));
-  return absl::OkStatus();
+  files_.push_back(std::move(file));
+  return listed;
 }
 
 void Journal::SegmentsSynced(const PartitionId& log, Offset end) {

@@ -82,6 +82,7 @@ class Journal {
  private:
   struct JournalFile {
     std::unique_ptr<File> file;
+    int number = 0;
     uint64_t size = 0;
     // The position of the next group.
     uint64_t position = kJournalBlockBytes;
@@ -96,8 +97,10 @@ class Journal {
     JournalContents contents;
   };
 
-  // Replaces the key durably. All groups with the old key are void then.
-  absl::Status StoreKey(JournalKey key);
+  // Replaces the file `key` durably. All groups with another key are void then.
+  absl::Status StoreKey(JournalKey key, const JournalFileSizes& sizes = {});
+  // Adds the durable size of a file to the file `key`. Call this before the new space is used.
+  absl::Status ListFile(int number, uint64_t size);
   absl::Status RemoveOldFiles();
 
   // These functions need `write_mutex_`.
@@ -109,6 +112,7 @@ class Journal {
   absl::StatusOr<bool> UseNextFile(uint64_t bytes);
 
   absl::StatusOr<std::unique_ptr<JournalFile>> CreateFile(uint64_t size);
+  absl::Status Add(std::unique_ptr<JournalFile> file);
   void UpdateMaxBytes();
 
   // These functions need `mutex_`.
@@ -130,6 +134,10 @@ class Journal {
   // The log end offsets and the truncations of the last group.
   v1::JournalGroup previous_;
   absl::Status failure_;
+
+  // Held while ListFile() writes.
+  std::mutex list_mutex_;
+  JournalFileSizes listed_;
 
   // Held only for a short time. Protects the files, except for their bytes.
   mutable std::mutex mutex_;

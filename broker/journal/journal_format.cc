@@ -1,5 +1,7 @@
 #include "broker/journal/journal_format.h"
 
+#include <algorithm>
+
 #include "common/checksum/crc32c.h"
 #include "common/record/batch_header.h"
 
@@ -10,6 +12,12 @@ constexpr std::string_view kFileMagic = "CJF1";
 constexpr std::string_view kGroupMagic = "CJG1";
 // The magic bytes, the length of the message, and the checksum.
 constexpr size_t kGroupHeaderBytes = 12;
+// The list of files follows the key and its checksum: a count, the entries, and a checksum of the
+// block up to there. An entry consists of the number and the size of a file.
+constexpr size_t kListPosition = 16;
+constexpr size_t kEntriesPosition = kListPosition + 4;
+constexpr size_t kEntryBytes = 12;
+constexpr size_t kMaxEntries = 40;
 
 std::string BytesOf(JournalKey key) {
   std::string bytes(sizeof(key), '\0');
@@ -43,6 +51,34 @@ std::optional<JournalKey> DecodeJournalKey(std::string_view file) {
     return std::nullopt;
   }
   return LoadBigEndian<JournalKey>(file.data() + kFileMagic.size());
+}
+
+std::string EncodeJournalKeyFile(JournalKey key, const JournalFileSizes& sizes) {
+  std::string block = EncodeJournalKey(key);
+  const size_t count = std::min(sizes.size(), kMaxEntries);
+  StoreBigEndian(static_cast<uint32_t>(count), &block[kListPosition]);
+  size_t at = kEntriesPosition;
+  for (auto file = sizes.begin(); at < kEntriesPosition + count * kEntryBytes; ++file) {
+    StoreBigEndian(static_cast<uint32_t>(file->first), &block[at]);
+    StoreBigEndian(file->second, &block[at + 4]);
+    at += kEntryBytes;
+  }
+  StoreBigEndian(Crc32c(std::string_view(block).substr(0, at)), &block[at]);
+  return block;
+}
+
+JournalFileSizes DecodeJournalFileSizes(std::string_view key_file) {
+  if (!DecodeJournalKey(key_file)) return {};
+  const size_t count = LoadBigEndian<uint32_t>(key_file.data() + kListPosition);
+  if (count > kMaxEntries) return {};
+  const size_t end = kEntriesPosition + count * kEntryBytes;
+  if (LoadBigEndian<uint32_t>(key_file.data() + end) != Crc32c(key_file.substr(0, end))) return {};
+  JournalFileSizes sizes;
+  for (size_t at = kEntriesPosition; at < end; at += kEntryBytes) {
+    const auto number = static_cast<int>(LoadBigEndian<uint32_t>(key_file.data() + at));
+    sizes[number] = LoadBigEndian<uint64_t>(key_file.data() + at + 4);
+  }
+  return sizes;
 }
 
 size_t JournalGroupBytes(size_t message_bytes) {

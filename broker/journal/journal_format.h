@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,7 +11,8 @@
 #include "conclave/v1/journal.pb.h"
 
 // The bytes of a journal file (docs/formats-log.md): one block with the key of the journal, and
-// then groups. The file `key` has only the first block. Files with another key belong to earlier
+// then groups. The file `key` has only the first block, in which it also lists the other
+// files. Files with another key belong to earlier
 // processes. Each group begins at a new block, so that writing it never changes a block of an
 // earlier group.
 namespace conclave {
@@ -27,6 +29,15 @@ inline constexpr char kJournalKeyFile[] = "key";
 std::string EncodeJournalKey(JournalKey key);
 // Returns nullopt if `file` does not begin with a valid first block.
 std::optional<JournalKey> DecodeJournalKey(std::string_view file);
+
+// The sizes in bytes that the files of a journal have at least, by their numbers. The list shows
+// whether a file is missing or too short.
+using JournalFileSizes = std::map<int, uint64_t>;
+// Returns the contents of the file `key`. All data lies in the first sector, which a disk writes
+// completely or not at all. It has room for the first 40 files.
+std::string EncodeJournalKeyFile(JournalKey key, const JournalFileSizes& sizes);
+// Returns an empty list if `key_file` has no valid one.
+JournalFileSizes DecodeJournalFileSizes(std::string_view key_file);
 
 // Returns the group as whole blocks.
 std::string EncodeJournalGroup(const v1::JournalGroup& group, JournalKey key);

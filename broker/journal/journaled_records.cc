@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/record/batch_header.h"
 
@@ -17,8 +18,11 @@ namespace {
 
 constexpr size_t kReadBytes = 1 << 20;
 
-// Returns the contents of a file. Blocks that the disk cannot read are zeros.
-absl::StatusOr<std::string> ReadReadable(const File& file) {
+// The files of a journal by their numbers.
+using Files = std::map<int, std::unique_ptr<File>>;
+
+// Returns the contents of a file. Blocks that the disk cannot read are zeros, and set `unreadable`.
+absl::StatusOr<std::string> ReadReadable(const File& file, absl::Status& unreadable) {
   std::string contents;
   size_t piece = kReadBytes;
   while (contents.size() < file.size()) {
@@ -33,29 +37,34 @@ absl::StatusOr<std::string> ReadReadable(const File& file) {
       piece = kJournalBlockBytes;
     } else {
       LOG(ERROR) << "a part of the journal is damaged: " << Describe(bytes.status());
+      unreadable = bytes.status();
       contents.resize(contents.size() + kJournalBlockBytes);
     }
   }
   return contents;
 }
 
-// Adds all valid groups of a file, also those behind a damaged block.
-void AddGroups(std::string_view contents, JournalKey key,
+// Adds all valid groups of a file, also those behind a damaged block. Returns false if nothing in
+// the file belongs to the journal with this key.
+bool AddGroups(std::string_view contents, JournalKey key,
                std::map<uint64_t, v1::JournalGroup>& groups) {
   // Skip a file with another key, because it belongs to an older journal. If the first block is
   // damaged, the checksums of the groups show whether they belong to this one.
-  if (DecodeJournalKey(contents).value_or(key) != key) return;
+  const auto file_key = DecodeJournalKey(contents);
+  if (file_key.value_or(key) != key) return false;
+  bool has_groups = false;
   for (size_t at = kJournalBlockBytes; at < contents.size();) {
     auto stored = DecodeJournalGroup(contents.substr(at), key);
     at += stored ? stored->bytes : kJournalBlockBytes;
     if (stored) groups[stored->group.sequence()] = std::move(stored->group);
+    has_groups = has_groups || stored;
   }
+  return file_key || has_groups;
 }
 
 // Returns the files of the journal. Skips everything else, and what cannot be opened.
-absl::StatusOr<std::vector<std::unique_ptr<File>>> OpenFiles(FileSystem& fs,
-                                                             const std::string& directory) {
-  std::vector<std::unique_ptr<File>> files;
+absl::StatusOr<Files> OpenFiles(FileSystem& fs, const std::string& directory) {
+  Files files;
   const auto entries = fs.List(directory);
   if (absl::IsNotFound(entries.status())) return files;
   if (!entries.ok()) return entries.status();
@@ -65,7 +74,7 @@ absl::StatusOr<std::vector<std::unique_ptr<File>>> OpenFiles(FileSystem& fs,
     auto file = fs.Open(JoinPath(directory, entry.name), FileSystem::OpenMode::kReadOnly);
     if (ErrorCodeOf(file.status()) == v1::OUT_OF_RESOURCES) return file.status();
     if (file.ok()) {
-      files.push_back(*std::move(file));
+      files.try_emplace(number, *std::move(file));
     } else {
       LOG(ERROR) << "a file of the journal cannot be read, so records may be missing: "
                  << Describe(file.status());
@@ -76,19 +85,28 @@ absl::StatusOr<std::vector<std::unique_ptr<File>>> OpenFiles(FileSystem& fs,
 
 // Returns the key of the journal; nullopt if it has no readable file. If the file `key` is lost or
 // damaged, the other files have the same key.
-absl::StatusOr<std::optional<JournalKey>> FindKey(FileSystem& fs, const std::string& directory,
-                                                  const std::vector<std::unique_ptr<File>>& files) {
-  const auto stored = ReadWholeFile(fs, JoinPath(directory, kJournalKeyFile), kJournalBlockBytes);
-  if (ErrorCodeOf(stored.status()) == v1::OUT_OF_RESOURCES) return stored.status();
-  if (stored.ok()) {
-    if (const auto key = DecodeJournalKey(*stored)) return key;
-  }
-  for (const std::unique_ptr<File>& file : files) {
+std::optional<JournalKey> FindKey(std::string_view key_file, const Files& files) {
+  if (const auto key = DecodeJournalKey(key_file)) return key;
+  for (const auto& [number, file] : files) {
     const auto block = file->ReadAt(0, kJournalBlockBytes);
     if (!block.ok()) continue;
     if (const auto key = DecodeJournalKey(*block)) return key;
   }
   return std::nullopt;
+}
+
+// Describes the first listed file that is missing or too short; empty if there is none.
+std::string CheckSizes(const JournalFileSizes& listed, const Files& files,
+                       const std::string& directory) {
+  for (const auto& [number, size] : listed) {
+    const std::string path = JoinPath(directory, absl::StrCat(number));
+    const auto file = files.find(number);
+    if (file == files.end()) return path + " is missing or cannot be opened";
+    if (file->second->size() < size) {
+      return absl::StrCat(path, " has ", file->second->size(), " bytes instead of ", size);
+    }
+  }
+  return "";
 }
 
 template <class Message>
@@ -116,39 +134,58 @@ absl::StatusOr<JournaledRecords> JournaledRecords::Read(FileSystem& fs,
   JournaledRecords records;
   const auto files = OpenFiles(fs, directory);
   if (!files.ok()) return files.status();
-  const auto key = FindKey(fs, directory, *files);
-  if (!key.ok()) return key.status();
-  if (!*key) return records;
-  Groups groups;
-  for (const std::unique_ptr<File>& file : *files) {
-    const auto contents = ReadReadable(*file);
-    if (!contents.ok()) return contents.status();
-    AddGroups(*contents, **key, groups);
+  const auto stored = ReadWholeFile(fs, JoinPath(directory, kJournalKeyFile), kJournalBlockBytes);
+  if (ErrorCodeOf(stored.status()) == v1::OUT_OF_RESOURCES) return stored.status();
+  const std::string key_file = stored.value_or("");
+  const auto key = FindKey(key_file, *files);
+  if (!key) {
+    records.SetDamage(directory + " is missing or has no valid file");
+    return records;
   }
-  if (groups.empty()) return records;
+  const JournalFileSizes listed = DecodeJournalFileSizes(key_file);
+  records.SetDamage(CheckSizes(listed, *files, directory));
+  Groups groups;
+  for (const auto& [number, file] : *files) {
+    absl::Status unreadable;
+    const auto contents = ReadReadable(*file, unreadable);
+    if (!contents.ok()) return contents.status();
+    records.SetDamage(std::string(unreadable.message()));
+    if (!AddGroups(*contents, *key, groups) && listed.contains(number)) {
+      records.SetDamage(file->path() + " has other contents than the broker has written");
+    }
+  }
+  records.ApplyAll(groups, directory);
+  return records;
+}
+
+void JournaledRecords::ApplyAll(Groups& groups, const std::string& directory) {
+  if (groups.empty()) return;
   // An incomplete group at the end was never acknowledged. All groups before it were synced.
   const uint64_t last = groups.rbegin()->first;
   for (uint64_t sequence = groups.rbegin()->second.first_needed(); sequence <= last; ++sequence) {
     const auto found = groups.find(sequence);
     if (found != groups.end()) {
-      records.Apply(found->second);
+      Apply(found->second);
       continue;
     }
     const auto next = groups.find(sequence + 1);
     LOG(ERROR) << directory << ": group " << sequence << " of the journal is damaged"
                << (next == groups.end() ? ". It is unknown which logs it concerns" : "");
-    if (next == groups.end()) continue;
+    if (next == groups.end()) {
+      SetDamage(
+          absl::StrCat("several groups in ", directory, " are damaged, from number ", sequence));
+      continue;
+    }
     for (const v1::JournalOffset& end : next->second.previous_ends()) {
       if (const auto log = LogOf(end)) {
-        Offset& known = records.logs_[*log].end;
+        Offset& known = logs_[*log].end;
         known = std::max(known, Offset(end.offset()));
       }
     }
     for (const v1::JournalOffset& truncation : next->second.previous_truncations()) {
-      records.Truncate(truncation);
+      Truncate(truncation);
     }
   }
-  return records;
 }
 
 void JournaledRecords::Apply(v1::JournalGroup& group) {

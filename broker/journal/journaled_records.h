@@ -38,13 +38,25 @@ class JournaledRecords {
     return found == logs_.end() ? nullptr : &found->second;
   }
 
+  // Not empty if groups may be lost, and it is unknown which logs they concern: the journal or one
+  // of its files is missing, too short or unreadable, or several groups in a row are damaged.
+  // Describes that to an operator. A damaged last group is not detected, because a power loss
+  // during its write has the same effect.
+  const std::string& damage() const { return damage_; }
+
  private:
   using Groups = std::map<uint64_t, v1::JournalGroup>;
 
+  // Keeps the first description.
+  void SetDamage(const std::string& what) {
+    if (damage_.empty()) damage_ = what;
+  }
+  void ApplyAll(Groups& groups, const std::string& directory);
   void Apply(v1::JournalGroup& group);
   void Truncate(const v1::JournalOffset& truncation);
 
   std::map<PartitionId, Log> logs_;
+  std::string damage_;
 };
 
 }  // namespace conclave

@@ -13,10 +13,10 @@ constexpr int kVersion = 1;
 
 }  // namespace
 
-absl::Status WriteBoot(FileSystem& fs, const std::string& data_directory) {
-  if (WrittenUnderThisBoot(fs, data_directory)) return absl::OkStatus();
+absl::Status WriteBoot(FileSystem& fs, const std::string& data_directory, BrokerEpoch epoch) {
+  if (ReadEpochOfThisBoot(fs, data_directory) == epoch) return absl::OkStatus();
   return WriteSealedJson(fs, JoinPath(data_directory, kBootFile), kVersion,
-                         {{"boot_id", fs.BootId()}});
+                         {{"boot_id", fs.BootId()}, {"broker_epoch", epoch.value()}});
 }
 
 void ForgetBoot(FileSystem& fs, const std::string& data_directory) {
@@ -26,18 +26,20 @@ void ForgetBoot(FileSystem& fs, const std::string& data_directory) {
              << removed.message();
 }
 
-bool WrittenUnderThisBoot(FileSystem& fs, const std::string& data_directory) {
+std::optional<BrokerEpoch> ReadEpochOfThisBoot(FileSystem& fs, const std::string& data_directory) {
   const std::string now = fs.BootId();
   const auto json = ReadSealedJson(fs, JoinPath(data_directory, kBootFile), kVersion);
   if (!json.ok()) {
     if (!absl::IsNotFound(json.status())) {
       LOG(WARNING) << "logs are recovered like after a power loss: " << json.status().message();
     }
-    return false;
+    return std::nullopt;
   }
   const auto boot = json->find("boot_id");
-  return boot != json->end() && boot->is_string() && !now.empty() &&
-         boot->get<std::string>() == now;
+  if (boot == json->end() || now.empty() || *boot != now) return std::nullopt;
+  const auto epoch = json->find("broker_epoch");
+  return BrokerEpoch(epoch != json->end() && epoch->is_number_integer() ? epoch->get<int64_t>()
+                                                                        : 0);
 }
 
 }  // namespace conclave

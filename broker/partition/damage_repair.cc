@@ -11,7 +11,7 @@
 namespace conclave::broker {
 
 bool DamageRepair::IsCountedOn(const Partition& partition) const {
-  return partition.InIsr(self_) || partition.InElr(self_) || partition.HasStoppedUncleanly(self_);
+  return partition.IsElectable(self_);
 }
 
 // Marks partitions with a missing log as damaged, even if their topics were deleted while the

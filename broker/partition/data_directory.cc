@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "broker/log/boot_file.h"
 #include "broker/log/clean_stop.h"
@@ -23,6 +22,7 @@ constexpr char kDeleted[] = "deleted";
 constexpr char kDamaged[] = "damaged";
 constexpr char kStray[] = "stray";
 constexpr char kJournal[] = "journal";
+constexpr char kSetAside[] = "set-aside";
 
 // Create() syncs the files of up to this many partitions one by one. More partitions share one sync
 // of the whole disk, which also waits for the data of other programs. This is also the number of
@@ -47,13 +47,7 @@ const char* NameOf(DataDirectory::Quarantine folder) {
 
 // Parses "<topic id>-<partition>", which may be followed by ".<copy>".
 std::optional<PartitionId> ParseQuarantinedName(const std::string& name) {
-  const std::string whole = name.substr(0, name.find('.'));
-  const size_t dash = whole.rfind('-');
-  if (dash == std::string::npos) return std::nullopt;
-  const auto topic = TopicId::Parse(whole.substr(0, dash));
-  int32_t index = 0;
-  if (!topic || !absl::SimpleAtoi(whole.substr(dash + 1), &index)) return std::nullopt;
-  return PartitionId{*topic, PartitionIndex(index)};
+  return ParsePartitionId(name.substr(0, name.find('.')));
 }
 
 // Removes a directory with everything in it. Succeeds if it does not exist.
@@ -91,7 +85,8 @@ std::optional<OffsetCheckpoint::Offsets> ReadCheckpoint(FileSystem& fs, const st
 
 bool IsPartOfDataDirectory(const std::string& name) {
   return name == kNew || name == kDeleted || name == kDamaged || name == kStray ||
-         name == kJournal || name == kSnapshotDirectoryName || IsIgnoredEntry(name);
+         name == kJournal || name == kSetAside || name == kSnapshotDirectoryName ||
+         IsIgnoredEntry(name);
 }
 
 Offset OffsetIn(const OffsetCheckpoint::Offsets& offsets, const PartitionId& id) {
@@ -108,6 +103,7 @@ DataDirectory::DataDirectory(FileSystem& fs, std::string path, const Journal::Op
       list_(fs, path_) {}
 
 std::string DataDirectory::journal_path() const { return JoinPath(path_, kJournal); }
+std::string DataDirectory::set_aside_path() const { return JoinPath(path_, kSetAside); }
 
 absl::StatusOr<std::unique_ptr<DataDirectory>> DataDirectory::Open(
     FileSystem& fs, std::string path, const Journal::Options& journal) {
@@ -115,7 +111,8 @@ absl::StatusOr<std::unique_ptr<DataDirectory>> DataDirectory::Open(
   const std::string& root = directory->path_;
   directory->clean_stop_ = ReadCleanStop(fs, root);
   auto recovery_points = ReadCheckpoint(fs, root, kRecoveryPointsFile);
-  directory->no_torn_writes_ = WrittenUnderThisBoot(fs, root) || !recovery_points;
+  directory->epoch_of_this_boot_ = ReadEpochOfThisBoot(fs, root);
+  directory->no_torn_writes_ = directory->is_same_boot() || !recovery_points;
   directory->recovery_points_ = std::move(recovery_points).value_or(OffsetCheckpoint::Offsets());
   directory->high_watermarks_ =
       ReadCheckpoint(fs, root, kHighWatermarksFile).value_or(OffsetCheckpoint::Offsets());
@@ -411,7 +408,9 @@ absl::Status DataDirectory::WriteHighWatermarks(const OffsetCheckpoint::Offsets&
   return OffsetCheckpoint(fs_, path_, kHighWatermarksFile).Write(offsets);
 }
 
-absl::Status DataDirectory::WriteBoot() const { return conclave::WriteBoot(fs_, path_); }
+absl::Status DataDirectory::WriteBoot(BrokerEpoch epoch) const {
+  return conclave::WriteBoot(fs_, path_, epoch);
+}
 void DataDirectory::ForgetBoot() const { conclave::ForgetBoot(fs_, path_); }
 
 absl::Status DataDirectory::RemoveCleanStop() const {

@@ -32,6 +32,8 @@ namespace conclave::broker {
 //   stray/      directories of unknown partitions, and logs that may have the last copy of some
 //               records, for example because the metadata does not know their topic; the broker
 //               never deletes them
+//   set-aside/  records that a follower has truncated although they may have been acknowledged; see
+//               SetAsideStore
 //   journal/    records that are not yet synced in the logs; see Journal
 //   snapshots/  the broker's copy of the metadata; see MetadataStore
 //   recovery-points, high-watermarks, partitions, clean-stop, boot
@@ -63,6 +65,7 @@ class DataDirectory {
   // journal of the previous process.
   const std::shared_ptr<Journal>& journal() const { return journal_; }
   std::string journal_path() const;
+  std::string set_aside_path() const;
 
   const std::vector<Found>& found() const { return found_; }
   const std::vector<Missing>& missing() const { return missing_; }
@@ -78,6 +81,14 @@ class DataDirectory {
   }
   // The broker epoch of the last process, if it stopped cleanly; otherwise nullopt.
   std::optional<BrokerEpoch> clean_stop() const { return clean_stop_; }
+  // True if the machine has not been restarted since the last process wrote here.
+  bool is_same_boot() const { return epoch_of_this_boot_.has_value(); }
+  // True if the logs may have only what the last process had synced.
+  bool lost_power() const { return !clean_stop_ && !is_same_boot(); }
+  // The broker epoch of the last process that has written here; 0 if it is not known.
+  BrokerEpoch previous_epoch() const {
+    return clean_stop_.value_or(epoch_of_this_boot_.value_or(BrokerEpoch()));
+  }
   // Removes the clean-stop marker durably. Call this before the first log is opened.
   absl::Status RemoveCleanStop() const;
   // True if invalid records are damage and not the traces of a power loss. This is the case if the
@@ -133,7 +144,7 @@ class DataDirectory {
   absl::Status WriteCleanStop(BrokerEpoch epoch) const;
   // Stores the id of the machine's current boot. Call this after all logs have been recovered, and
   // before anything is written to them.
-  absl::Status WriteBoot() const;
+  absl::Status WriteBoot(BrokerEpoch epoch) const;
   // Removes what WriteBoot() has stored. Call this before the process ends because of a disk error:
   // the kernel may then show other bytes than the disk has.
   void ForgetBoot() const;
@@ -176,6 +187,7 @@ class DataDirectory {
   std::vector<Found> found_;
   std::vector<Missing> missing_;
   std::optional<BrokerEpoch> clean_stop_;
+  std::optional<BrokerEpoch> epoch_of_this_boot_;
   bool no_torn_writes_ = false;
   OffsetCheckpoint::Offsets recovery_points_;
   OffsetCheckpoint::Offsets high_watermarks_;

@@ -338,7 +338,7 @@ TEST_F(DataDirectoryTest, IgnoresDamagedCheckpoints) {
 
 TEST_F(DataDirectoryTest, KnowsWhetherTheMachineWasRestarted) {
   EXPECT_FALSE(Open()->no_torn_writes()) << "no boot was stored";
-  ASSERT_TRUE(Open()->WriteBoot().ok());
+  ASSERT_TRUE(Open()->WriteBoot(BrokerEpoch(7)).ok());
   fs_.KillProcess();
   EXPECT_TRUE(Open()->no_torn_writes());
   Random random(1);
@@ -347,12 +347,12 @@ TEST_F(DataDirectoryTest, KnowsWhetherTheMachineWasRestarted) {
   // The process died before it had recovered all logs, so torn writes may remain.
   fs_.KillProcess();
   EXPECT_FALSE(Open()->no_torn_writes());
-  ASSERT_TRUE(Open()->WriteBoot().ok());
+  ASSERT_TRUE(Open()->WriteBoot(BrokerEpoch(7)).ok());
   EXPECT_TRUE(Open()->no_torn_writes());
   fs_.FlipBits("data/boot", 5);
   EXPECT_FALSE(Open()->no_torn_writes());
   // After a failed sync, the kernel may show other bytes than the disk has.
-  ASSERT_TRUE(Open()->WriteBoot().ok());
+  ASSERT_TRUE(Open()->WriteBoot(BrokerEpoch(7)).ok());
   Open()->ForgetBoot();
   EXPECT_FALSE(Open()->no_torn_writes());
 }

@@ -4,10 +4,10 @@
 
 namespace conclave::broker {
 
-void DiskWatch::Check(MonotonicTime now) {
+bool DiskWatch::Check(MonotonicTime now) {
   const bool syncs_hang = running_syncs_ > 0 && now - last_progress_ >= kHang;
   const bool partitions_hang = last_tick_ && now - *last_tick_ >= kHang;
-  if (!syncs_hang && !partitions_hang) return;
+  if (!syncs_hang && !partitions_hang) return false;
   if (!last_hang_ || now - *last_hang_ >= kProbation) {
     LOG(ERROR) << "the disk has not finished any work for " << kHang.milliseconds()
                << " ms, or the process was paused. This broker leads no partition that another "
@@ -15,6 +15,7 @@ void DiskWatch::Check(MonotonicTime now) {
                << "the disk has worked for " << kProbation.milliseconds() / 1000 << " s";
   }
   last_hang_ = now;
+  return true;
 }
 
 void DiskWatch::Tick(MonotonicTime now) {
@@ -39,6 +40,11 @@ bool DiskWatch::IsHealthy(MonotonicTime now) {
   const std::lock_guard lock(mutex_);
   Check(now);
   return !last_hang_ || now - *last_hang_ >= kProbation;
+}
+
+bool DiskWatch::HangsNow(MonotonicTime now) {
+  const std::lock_guard lock(mutex_);
+  return Check(now);
 }
 
 }  // namespace conclave::broker

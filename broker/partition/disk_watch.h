@@ -29,10 +29,11 @@ class DiskWatch {
   // Returns false if the disk hangs now, or has hung within kProbation. Call this more often than
   // every kHang, because a hang is noticed only here and in the methods above.
   bool IsHealthy(MonotonicTime now);
+  bool HangsNow(MonotonicTime now);
 
  private:
-  // The caller must hold the lock.
-  void Check(MonotonicTime now);
+  // Returns true if the disk hangs now. The caller must hold the lock.
+  bool Check(MonotonicTime now);
 
   std::mutex mutex_;
   std::optional<MonotonicTime> last_tick_;

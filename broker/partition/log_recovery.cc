@@ -33,7 +33,8 @@ ReplicaOpener::OpenedLog OpenLog(FileSystem& fs, const std::string& directory,
 
 }  // namespace
 
-void LogRecovery::Start(std::function<void()> on_finished) {
+void LogRecovery::Start(std::function<void()> on_finished, OnJournalRead on_journal_read) {
+  on_journal_read_ = std::move(on_journal_read);
   on_finished_ = std::move(on_finished);
   const size_t logs = directory_.found().size();
   progress_ = std::make_shared<Progress>(logs);
@@ -65,8 +66,21 @@ void LogRecovery::OpenAll(absl::StatusOr<JournaledRecords> journaled) {
     return;
   }
   if (!status.ok()) return run_state_.Fail(status);
+  ReportJournal();
   if (directory_.found().empty()) return Finish();
   for (size_t i = 0; i < directory_.found().size(); ++i) Open(i);
+}
+
+void LogRecovery::ReportJournal() const {
+  // Without a power loss, the segments have everything that the journal had.
+  const bool is_needed = directory_.lost_power() && !directory_.found().empty();
+  const std::string damage = is_needed ? journaled_->damage() : "";
+  LOG_IF(ERROR, !damage.empty())
+      << "the journal is damaged: " << damage
+      << ". After the power loss, any log of this broker may "
+      << "lack its newest records. The broker copies them from other replicas, and leads no "
+      << "partition with flush.policy=fsync before that. Check the disk";
+  if (on_journal_read_) on_journal_read_(damage);
 }
 
 // The newest records of a log in stray/ may be in the journal only, which will be deleted.

@@ -7,6 +7,7 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -43,8 +44,11 @@ class LogRecovery {
         executor_(executor),
         skip_(std::move(skip)) {}
 
-  // `on_finished` is called once, when every log is open, known to be damaged, or skipped.
-  void Start(std::function<void()> on_finished);
+  // `on_finished` is called once, when every log is open, known to be damaged, or skipped. Before
+  // that, `on_journal_read` is called once. Its argument is empty, or describes damage of the
+  // journal because of which any log may lack its newest records.
+  using OnJournalRead = std::function<void(const std::string&)>;
+  void Start(std::function<void()> on_finished, OnJournalRead on_journal_read = {});
   bool has_finished() const { return has_finished_; }
   // Logs how far the recovery is, and how long the rest will take. Call this every second; it logs
   // less often.
@@ -65,6 +69,7 @@ class LogRecovery {
   void ReadJournal();
   void OpenAll(absl::StatusOr<JournaledRecords> journaled);
   absl::Status KeepMovedRecords() const;
+  void ReportJournal() const;
   void Open(size_t number);
   void Opened(size_t number, ReplicaOpener::OpenedLog log);
   void TryAgain(size_t number);
@@ -83,6 +88,7 @@ class LogRecovery {
   Executor& executor_;
   const Skip skip_;
   std::function<void()> on_finished_;
+  OnJournalRead on_journal_read_;
   std::shared_ptr<Progress> progress_;
   std::shared_ptr<const JournaledRecords> journaled_;
   MonotonicTime start_;

@@ -11,16 +11,6 @@
 #include "common/record/batch_check.h"
 
 namespace conclave::broker {
-namespace {
-
-// After a failed write, a sync of the segments shows whether the disk still works. If that fails,
-// too, the broker ends and other replicas take over. While the journal has all earlier records, no
-// sync would be due by itself.
-void CheckDiskAfter(const absl::Status& append, Replica& replica) {
-  if (ErrorCodeOf(append) == v1::STORAGE_ERROR) replica.RequestSegmentSync();
-}
-
-}  // namespace
 
 using replication::FollowerReplica;
 using replication::LeaderReplica;
@@ -115,15 +105,8 @@ void Replica::EndRole() {
     // Do this before Resign(), which forgets a proposed ISR. The controller may have accepted the
     // proposal and elected one of its members, so requests succeed only if these have confirmed
     // them, too.
-    CompleteRequests();
+    EndWaitingRequests("this broker is not the leader any more");
     leader_->Resign();
-    CompleteCommits();
-    callbacks_.FailLeadershipChecks(
-        MakeError(v1::NOT_LEADER_OR_FOLLOWER, name_ + ": this broker is not the leader any more"));
-    callbacks_.FailRemovals(
-        MakeError(v1::NETWORK_EXCEPTION,
-                  name_ + ": this broker stopped being the leader before all in-sync replicas had "
-                          "deleted the records. Send the request to the new leader"));
     leader_.reset();
     LOG(INFO) << name_ << ": this broker is not the leader any more";
   }
@@ -133,6 +116,21 @@ void Replica::EndRole() {
     follower_.reset();
     following_ = kNoBroker;
   }
+  has_changed_ = true;
+}
+
+void Replica::EndWaitingRequests(const std::string& why) {
+  CompleteRequests();
+  const std::string named = absl::StrCat(name_, ": ", why);
+  leader_->FailWaitingAppends(
+      MakeError(v1::LEADER_CHANGED_AFTER_APPEND,
+                named + ". The records were not committed yet: they may be kept or lost. An "
+                        "idempotent producer may send them again"));
+  CompleteCommits();
+  callbacks_.FailLeadershipChecks(MakeError(v1::NOT_LEADER_OR_FOLLOWER, named));
+  callbacks_.FailRemovals(MakeError(v1::NETWORK_EXCEPTION,
+                                    named + ". Not all in-sync replicas have deleted the records "
+                                            "yet. Send the request to the new leader"));
   has_changed_ = true;
 }
 
@@ -179,13 +177,24 @@ absl::StatusOr<AppendResult> Replica::Append(const Buffer& batch, const BatchHea
   options_.space->AboutToWrite(batch.size());
   if (const absl::Status& space = options_.space->Check(); !space.ok()) return space;
   auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), clock_.WallNow());
-  CheckDiskAfter(appended.status(), *this);
+  if (!appended.ok() || !appended->duplicate) AfterAppend(appended.status());
   if (appended.ok() && !appended->duplicate) {
     leader_->Appended(log_->log_end(), clock_.Now());
     options_.traffic->received_bytes += batch.size();
     options_.traffic->received_records += static_cast<uint64_t>(header.count);
   }
   return appended;
+}
+
+// After a failed write, a sync of the segments shows whether the disk still works. If that fails,
+// too, the broker ends. While the journal has all earlier records, no sync would be due by itself.
+void Replica::AfterAppend(const absl::Status& result) {
+  if (ErrorCodeOf(result) == v1::STORAGE_ERROR) RequestSegmentSync();
+  ReportWrite(WriteFailures::Operation::kAppend, result);
+}
+
+void Replica::ReportWrite(WriteFailures::Operation operation, const absl::Status& result) {
+  options_.write_failures->Report(id(), name_, operation, result, clock_.Now());
 }
 
 replication::AppendId Replica::AwaitCommit(Offset end, Callback done) {
@@ -299,8 +308,7 @@ absl::StatusOr<LogSync> Replica::BeginSync() {
 void Replica::SyncFailed(const absl::Status& why) {
   if (!log_->failure().ok()) return;
   sync_schedule_.Failed(clock_.Now());
-  LOG(ERROR) << name_ << ": cannot sync the log. The broker tries again in "
-             << SyncSchedule::kRetryDelay.milliseconds() << " ms: " << Describe(why);
+  ReportWrite(WriteFailures::Operation::kSync, why);
 }
 
 absl::Status Replica::FinishSync(const LogSync& sync, const absl::Status& result) {
@@ -311,6 +319,7 @@ absl::Status Replica::FinishSync(const LogSync& sync, const absl::Status& result
     return finished;
   }
   sync_schedule_.Finished();
+  ReportWrite(WriteFailures::Operation::kSync, finished);
   if (const absl::Status moved = MoveLogStart(); !moved.ok()) {
     LOG(ERROR) << name_ << ": cannot delete records; the log start offset is still "
                << log_->log_start() << ": " << Describe(moved);
@@ -332,7 +341,19 @@ replication::LogPosition Replica::position() const {
   return {log_->log_end(), durable};
 }
 
+absl::Status Replica::SetAsideIfNeeded(Offset end) {
+  const Offset first = std::max(end, log_->log_start());
+  if (first >= log_->log_end() || (!was_not_compared_ && first >= high_watermark())) {
+    return absl::OkStatus();
+  }
+  absl::Status copied = options_.set_aside->Copy(id(), *log_, first);
+  // A damaged log is replaced as a whole.
+  NoteDamage(copied);
+  return copied;
+}
+
 absl::Status Replica::TruncateTo(Offset end) {
+  if (absl::Status kept = SetAsideIfNeeded(end); !kept.ok()) return kept;
   LOG(INFO) << name_ << ": truncates the log from offset " << log_->log_end() << " to " << end
             << ", because the leader has other records there";
   if (end < high_watermark()) {
@@ -388,7 +409,7 @@ absl::Status Replica::Append(const Buffer& batches) {
   const auto checked = CheckBatchRun(batches);
   if (!checked.ok()) return checked.status();
   absl::Status appended = log_->AppendAsFollower(batches, *checked, clock_.WallNow());
-  CheckDiskAfter(appended, *this);
+  AfterAppend(appended);
   return appended;
 }
 

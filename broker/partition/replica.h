@@ -18,8 +18,10 @@
 #include "broker/partition/free_space.h"
 #include "broker/partition/replica_callbacks.h"
 #include "broker/partition/replica_watchers.h"
+#include "broker/partition/set_aside_store.h"
 #include "broker/partition/sync_schedule.h"
 #include "broker/partition/topic_traffic.h"
+#include "broker/partition/write_failures.h"
 #include "broker/replication/follower_replica.h"
 #include "broker/replication/leader_replica.h"
 #include "common/clock/clock.h"
@@ -43,8 +45,10 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
     Duration replica_lag_time_max;
     // Distinguishes this object from earlier replicas of the same partition in this process.
     uint64_t incarnation = 0;
-    // Must outlive the replica.
+    // These three must outlive the replica.
     FreeSpace* space = nullptr;
+    WriteFailures* write_failures = nullptr;
+    SetAsideStore* set_aside = nullptr;
     std::shared_ptr<TopicTraffic> traffic = std::make_shared<TopicTraffic>();
     // Called during a read that finds the first damaged records.
     std::function<void(const Replica&)> on_damage;
@@ -74,6 +78,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // copy, so its syncs have low priority. They start at once, because the leader waits for them
   // before it sends more.
   void SetInIsr(bool is_in_isr) { is_in_isr_ = is_in_isr; }
+  // Sets whether the replica is in PartitionRecord.not_compared. It then sets records aside before
+  // it truncates them. It always does that with records below its high watermark.
+  void SetNotCompared(bool was_not_compared) { was_not_compared_ = was_not_compared; }
 
   // --- Reading ---
 
@@ -113,6 +120,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
             const std::map<BrokerId, replication::LeaderReplica::BrokerInfo>& brokers);
   void Follow(BrokerId leader, LeaderEpoch epoch);
   void EndRole();
+  // Ends all requests that wait at this leader with errors, and notifies the watchers. The replica
+  // keeps its role. `why` explains why another broker may be the leader by now.
+  void EndWaitingRequests(const std::string& why);
 
   void SetConfig(const TopicConfig& config);
   const TopicConfig& config() const { return config_; }
@@ -204,6 +214,10 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool HasUnsafeRecords() const { return log_->recoverable_offset() < log_->log_end(); }
   bool IsCatchingUp() const { return follower_ != nullptr && !is_in_isr_; }
   void SyncFailed(const absl::Status& why);
+  void AfterAppend(const absl::Status& result);
+  void ReportWrite(WriteFailures::Operation operation, const absl::Status& result);
+  // Copies the records that a truncation to `end` would remove, if they may have been acknowledged.
+  absl::Status SetAsideIfNeeded(Offset end);
   void CompleteCommits();
   // Completes the commits, leadership checks and deletions of records that have succeeded or failed
   // by now.
@@ -224,6 +238,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   mutable std::optional<LogDamage> damage_;
   bool is_being_added_ = false;
   bool is_in_isr_ = false;
+  bool was_not_compared_ = false;
   bool needs_full_copy_ = false;
   // Used only while the replica has no role.
   Offset high_watermark_;

@@ -86,6 +86,8 @@ void ReplicaOpener::AddReplica(const PartitionIdentity& identity, std::unique_pt
   options.replica_lag_time_max = options_.replica_lag_time_max;
   options.incarnation = ++last_incarnation_;
   options.space = &space_;
+  options.write_failures = &write_failures_;
+  options.set_aside = &set_aside_;
   options.traffic = traffic_.Of(identity.topic);
   options.on_damage = [this](const Replica& replica) {
     partitions_.DamageFound(replica.id());

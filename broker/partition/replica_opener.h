@@ -16,6 +16,8 @@
 #include "broker/partition/free_space.h"
 #include "broker/partition/partition_states.h"
 #include "broker/partition/pending_replicas.h"
+#include "broker/partition/set_aside_store.h"
+#include "broker/partition/write_failures.h"
 #include "common/clock/clock.h"
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
@@ -53,6 +55,7 @@ class ReplicaOpener {
         pending_(pending),
         clock_(clock),
         space_(fs, directory_->path(), options.free_bytes_min),
+        set_aside_(fs, directory_->set_aside_path()),
         tail_budget_(options.tail_bytes) {}
 
   // `callback` is called when a read finds the first damaged records of an open log.
@@ -74,6 +77,10 @@ class ReplicaOpener {
 
   FreeSpace& space() { return space_; }
   const FreeSpace& space() const { return space_; }
+  WriteFailures& write_failures() { return write_failures_; }
+  const WriteFailures& write_failures() const { return write_failures_; }
+  SetAsideStore& set_aside() { return set_aside_; }
+  const SetAsideStore& set_aside() const { return set_aside_; }
   TrafficByTopic& traffic() { return traffic_; }
 
  private:
@@ -87,6 +94,8 @@ class ReplicaOpener {
   PendingReplicas& pending_;
   const Clock& clock_;
   FreeSpace space_;
+  WriteFailures write_failures_;
+  SetAsideStore set_aside_;
   TrafficByTopic traffic_;
   TailBudget tail_budget_;
   std::function<void(const PartitionId&)> on_damage_;

@@ -4,6 +4,7 @@
 #include <compare>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
@@ -29,11 +30,21 @@ struct ReplicaReport {
 
     friend bool operator==(const End&, const End&) = default;
   };
+  // The records at the offsets [first, end) that are in `directory`; see SetAsideStore.
+  struct SetAside {
+    PartitionId partition;
+    Offset first;
+    Offset end;
+    std::string directory;
+
+    friend bool operator==(const SetAside&, const SetAside&) = default;
+  };
 
   std::map<PartitionId, Damage> damaged;
-  // Where the logs end, for replicas that have stopped uncleanly and whose partition has no leader.
-  // The controller elects the one with the greatest `last_epoch`, then the greatest `log_end`.
+  // Where the logs of partitions without a leader end. If the controller must compare replicas, it
+  // elects the one with the greatest `last_epoch`, then the greatest `log_end`.
   std::map<PartitionId, End> ends;
+  std::vector<SetAside> set_aside;
 
   friend bool operator==(const ReplicaReport&, const ReplicaReport&) = default;
 };

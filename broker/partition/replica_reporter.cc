@@ -19,11 +19,11 @@ void ReplicaReporter::Update() {
     }
   }
   for (const PartitionId& id : image_.PartitionsLedBy(kNoBroker)) {
-    if (!image_.FindPartition(id)->HasStoppedUncleanly(self_)) continue;
     if (const Replica* replica = partitions_.FindReplica(id)) {
       report.ends[id] = {replica->log().last_epoch(), replica->log().log_end()};
     }
   }
+  report.set_aside = set_aside_.entries();
   if (report == current_) return;
   current_ = std::move(report);
   on_change_(current_);

@@ -6,6 +6,7 @@
 
 #include "broker/partition/partition_states.h"
 #include "broker/partition/replica_report.h"
+#include "broker/partition/set_aside_store.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
 
@@ -16,8 +17,13 @@ namespace conclave::broker {
 class ReplicaReporter {
  public:
   ReplicaReporter(BrokerId self, const MetadataImage& image, const PartitionStates& partitions,
+                  const SetAsideStore& set_aside,
                   std::function<void(const ReplicaReport&)> on_change)
-      : self_(self), image_(image), partitions_(partitions), on_change_(std::move(on_change)) {}
+      : self_(self),
+        image_(image),
+        partitions_(partitions),
+        set_aside_(set_aside),
+        on_change_(std::move(on_change)) {}
 
   // Call this after anything has changed that the report contains.
   void Update();
@@ -29,6 +35,7 @@ class ReplicaReporter {
   const BrokerId self_;
   const MetadataImage& image_;
   const PartitionStates& partitions_;
+  const SetAsideStore& set_aside_;
   const std::function<void(const ReplicaReport&)> on_change_;
   ReplicaReport current_;
 };

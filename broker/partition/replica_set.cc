@@ -19,7 +19,7 @@ namespace {
 std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image) {
   std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers;
   for (const auto& [id, broker] : image.brokers())
-    brokers[id] = {broker.epoch, broker.IsEligible()};
+    brokers[id] = {broker.epoch, broker.IsEligible(), broker.cannot_write};
   return brokers;
 }
 
@@ -64,9 +64,11 @@ ReplicaSet::ReplicaSet(Options options, Environment environment,
                [this](const PartitionId& id) { receiver_.End(id); }),
       repair_(options_.self, image_,
               {*directory_, partitions_, opener_, remover_, logs_, checkpointer_, run_state_}),
-      reporter_(options_.self, image_, partitions_, environment_.on_report),
+      reporter_(options_.self, image_, partitions_, opener_.set_aside(), environment_.on_report),
       compactor_(options_.compaction, partitions_, pending_, run_state_, opener_.space(),
-                 environment_.executor, environment_.background) {
+                 environment_.executor, environment_.background),
+      lease_(partitions_, pending_, environment_.executor, [this] { OnLeaseChanged(); }) {
+  opener_.set_aside().SetOnChange([this] { reporter_.Update(); });
   processor_.SetOnIdle([this] { CloseWhenIdle(); });
   checkpointer_.SetOnFinished([this] {
     creator_.Resume();
@@ -90,6 +92,11 @@ void ReplicaSet::ReplaceDamagedLog(const PartitionId& id) {
   reporter_.Update();
 }
 
+void ReplicaSet::OnLeaseChanged() {
+  environment_.on_unconfirmed(lease_.unconfirmed());
+  if (observer_) observer_(nullptr);
+}
+
 void ReplicaSet::AddMethods(MethodTable& table) {
   table.Stream<v1::FollowerMessage, replication_methods::LeaderMessage>(
       replication_methods::kReplicate, environment_.executor,
@@ -100,18 +107,22 @@ void ReplicaSet::AddMethods(MethodTable& table) {
 
 // --- Recovery
 
-void ReplicaSet::Recover(std::function<void()> done) {
+void ReplicaSet::Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
   absl::Status status = logs_.FindQuarantinedLogs();
   if (status.ok()) status = directory_->RemoveCleanStop();
   if (!status.ok()) return run_state_.Fail(status);
   EverySecond();
+  lease_.Start();
+  opener_.set_aside().Refresh();
   environment_.executor.PostAfter(options_.retention_check_interval, [this] { ApplyRetention(); });
-  recovery_.Start([this, done = std::move(done)] {
-    repair_.FindMissingLogs();
-    reporter_.Update();
-    done();
-    if (IsReady()) ApplyAll();
-  });
+  recovery_.Start(
+      [this, done = std::move(done)] {
+        repair_.FindMissingLogs();
+        reporter_.Update();
+        done();
+        if (IsReady()) ApplyAll();
+      },
+      std::move(on_journal_read));
 }
 
 bool ReplicaSet::SkipUnassignedLog(const DataDirectory::Found& found) {
@@ -168,10 +179,10 @@ void ReplicaSet::ApplyAll() {
   ApplyBrokers();
   if (!std::exchange(has_roles_, true)) {
     remover_.RemoveAllUnassigned();
-    WriteBoot();
     StorePartitions();
     compactor_.Start();
   }
+  WriteBoot();
   for (const PartitionId& id : std::set(image_.PartitionsOn(options_.self))) ApplyPartition(id);
   repair_.DeleteReplacedLogs();
   reporter_.Update();
@@ -182,8 +193,8 @@ void ReplicaSet::ApplyAll() {
 // treats torn writes as damage, because no power loss can have caused them. Do not store the id if
 // damage has prevented a log from being opened, because that log may still end with a torn write.
 void ReplicaSet::WriteBoot() {
-  if (partitions_.HasDamagedLogs()) return;
-  if (absl::Status written = directory_->WriteBoot(); !written.ok()) {
+  if (partitions_.HasDamagedLogs() && !directory_->is_same_boot()) return;
+  if (absl::Status written = directory_->WriteBoot(*epoch_); !written.ok()) {
     LOG(ERROR) << "cannot store the boot id. The next start may take damaged records for an "
                << "unfinished write: " << Describe(written);
   }
@@ -254,6 +265,7 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
 
 void ReplicaSet::ApplyRole(const Topic& topic, const Partition& partition, Replica& replica) {
   replica.SetInIsr(partition.InIsr(options_.self));
+  replica.SetNotCompared(partition.WasNotCompared(options_.self));
   replica.SetBeingAdded(partition.IsBeingAdded(options_.self) && !partition.InIsr(options_.self));
   if (partition.leader == options_.self) {
     BecomeLeader(topic, partition, replica);
@@ -276,6 +288,9 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
   state.added = partition.adding;
   if (partition.flush_policy == v1::FLUSH_POLICY_REPLICATED) {
     state.flush_policy = replication::FlushPolicy::kReplicated;
+  } else {
+    state.elr.insert(state.elr.end(), partition.stopped_uncleanly.begin(),
+                     partition.stopped_uncleanly.end());
   }
   const size_t min_isr = EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
   replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_));
@@ -353,6 +368,8 @@ void ReplicaSet::EverySecond() {
   sender_.Tick();
   receiver_.Tick();
   opener_.space().Refresh();
+  opener_.write_failures().Expire(environment_.executor.clock().Now());
+  if (!opener_.set_aside().entries().empty()) opener_.set_aside().Refresh();
   if (!opener_.space().Check().ok()) {
     partitions_.ForEachReplica([](Replica& replica) { replica.log().ReleaseReserved(); });
   }
@@ -369,7 +386,8 @@ void ReplicaSet::ApplyRetention() {
   VisitReplicas(
       partitions_, run_state_, environment_.executor,
       [this](Replica& replica) {
-        if (!has_roles_ || replica.leader() == nullptr) return true;
+        // The settings of an unconfirmed leader may be outdated.
+        if (!has_roles_ || replica.leader() == nullptr || !lease_.Holds(replica)) return true;
         const ReplicaHandle handle(pending_, &replica);
         const auto removed = replica.ApplyRetention();
         if (!removed.ok()) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "broker/partition/data_directory.h"
 #include "broker/partition/isr_changes.h"
 #include "broker/partition/journal_keeper.h"
+#include "broker/partition/leadership_lease.h"
 #include "broker/partition/log_closer.h"
 #include "broker/partition/log_creator.h"
 #include "broker/partition/log_recovery.h"
@@ -79,6 +81,8 @@ class ReplicaSet {
     std::function<void(const absl::Status&)> on_fatal;
     // Receives each change of the report for the controller. Called on `executor`.
     std::function<void(const ReplicaReport&)> on_report;
+    // Receives each change of LeadershipLease::unconfirmed(). Called on `executor`.
+    std::function<void(const std::set<PartitionId>&)> on_unconfirmed;
   };
 
   ReplicaSet(Options options, Environment environment, std::unique_ptr<DataDirectory> directory);
@@ -88,8 +92,8 @@ class ReplicaSet {
 
   // Removes the clean-stop marker and opens all logs in the data directory. Calls `done` when each
   // one is open or known to be damaged. on_report() has been called before that if there is
-  // something to report.
-  void Recover(std::function<void()> done);
+  // something to report. See LogRecovery::Start() for `on_journal_read`.
+  void Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read);
 
   // Applies an update of the cluster's metadata. It takes effect after SetBrokerEpoch() and
   // Recover().
@@ -103,8 +107,8 @@ class ReplicaSet {
   const MetadataImage& image() const { return image_; }
 
   // `observer` is called after a change of the metadata has been applied to all partitions. It is
-  // also called after logs were created, and when the broker stops. nullptr means that anything may
-  // have changed.
+  // also called after logs were created, when the lease has changed, and when the broker stops.
+  // nullptr means that anything may have changed.
   void SetObserver(std::function<void(const MetadataDelta*)> observer) {
     observer_ = std::move(observer);
   }
@@ -124,6 +128,10 @@ class ReplicaSet {
   const Compactor& compactor() const { return compactor_; }
   const DamageRepair& damage_repair() const { return repair_; }
   const FreeSpace& space() const { return opener_.space(); }
+  const WriteFailures& write_failures() const { return opener_.write_failures(); }
+  const SetAsideStore& set_aside() const { return opener_.set_aside(); }
+  LeadershipLease& lease() { return lease_; }
+  const LeadershipLease& lease() const { return lease_; }
   TrafficByTopic& traffic() { return opener_.traffic(); }
   // See ReplicationReceiver::UnreachableLeaders().
   std::map<BrokerId, absl::Status> UnreachableLeaders() const {
@@ -141,6 +149,7 @@ class ReplicaSet {
   bool IsReady() const { return recovery_.has_finished() && epoch_ && run_state_.IsRunning(); }
 
   void ReplaceDamagedLog(const PartitionId& id);
+  void OnLeaseChanged();
   LogCreator::Events CreatorEvents();
 
   // Called for a log that could not be opened because of too few file descriptors or too little
@@ -194,6 +203,7 @@ class ReplicaSet {
   DamageRepair repair_;
   ReplicaReporter reporter_;
   Compactor compactor_;
+  LeadershipLease lease_;
   std::function<void(const MetadataDelta*)> observer_;
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.

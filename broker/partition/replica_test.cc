@@ -66,6 +66,8 @@ TEST_F(ReplicaTest, ADeletionIsNotConfirmedWhileAProposedMemberHasTheRecords) {
   options.self = BrokerId(1);
   options.replica_lag_time_max = Duration::Seconds(10);
   options.space = &space;
+  WriteFailures write_failures;
+  options.write_failures = &write_failures;
   Replica replica({"t", TopicId::FromRandom(1, 2), PartitionIndex(0)},
                   log_testing::Open(fs_, log_testing::SmallSegments()), Offset(0),
                   std::move(options), clock_);

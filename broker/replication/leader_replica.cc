@@ -116,7 +116,6 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
     return position.log.end > first_batch ? StartOver(follower) : BeginAt{first_batch};
   }
   if (position.log.end == position.log_start) follower.tombstones_removed_since_empty = Offset();
-  if (HasMissedTombstones(follower, position.log.end)) return StartOver(follower);
   if (position.last_epoch != kNoEpoch) {
     const EpochEnd ours = log_.EndOfEpoch(position.last_epoch);
     // All records in this log have later leader epochs than the follower's last one, so the two
@@ -126,6 +125,8 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   } else if (position.log.end > log_position_.end) {
     return EpochEnd{kNoEpoch, log_start};
   }
+  // A follower first truncates the records that differ, because it may have to set them aside.
+  if (HasMissedTombstones(follower, position.log.end)) return StartOver(follower);
   follower.agreed = true;
   follower.next = position.log.end;
   follower.sent_high_watermark = Offset(-1);
@@ -191,6 +192,7 @@ void LeaderReplica::Acknowledged(BrokerId broker, BrokerEpoch broker_epoch, Fetc
     return;  // The follower cannot have records that were not sent to it.
   if (round <= follower.sent_round) {
     follower.confirmed_round = std::max(follower.confirmed_round, round);
+    FinishTimedRound();
   }
   follower.acknowledged_at = now;
   if (!follower.acknowledged) follower.acknowledged = LogPosition{};
@@ -269,6 +271,24 @@ Round LeaderReplica::ConfirmedRound() const {
   return confirmed;
 }
 
+void LeaderReplica::FinishTimedRound() {
+  if (!timed_round_ || ConfirmedRound() < timed_round_->first) return;
+  followed_at_ = timed_round_->second;
+  timed_round_.reset();
+}
+
+bool LeaderReplica::RenewFollowing(MonotonicTime since, MonotonicTime now) {
+  // The replica that has not answered may not be electable any more.
+  FinishTimedRound();
+  if (timed_round_ || WasFollowedSince(since)) return false;
+  timed_round_.emplace(BeginRound(), now);
+  return true;
+}
+
+bool LeaderReplica::WasFollowedSince(MonotonicTime since) const {
+  return (followed_at_ && *followed_at_ >= since) || Electable().size() == 1;
+}
+
 // --- Metadata ---
 
 void LeaderReplica::MetadataChanged(const PartitionState& state, int min_isr, MonotonicTime now) {
@@ -343,15 +363,17 @@ MonotonicTime LeaderReplica::NextDeadline() const {
   return resigned_ ? MonotonicTime::Never() : next_check_;
 }
 
+void LeaderReplica::FailWaitingAppends(const absl::Status& why) {
+  for (const auto& [end, append] : waiting_) released_.push_back({append, why});
+  waiting_.clear();
+}
+
 void LeaderReplica::Resign() {
   resigned_ = true;
-  for (const auto& [end, append] : waiting_) {
-    released_.push_back({append, MakeError(v1::LEADER_CHANGED_AFTER_APPEND,
-                                           "the partition got another leader before the records "
-                                           "were committed: they may be kept or lost; an "
-                                           "idempotent producer may send them again")});
-  }
-  waiting_.clear();
+  FailWaitingAppends(MakeError(v1::LEADER_CHANGED_AFTER_APPEND,
+                               "the partition got another leader before the records were "
+                               "committed: they may be kept or lost; an idempotent producer may "
+                               "send them again"));
   ForgetProposal();
 }
 
@@ -420,16 +442,11 @@ void LeaderReplica::ReleaseCommitted() {
 
 void LeaderReplica::FailIfUnderMinimum() {
   const int in_sync = static_cast<int>(state_.isr.size());
-  if (in_sync >= min_isr_) return;
-  for (const auto& [end, append] : waiting_) {
-    released_.push_back(
-        {append, MakeError(v1::NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-                           absl::StrCat("the records are in the log, but the in-sync replicas fell "
-                                        "to ",
-                                        in_sync, " of the ", min_isr_,
-                                        " needed before they were committed"))});
-  }
-  waiting_.clear();
+  if (in_sync >= min_isr_ || waiting_.empty()) return;
+  FailWaitingAppends(
+      MakeError(v1::NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                absl::StrCat("the records are in the log, but the in-sync replicas fell to ",
+                             in_sync, " of the ", min_isr_, " needed before they were committed")));
 }
 
 bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
@@ -441,6 +458,7 @@ bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
       info->second.epoch != follower.broker_epoch) {
     return false;
   }
+  if (info->second.cannot_write && HasMinimumIsr()) return false;
   // A follower that still has records that were deleted here must not join the ISR. It could become
   // the leader and serve them again.
   if (follower.log_start < log_.log_start()) return false;

@@ -65,10 +65,12 @@ class LeaderReplica {
   };
 
   // The registration of a broker. `eligible` is false if the broker is fenced or stopping; it
-  // cannot be added to an ISR then.
+  // cannot be added to an ISR then. If `cannot_write` is true, it is added only to an ISR below the
+  // minimum, because it would delay every acknowledgement.
   struct BrokerInfo {
     BrokerEpoch epoch;
     bool eligible = false;
+    bool cannot_write = false;
   };
 
   // `log` must outlive this object.
@@ -172,6 +174,12 @@ class LeaderReplica {
   Round round() const { return round_; }
   // Returns the number of the latest leadership check that has succeeded.
   Round ConfirmedRound() const;
+  // Starts a leadership check for WasFollowedSince(), unless such a check is running, or one that
+  // has started at `since` or later has succeeded. Returns true if it has started one.
+  bool RenewFollowing(MonotonicTime since, MonotonicTime now);
+  // Returns true if no other replica was the leader at some moment since `since`: there is no other
+  // electable replica, or a check that RenewFollowing() has started since then has succeeded.
+  bool WasFollowedSince(MonotonicTime since) const;
 
   // --- Metadata ---
 
@@ -198,6 +206,8 @@ class LeaderReplica {
   // The time at which Tick() has something to do.
   MonotonicTime NextDeadline() const;
 
+  // Releases all waiting appends with this error.
+  void FailWaitingAppends(const absl::Status& why);
   // Ends the leadership. All waiting appends are released with an error, because their records may
   // be committed or lost.
   void Resign();
@@ -278,6 +288,7 @@ class LeaderReplica {
   void AdvanceHighWatermark();
   void ReleaseCommitted();
   void FailIfUnderMinimum();
+  void FinishTimedRound();
   bool MayJoin(BrokerId broker, const Follower& follower) const;
   void MaybeExpand(BrokerId broker);
   void MaybeExpandAny();
@@ -323,6 +334,9 @@ class LeaderReplica {
   std::optional<MonotonicTime> unfollowed_since_;
 
   Round round_;
+  // The running check of RenewFollowing() with its start, and the start of the last successful one.
+  std::optional<std::pair<Round, MonotonicTime>> timed_round_;
+  std::optional<MonotonicTime> followed_at_;
   std::multimap<Offset, AppendId> waiting_;
   std::vector<Released> released_;
   bool resigned_ = false;

@@ -60,7 +60,8 @@ struct PartitionState {
   PartitionEpoch partition_epoch;
   std::vector<BrokerId> replicas;
   std::vector<BrokerId> isr;
-  // The eligible leader replicas (KIP-966).
+  // The replicas outside the ISR that the controller may elect: the eligible leader replicas
+  // (KIP-966), and those that have lost power under kFsync.
   std::vector<BrokerId> elr;
   // Replicas that an unfinished reassignment is adding. They may be far behind for a long time, and
   // do not count towards the minimum ISR.

@@ -4,6 +4,7 @@
 
 #include "broker/partition/replica.h"
 #include "common/error/error.h"
+#include "common/text/utf8.h"
 
 namespace conclave::broker {
 
@@ -13,6 +14,7 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
   response.set_broker_id(replicas.self().value());
   response.set_disk_free_bytes(replicas.space().free_bytes());
   response.set_disk_problem(std::string(replicas.space().Check().message()));
+  response.set_write_problem(ToValidUtf8(std::string(replicas.write_failures().Check().message())));
   for (const auto& [leader, why] : replicas.UnreachableLeaders()) {
     v1::UnreachableLeader& unreachable = *response.add_unreachable_leaders();
     unreachable.set_broker_id(leader.value());
@@ -28,7 +30,7 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
     described.set_failing_for_ms((now - failure.since).milliseconds());
   }
   if (!with_logs) return response;
-  replicas.partitions().ForEachReplica([&response](const Replica& replica) {
+  replicas.partitions().ForEachReplica([&](const Replica& replica) {
     v1::LogDescription& log = *response.add_logs();
     log.set_topic_id(replica.id().topic.ToBytes());
     log.set_partition(replica.id().index.value());
@@ -36,7 +38,7 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
     log.set_log_start_offset(replica.log().log_start().value());
     log.set_high_watermark(replica.high_watermark().value());
     log.set_log_end_offset(replica.log().log_end().value());
-    log.set_leader(replica.leader() != nullptr);
+    log.set_leader(replica.leader() != nullptr && replicas.lease().Holds(replica));
   });
   return response;
 }

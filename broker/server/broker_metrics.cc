@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,15 +14,22 @@
 namespace conclave::broker {
 namespace {
 
-constexpr Metric kTotalBytes{"conclave_disk_total_bytes", MetricType::kGauge,
-                             "The size of the disk of the data directory, in bytes."};
-constexpr Metric kFreeBytes{"conclave_disk_free_bytes", MetricType::kGauge,
-                            "The free bytes on the disk of the data directory."};
 constexpr Metric kFull{"conclave_disk_full", MetricType::kGauge,
                        "1 if the broker refuses new records because the disk is almost full."};
 constexpr Metric kHangs{"conclave_disk_hangs", MetricType::kGauge,
                         "1 if the disk does not finish its writes, or has hung within the last "
                         "minute."};
+constexpr Metric kWritesFail{"conclave_disk_writes_fail", MetricType::kGauge,
+                             "1 if a write to a log has failed within the last 10 s and has not "
+                             "succeeded since."};
+constexpr Metric kSetAside{
+    "conclave_set_aside_directories", MetricType::kGauge,
+    "The number of directories with records that the broker has truncated although they may have "
+    "been acknowledged."};
+constexpr Metric kUnconfirmed{"conclave_unconfirmed_leader_partitions", MetricType::kGauge,
+                              "The number of partitions that the broker does not serve, because "
+                              "neither the active controller "
+                              "nor all other replicas confirm that it still leads them."};
 constexpr Metric kReplicas{"conclave_replicas", MetricType::kGauge,
                            "The number of replicas on the broker, including those that it leads."};
 constexpr Metric kLed{"conclave_leader_partitions", MetricType::kGauge,
@@ -74,10 +80,11 @@ constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
 
 constexpr const Metric* kAll[] = {&kActive,
-                                  &kTotalBytes,
-                                  &kFreeBytes,
                                   &kFull,
                                   &kHangs,
+                                  &kWritesFail,
+                                  &kSetAside,
+                                  &kUnconfirmed,
                                   &kReplicas,
                                   &kLed,
                                   &kDamaged,
@@ -179,9 +186,12 @@ void AddPartitions(const ReplicaSet& replicas, Executor& executor, const Partiti
 
 void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
                       MetricSamples& samples, std::function<void()> done) {
-  samples.Add(kFreeBytes, static_cast<double>(replicas.space().free_bytes()));
+  AddFreeDiskSpace(replicas.space().free_bytes(), samples);
   samples.Add(kFull, replicas.space().Check().ok() ? 0 : 1);
   samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
+  samples.Add(kWritesFail, replicas.write_failures().Check().ok() ? 0 : 1);
+  samples.Add(kSetAside, static_cast<double>(replicas.set_aside().entries().size()));
+  samples.Add(kUnconfirmed, static_cast<double>(replicas.lease().unconfirmed().size()));
   samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
@@ -196,12 +206,6 @@ void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& execu
                   AddTopics(replicas, std::move(sums->topics), series, samples);
                   done();
                 });
-}
-
-void AddDiskSize(const std::string& data_dir, MetricSamples& samples) {
-  std::error_code error;
-  const std::filesystem::space_info space = std::filesystem::space(data_dir, error);
-  if (!error) samples.Add(kTotalBytes, static_cast<double>(space.capacity));
 }
 
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {

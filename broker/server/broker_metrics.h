@@ -21,9 +21,6 @@ inline constexpr size_t kMaxTopicSeries = 1000;
 void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
                       MetricSamples& samples, std::function<void()> done);
 
-// Adds the size of the disk that contains `data_dir`. Thread-safe.
-void AddDiskSize(const std::string& data_dir, MetricSamples& samples);
-
 // Adds the metrics of the broker's session with the active controller.
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples);
 

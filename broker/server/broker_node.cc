@@ -27,6 +27,8 @@ constexpr Duration kForwardMargin = Duration::Milliseconds(50);
 constexpr Duration kForwardAttemptTimeout = Duration::Seconds(5);
 // The same limit for requests of the broker itself, such as ISR changes.
 constexpr Duration kAttemptTimeout = Duration::Seconds(2);
+// The smallest valid `broker.session.timeout.ms`.
+constexpr int64_t kMinSessionTimeoutMs = 100;
 
 std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   std::vector<std::string> texts;
@@ -34,11 +36,26 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   return texts;
 }
 
-std::set<TopicId> TopicsIn(const DataDirectory& directory) {
+v1::RegisterBrokerRequest FoundAtStart(const DataDirectory& directory) {
+  v1::RegisterBrokerRequest request;
+  request.set_clean_stop_epoch(directory.clean_stop().value_or(BrokerEpoch()).value());
+  request.set_lost_power(directory.lost_power());
+  request.set_previous_epoch(directory.previous_epoch().value());
   std::set<TopicId> topics;
   for (const DataDirectory::Found& found : directory.found())
     topics.insert(found.identity.topic_id);
-  return topics;
+  for (const TopicId topic : topics) request.add_topic_ids(topic.ToBytes());
+  return request;
+}
+
+// Returns Caller.broker_history.
+std::string SerializeHistory(const HistoryMark& applied, const MetadataImage& image) {
+  v1::BrokerHistory history;
+  *history.mutable_history() = applied.ToProto();
+  for (const HistoryMark& replaced : image.recovered_from()) {
+    history.add_replaced_quorum_ids(replaced.quorum.ToBytes());
+  }
+  return history.SerializeAsString();
 }
 
 }  // namespace
@@ -63,8 +80,12 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
       environment_(std::move(environment)),
       executor_(environment_.executor),
       active_controller_(std::make_shared<EndpointChooser>(EndpointTexts(config.controllers))),
-      controllers_(ControllerCaller(executor_, kForwardAttemptTimeout)),
-      partition_controllers_(ControllerCaller(environment_.partitions, kAttemptTimeout)),
+      controllers_(ControllerCaller(
+          executor_, kForwardAttemptTimeout,
+          [this] { return SerializeHistory(stored_metadata_.history(), image()); })),
+      partition_controllers_(ControllerCaller(
+          environment_.partitions, kAttemptTimeout,
+          [this] { return SerializeHistory(replicas_.image().history(), replicas_.image()); })),
       metadata_(
           {.cluster_id = identity.cluster_id,
            .broker_id = config.broker_id,
@@ -75,8 +96,7 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
           environment_.transport, executor_, environment_.random.Fork("metadata")),
       stored_metadata_(metadata_.image(), environment_.fs, config.data_dir, executor_,
                        environment_.background),
-      found_topics_(TopicsIn(*directory)),
-      clean_stop_(directory->clean_stop()),
+      found_at_start_(FoundAtStart(*directory)),
       replicas_(ReplicaOptions(), ReplicaEnvironment(), std::move(directory)),
       producer_ids_(
           config.broker_id, [this] { return replicas_.broker_epoch(); }, partition_controllers_,
@@ -91,11 +111,14 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
   replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
 }
 
-FailoverCaller BrokerNode::ControllerCaller(Executor& executor, Duration attempt_timeout) const {
+FailoverCaller BrokerNode::ControllerCaller(Executor& executor, Duration attempt_timeout,
+                                            std::function<std::string()> history) const {
   return {environment_.transport,
           executor,
           active_controller_,
-          {.attempt_timeout = attempt_timeout, .cluster_id = identity_.cluster_id.ToBytes()}};
+          {.attempt_timeout = attempt_timeout,
+           .cluster_id = identity_.cluster_id.ToBytes(),
+           .broker_history = std::move(history)}};
 }
 
 ReplicaSet::Options BrokerNode::ReplicaOptions() const {
@@ -126,6 +149,13 @@ ReplicaSet::Environment BrokerNode::ReplicaEnvironment() {
       .on_report =
           [this](const ReplicaReport& report) {
             executor_.Post([this, report] { session_->SetReport(report); });
+          },
+      .on_unconfirmed =
+          [this](const std::set<PartitionId>& unconfirmed) {
+            executor_.Post([this, unconfirmed] {
+              unconfirmed_ = unconfirmed;
+              UpdateServing();
+            });
           }};
 }
 
@@ -147,7 +177,7 @@ void BrokerNode::AddMethods(MethodTable& table) {
                                    "this broker has not received the metadata yet; " +
                                        (fenced_reason_.empty() ? "try again" : fenced_reason_)));
         }
-        respond(ClusterMetadata(image(), request));
+        respond(ClusterMetadata(image(), request, unconfirmed_));
       });
 }
 
@@ -162,12 +192,20 @@ void BrokerNode::Start(const std::string& endpoint) {
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
           .on_refused = [this](const absl::Status& why) { Fail(why); },
           .history = [this] { return stored_metadata_.history().ToProto(); },
-          .on_other_history = [this](const std::string& why) { OnOtherHistory(why); }},
+          .on_other_history = [this](const std::string& why) { OnOtherHistory(why); },
+          .disk_hangs_now = [this] { return replicas_.disk().HangsNow(executor_.clock().Now()); }},
       *active_controller_, environment_.transport, executor_,
       environment_.random.Fork("controller session"));
-  session_->Start();
-  environment_.partitions.Post(
-      [this] { replicas_.Recover([this] { executor_.Post([this] { session_->SetReady(); }); }); });
+  // After a power loss, the registration must report whether the journal is damaged, because the
+  // broker replaces the journal as soon as it is registered.
+  if (!found_at_start_.lost_power()) session_->Start();
+  environment_.partitions.Post([this] {
+    replicas_.Recover([this] { executor_.Post([this] { session_->SetReady(); }); },
+                      [this](const std::string& damage) {
+                        if (!found_at_start_.lost_power()) return;
+                        executor_.Post([this, damage] { session_->Start(damage); });
+                      });
+  });
   environment_.partitions.Post([this] { ReportProblems(); });
 }
 
@@ -179,9 +217,13 @@ void BrokerNode::ReportProblems() {
   for (const auto& [id, broker] : replicas_.image().brokers()) {
     if (!broker.fenced) active.insert(id);
   }
-  executor_.Post([this, disk_full = !replicas_.space().Check().ok(),
-                  unreachable = unreachable_.Check(active, now)] {
-    session_->SetProblems(disk_full, unreachable);
+  const bool stores_records =
+      replicas_.space().Check().ok() && replicas_.write_failures().Check().ok();
+  executor_.Post([this, stores_records, unreachable = unreachable_.Check(active, now),
+                  is_current = replicas_.lease().IsMetadataCurrent()] {
+    session_->SetProblems(!stores_records, unreachable);
+    has_lost_contact_ = !is_current && !unreachable.empty();
+    UpdateServing();
   });
   environment_.partitions.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
 }
@@ -201,7 +243,7 @@ void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
 }
 
 v1::RegisterBrokerRequest BrokerNode::Registration(const std::string& endpoint) {
-  v1::RegisterBrokerRequest registration;
+  v1::RegisterBrokerRequest registration = found_at_start_;
   registration.set_cluster_id(identity_.cluster_id.ToBytes());
   registration.set_broker_id(config_.broker_id.value());
   const uint64_t high = environment_.random.Next();
@@ -210,8 +252,6 @@ v1::RegisterBrokerRequest BrokerNode::Registration(const std::string& endpoint) 
   registration.set_endpoint(endpoint);
   registration.add_directory_ids(identity_.directory_id.ToBytes());
   registration.set_rack(config_.rack);
-  registration.set_clean_stop_epoch(clean_stop_.value_or(BrokerEpoch()).value());
-  for (const TopicId topic : found_topics_) registration.add_topic_ids(topic.ToBytes());
   return registration;
 }
 
@@ -281,8 +321,12 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
         if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
           return respond(ours);
         }
-        respond(
-            DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now()));
+        v1::DescribeBrokerResponse response =
+            DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now());
+        for (const Endpoint& controller : config_.controllers) {
+          response.add_controllers(ToString(controller));
+        }
+        respond(std::move(response));
       });
 }
 
@@ -296,7 +340,8 @@ void BrokerNode::OnRegistered() {
 
 void BrokerNode::OnOtherHistory(const std::string& why) {
   if (std::exchange(fenced_reason_, why) != why) LOG(ERROR) << why;
-  if (std::exchange(serving_, false)) environment_.on_serving(false);
+  is_unfenced_ = false;
+  UpdateServing();
 }
 
 void BrokerNode::OnVoters() {
@@ -308,7 +353,16 @@ void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
   stored_metadata_.Update(metadata_.voters());
   // The partitions have their own copy of the image, because they run on another executor.
   environment_.partitions.Post([this, update] { replicas_.OnMetadata(update); });
+  RenewLease();
   UpdateBrokerEpoch();
+}
+
+void BrokerNode::RenewLease() {
+  const auto confirmed_at = confirmations_.Take(image().position().index);
+  if (!confirmed_at) return;
+  environment_.partitions.Post([this, at = *confirmed_at, timeout = session_timeout_] {
+    replicas_.lease().Renew(at, timeout);
+  });
 }
 
 void BrokerNode::UpdateBrokerEpoch() {
@@ -328,21 +382,40 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
     LOG(INFO) << "this broker is not active: " << reply.fenced_reason();
   }
   fenced_reason_ = reply.fenced_reason();
-  if (serving_ == reply.fenced()) {
-    serving_ = !reply.fenced();
-    if (serving_) LOG(INFO) << "this broker is active: it is registered and not fenced";
-    environment_.on_serving(serving_);
-  }
+  LOG_IF(INFO, !is_unfenced_ && !reply.fenced())
+      << "this broker is active: it is registered and not fenced";
+  is_unfenced_ = !reply.fenced();
+  has_lost_contact_ = false;
+  UpdateServing();
+  session_timeout_ =
+      Duration::Milliseconds(std::max(reply.session_timeout_ms(), kMinSessionTimeoutMs));
+  confirmations_.Add(session_->answered_heartbeat_sent_at(), LogIndex(reply.commit_index()));
+  RenewLease();
   if (reply.may_stop() && shutdown_done_) std::exchange(shutdown_done_, nullptr)();
+}
+
+std::string BrokerNode::WhyCutOff() const {
+  if (!unconfirmed_.empty()) {
+    return absl::StrCat("the broker does not serve ", unconfirmed_.size(),
+                        " partitions, because neither the active controller nor all other replicas "
+                        "confirm that it still leads them");
+  }
+  return has_lost_contact_ ? "the broker reaches neither the active controller nor all its leaders"
+                           : "";
+}
+
+void BrokerNode::UpdateServing() {
+  const bool serving = is_unfenced_ && WhyCutOff().empty();
+  if (std::exchange(serving_, serving) != serving) environment_.on_serving(serving);
 }
 
 std::string BrokerNode::WhyNotReady(bool in_sync) const {
   if (shutdown_done_) return "the broker is stopping";
-  if (!serving_) {
+  if (!is_unfenced_) {
     return fenced_reason_.empty() ? "the broker has no session with the active controller"
                                   : "the controller fences the broker: " + fenced_reason_;
   }
-  if (!in_sync) return "";
+  if (!serving_ || !in_sync) return WhyCutOff();
   size_t missing = 0;
   std::string first;
   for (const PartitionId& id : image().PartitionsOn(config_.broker_id)) {

@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <set>
 #include <string>
 
@@ -18,6 +17,7 @@
 #include "broker/server/fetch_service.h"
 #include "broker/server/group_lag.h"
 #include "broker/server/group_service.h"
+#include "broker/server/metadata_confirmations.h"
 #include "broker/server/metadata_follower.h"
 #include "broker/server/metadata_store.h"
 #include "broker/server/produce_service.h"
@@ -56,7 +56,7 @@ class BrokerNode {
     Random random;
     // Called on `executor`, at most once, when the process must end.
     std::function<void(const absl::Status&)> on_fatal;
-    // Called on `executor` when the broker becomes active (true) or fenced (false).
+    // Called on `executor` when the broker becomes active (true), or fenced or cut off (false).
     std::function<void(bool)> on_serving;
     Journal::Options journal = Journal::Options();
   };
@@ -112,7 +112,9 @@ class BrokerNode {
   template <class Request, class Response>
   void Forward(MethodTable& table, const Method<Request, Response>& method, Repeatable repeatable);
 
-  FailoverCaller ControllerCaller(Executor& executor, Duration attempt_timeout) const;
+  // `history` returns Caller.broker_history, and is called on `executor`.
+  FailoverCaller ControllerCaller(Executor& executor, Duration attempt_timeout,
+                                  std::function<std::string()> history) const;
   ReplicaSet::Options ReplicaOptions() const;
   ReplicaSet::Environment ReplicaEnvironment();
   v1::RegisterBrokerRequest Registration(const std::string& endpoint);
@@ -123,7 +125,13 @@ class BrokerNode {
   void OnMetadata(const v1::WatchMetadataResponse& update);
   // Passes a new broker epoch to the partitions as soon as the image contains the registration.
   void UpdateBrokerEpoch();
-  // Reports a full disk and unreachable brokers to the session every second. Runs on `partitions`.
+  // Renews the LeadershipLease if a heartbeat has confirmed the metadata that is applied by now.
+  void RenewLease();
+  // Returns why clients should prefer other brokers; empty if this one seems to be connected.
+  std::string WhyCutOff() const;
+  void UpdateServing();
+  // Reports problems of the disk and unreachable brokers to the session every second. Runs on
+  // `partitions`.
   void ReportProblems();
   // Implements UnreachableBrokers::Probe. Runs on `partitions`.
   void Probe(BrokerId id, std::function<void(bool)> done);
@@ -141,10 +149,8 @@ class BrokerNode {
   FailoverCaller partition_controllers_;
   MetadataFollower metadata_;
   MetadataStore stored_metadata_;
-  // The topics whose logs were in the data directory at the start.
-  const std::set<TopicId> found_topics_;
-  // The broker epoch in the marker of the last clean stop; nullopt if the stop was not clean.
-  const std::optional<BrokerEpoch> clean_stop_;
+  // The fields of the registration that describe the data directory at the start.
+  const v1::RegisterBrokerRequest found_at_start_;
   ReplicaSet replicas_;
   ProducerIds producer_ids_;
   ProduceService produce_;
@@ -156,6 +162,15 @@ class BrokerNode {
   // True if the image contains the current registration of this broker.
   bool image_has_registration_ = false;
   bool follows_metadata_ = false;
+  MetadataConfirmations confirmations_;
+  Duration session_timeout_;
+  // A copy of LeadershipLease::unconfirmed().
+  std::set<PartitionId> unconfirmed_;
+  // True if the broker reaches neither the active controller nor one of its leaders.
+  bool has_lost_contact_ = false;
+  // True if the last reply of a controller showed that the broker is not fenced.
+  bool is_unfenced_ = false;
+  // The last argument of `on_serving`.
   bool serving_ = false;
   bool failed_ = false;
   std::string fenced_reason_;

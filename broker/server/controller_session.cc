@@ -37,7 +37,8 @@ ControllerSession::ControllerSession(Options options, Events events, EndpointCho
 
 ControllerSession::~ControllerSession() = default;
 
-void ControllerSession::Start() {
+void ControllerSession::Start(const std::string& journal_damage) {
+  options_.registration.set_journal_damage(ToValidUtf8(journal_damage));
   Register();
   ScheduleHeartbeat();
 }
@@ -64,6 +65,14 @@ void ControllerSession::SetReport(const ReplicaReport& report) {
     replica_end->set_last_epoch(end.last_epoch.value());
     replica_end->set_log_end_offset(end.log_end.value());
   }
+  for (const ReplicaReport::SetAside& records : report.set_aside) {
+    v1::SetAsideRecords* set_aside = report_.add_set_aside();
+    set_aside->set_topic_id(records.partition.topic.ToBytes());
+    set_aside->set_partition(records.partition.index.value());
+    set_aside->set_first_offset(records.first.value());
+    set_aside->set_end_offset(records.end.value());
+    set_aside->set_directory(ToValidUtf8(records.directory));
+  }
   SendHeartbeat();
 }
 
@@ -77,8 +86,6 @@ void ControllerSession::RequestShutdown() {
 void ControllerSession::Register() {
   v1::RegisterBrokerRequest request = options_.registration;
   *request.mutable_history() = events_.history();
-  // Once the broker follows the metadata, its history accounts for all its logs.
-  if (was_registered_) request.clear_topic_ids();
   CallMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
       transport_, endpoint_, controller_methods::kRegisterBroker, request,
       {.deadline = executor_.clock().Now() + kRegistrationTimeout}, executor_,
@@ -98,6 +105,12 @@ void ControllerSession::OnRegistered(absl::StatusOr<v1::RegisterBrokerResponse> 
   }
   epoch_ = BrokerEpoch(response->broker_epoch());
   was_registered_ = true;
+  // Later registrations do not repeat what the broker has found at its start. Once it follows the
+  // metadata, its history accounts for all its logs.
+  options_.registration.clear_topic_ids();
+  options_.registration.clear_lost_power();
+  options_.registration.clear_previous_epoch();
+  options_.registration.clear_journal_damage();
   has_other_history_ = false;
   logged_failure_.clear();
   LOG(INFO) << "registered with the controller at " << endpoint_ << "; the broker epoch is "
@@ -110,6 +123,7 @@ void ControllerSession::OnRegistered(absl::StatusOr<v1::RegisterBrokerResponse> 
 
 void ControllerSession::OpenStream() {
   stream_accepted_ = false;
+  unanswered_.clear();
   stream_.Open(endpoint_);
   SendHeartbeat();
 }
@@ -118,6 +132,10 @@ void ControllerSession::OnMayOpen() { epoch_ ? OpenStream() : Register(); }
 
 void ControllerSession::OnMessage(v1::BrokerHeartbeatReply reply) {
   if (!std::exchange(stream_accepted_, true)) logged_failure_.clear();
+  if (!unanswered_.empty()) {
+    answered_sent_at_ = unanswered_.front();
+    unanswered_.pop_front();
+  }
   events_.on_reply(reply);
 }
 
@@ -162,13 +180,14 @@ void ControllerSession::HandleFailure(const absl::Status& why) {
 
 // --- Heartbeats
 
-void ControllerSession::SetProblems(bool disk_full, const std::set<BrokerId>& unreachable_brokers) {
+void ControllerSession::SetProblems(bool disk_refuses_records,
+                                    const std::set<BrokerId>& unreachable_brokers) {
   for (const BrokerId id : unreachable_brokers) {
     LOG_IF(WARNING, !unreachable_brokers_.contains(id))
         << "this broker cannot reach broker " << id
         << "; check the network and the advertised.listener of that broker";
   }
-  disk_full_ = disk_full;
+  disk_refuses_records_ = disk_refuses_records;
   unreachable_brokers_ = unreachable_brokers;
 }
 
@@ -182,9 +201,11 @@ void ControllerSession::SendHeartbeat() {
   *heartbeat.mutable_history() = events_.history();
   heartbeat.set_ready(ready_);
   heartbeat.set_disk_hangs(events_.disk_hangs());
-  heartbeat.set_disk_full(disk_full_);
+  heartbeat.set_disk_hangs_now(events_.disk_hangs_now());
+  heartbeat.set_disk_refuses_records(disk_refuses_records_);
   for (const BrokerId id : unreachable_brokers_) heartbeat.add_unreachable_brokers(id.value());
   heartbeat.set_wants_shutdown(wants_shutdown_);
+  unanswered_.push_back(executor_.clock().Now());
   stream_.Send(heartbeat);
 }
 

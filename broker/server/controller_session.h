@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_SERVER_CONTROLLER_SESSION_H_
 #define CONCLAVE_BROKER_SERVER_CONTROLLER_SESSION_H_
 
+#include <deque>
 #include <functional>
 #include <optional>
 #include <set>
@@ -49,6 +50,8 @@ class ControllerSession : private SessionStream::Handler {
     // Called with the reason when the controllers refuse the registration because they have another
     // history. The session keeps trying.
     std::function<void(const std::string&)> on_other_history = [](const std::string&) {};
+    // Returns true if the disk hangs at this moment, for heartbeats.
+    std::function<bool()> disk_hangs_now = [] { return false; };
   };
 
   // `controllers` chooses the controller. Other callers may share it. `random` varies the pauses
@@ -57,23 +60,27 @@ class ControllerSession : private SessionStream::Handler {
                     Transport& transport, Executor& executor, const Random& random);
   ~ControllerSession() override;
 
-  void Start();
+  // See RegisterBrokerRequest.journal_damage.
+  void Start(const std::string& journal_damage = "");
 
   // Sends a heartbeat now, in addition to the regular ones. Does nothing while no stream is open.
   void SendHeartbeat();
   // These methods change what all following heartbeats contain, and send one at once. SetReady()
   // reports that the broker has recovered its logs and its producer state.
   void SetReady();
-  // Reports damaged replicas and the log ends of replicas after an unclean stop.
+  // Reports damaged replicas, the log ends of partitions without a leader, and records set aside.
   void SetReport(const ReplicaReport& report);
   // Asks the controller to move the leadership of all partitions to other brokers.
   void RequestShutdown();
 
   // Sets the problems that the following heartbeats report. Does not send a heartbeat.
-  void SetProblems(bool disk_full, const std::set<BrokerId>& unreachable_brokers);
+  void SetProblems(bool disk_refuses_records, const std::set<BrokerId>& unreachable_brokers);
 
   // Returns the epoch of the current registration; nullopt if there is none.
   std::optional<BrokerEpoch> epoch() const { return epoch_; }
+  // Returns when the broker sent the heartbeat that the last reply has answered. The reply itself
+  // may have waited for long, for example while the process was paused.
+  MonotonicTime answered_heartbeat_sent_at() const { return answered_sent_at_; }
 
  private:
   void Register();
@@ -88,7 +95,7 @@ class ControllerSession : private SessionStream::Handler {
   void HandleFailure(const absl::Status& why);
   void ScheduleHeartbeat();
 
-  const Options options_;
+  Options options_;
   const Events events_;
   Transport& transport_;
   Executor& executor_;
@@ -103,6 +110,9 @@ class ControllerSession : private SessionStream::Handler {
   std::string endpoint_;
   // True if the controller has answered a heartbeat on the current stream.
   bool stream_accepted_ = false;
+  // When the unanswered heartbeats on the current stream were sent. Each gets one reply, in order.
+  std::deque<MonotonicTime> unanswered_;
+  MonotonicTime answered_sent_at_;
   // The endpoints that turned out to belong to another cluster.
   std::set<std::string> foreign_endpoints_;
   // The last failure that was logged, so that a repeated one is logged only once.
@@ -110,7 +120,7 @@ class ControllerSession : private SessionStream::Handler {
 
   bool ready_ = false;
   bool wants_shutdown_ = false;
-  bool disk_full_ = false;
+  bool disk_refuses_records_ = false;
   std::set<BrokerId> unreachable_brokers_;
   // Contains only the fields that describe replicas.
   v1::BrokerHeartbeat report_;

@@ -187,7 +187,9 @@ void GroupService::UpdateHosts() {
   const auto leads = [&](int32_t partition) -> const replication::LeaderReplica* {
     if (topic == nullptr) return nullptr;
     const Replica* replica = replicas_.Find({topic->id, PartitionIndex(partition)});
-    return replica == nullptr ? nullptr : replica->leader();
+    if (replica == nullptr || replicas_.lease().unconfirmed().contains(replica->id()))
+      return nullptr;
+    return replica->leader();
   };
   for (auto it = hosts_.begin(); it != hosts_.end();) {
     const replication::LeaderReplica* leader = leads(it->first);
@@ -196,8 +198,8 @@ void GroupService::UpdateHosts() {
       continue;
     }
     // This sends the members the address of the new coordinator.
-    it->second->Coordinator()->Resign(topic == nullptr ? v1::NodeHint()
-                                                       : HintOf(*topic, it->first));
+    const bool is_known = topic != nullptr && !IsUnconfirmed(*topic, it->first);
+    it->second->Coordinator()->Resign(is_known ? HintOf(*topic, it->first) : v1::NodeHint());
     it = hosts_.erase(it);
   }
   if (topic == nullptr) return;
@@ -237,6 +239,18 @@ GroupHost::Outputs GroupService::HostOutputs() {
               }};
 }
 
+bool GroupService::IsUnconfirmed(const Topic& topic, int32_t partition) const {
+  const Replica* replica = replicas_.Find({topic.id, PartitionIndex(partition)});
+  return replica != nullptr && replica->leader() != nullptr && !replicas_.lease().Holds(*replica);
+}
+
+absl::Status GroupService::NotConfirmed(int32_t partition) const {
+  return MakeError(
+      v1::COORDINATOR_NOT_AVAILABLE,
+      absl::StrCat("broker ", self_.value(), " does not coordinate the groups of ",
+                   kConsumerOffsetsTopic, "-", partition, ": ", replicas_.lease().Explanation()));
+}
+
 v1::NodeHint GroupService::HintOf(const Topic& topic, int32_t partition) const {
   v1::NodeHint hint;
   const Partition& state = topic.partitions.at(static_cast<size_t>(partition));
@@ -262,6 +276,7 @@ absl::StatusOr<v1::FindCoordinatorResponse> GroupService::FindCoordinator(
   }
   const int32_t partition =
       group::PartitionOfGroup(group, static_cast<int32_t>(topic->partitions.size()));
+  if (IsUnconfirmed(*topic, partition)) return NotConfirmed(partition);
   const v1::NodeHint hint = HintOf(*topic, partition);
   if (hint.node_id() < 0 || hint.endpoint().empty()) {
     return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
@@ -332,9 +347,9 @@ void GroupService::CreateOffsetsTopic() {
 void GroupService::WarnOfFewReplicas(int32_t replicas) {
   if (replicas >= kDefaultReplicationFactor) return;
   LOG(WARNING) << "the topic " << kConsumerOffsetsTopic << " has only " << replicas
-               << " replicas, because no more brokers are available. If disks fail, committed "
-               << "offsets may be lost. As soon as more brokers run, use 'conclave topic reassign "
-               << kConsumerOffsetsTopic << " --replicas " << kDefaultReplicationFactor << "'";
+               << " replicas, because no more brokers are registered. If disks fail, committed "
+               << "offsets may be lost. The topic grows to " << kDefaultReplicationFactor
+               << " replicas when more brokers arrive";
 }
 
 // --- Calls
@@ -421,6 +436,10 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request,
     }
   };
   const auto collector = std::make_shared<Collector>(std::move(respond));
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  for (int32_t i = 0; topic != nullptr && i < std::ssize(topic->partitions); ++i) {
+    if (IsUnconfirmed(*topic, i)) collector->failed = NotConfirmed(i);
+  }
   for (const auto& [partition, host] : std::map(hosts_)) {
     ++collector->open;
     const group::RequestId id = NewRequest([collector](group::Reply reply) {

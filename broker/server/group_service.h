@@ -64,6 +64,10 @@ class GroupService {
   // leader's address, if another broker is the leader.
   absl::StatusOr<GroupHost*> HostOf(const std::string& group);
   v1::NodeHint HintOf(const Topic& topic, int32_t partition) const;
+  // Returns true if this broker leads the partition of __consumer_offsets, but its leadership is
+  // not confirmed. NotConfirmed() returns the error for clients then.
+  bool IsUnconfirmed(const Topic& topic, int32_t partition) const;
+  absl::Status NotConfirmed(int32_t partition) const;
   absl::StatusOr<v1::FindCoordinatorResponse> FindCoordinator(const std::string& group);
   void CreateOffsetsTopic();
   static void WarnOfFewReplicas(int32_t replicas);

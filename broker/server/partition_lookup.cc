@@ -94,6 +94,11 @@ absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const Part
   if (replica == nullptr || replica->leader() == nullptr) {
     return NotLeader(replicas, *id, replicas.self());
   }
+  if (!replicas.lease().Holds(*replica)) {
+    return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
+                     absl::StrCat("broker ", replicas.self().value(), " does not serve ",
+                                  replica->name(), ": ", replicas.lease().Explanation()));
+  }
   return replica;
 }
 

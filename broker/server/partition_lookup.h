@@ -28,7 +28,8 @@ absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image, const P
 
 // Return the replica if this broker is the leader of the partition. Errors: those of
 // ResolvePartition(), LEADER_NOT_AVAILABLE, OUT_OF_RESOURCES if the log cannot be created, and
-// NOT_LEADER_OR_FOLLOWER with the address of the leader (KIP-951).
+// NOT_LEADER_OR_FOLLOWER with the address of the leader (KIP-951). The last error has no address if
+// this broker's own leadership is not confirmed; see LeadershipLease.
 absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name);
 absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name);
 

@@ -63,6 +63,12 @@ const SettingsSchema& ControllerSettings() {
                               "How long a broker may take to reconnect after its session stream "
                               "broke, before the controller fences it."),
           MillisecondsSetting(
+              "power.loss.election.wait.ms",
+              ControllerConfig().power_loss_election_wait.milliseconds(), 0, 86400000,
+              "How long a replica that has lost power waits for the other eligible replicas before "
+              "it leads a partition with flush.policy=fsync. If its disk has lost records, they "
+              "still have them."),
+          MillisecondsSetting(
               "leader.balance.interval.ms", 300000, 0, 86400000,
               "How often the controller moves leadership back to the preferred replicas. It skips "
               "brokers that have not been up for this long. 0: never."),
@@ -117,6 +123,7 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
   config.election_timeout_max = settings.Milliseconds("quorum.election.timeout.max.ms");
   config.broker_session_timeout = settings.Milliseconds("broker.session.timeout.ms");
   config.broker_session_grace = settings.Milliseconds("broker.session.grace.ms");
+  config.power_loss_election_wait = settings.Milliseconds("power.loss.election.wait.ms");
   config.leader_balance_interval = settings.Milliseconds("leader.balance.interval.ms");
   config.snapshot_bytes =
       static_cast<uint64_t>(settings.Integer("metadata.log.max.record.bytes.between.snapshots"));

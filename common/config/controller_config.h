@@ -39,6 +39,8 @@ struct ControllerConfig {
   Duration election_timeout_max;
   Duration broker_session_timeout;
   Duration broker_session_grace;
+  // How long a replica that has lost power waits for the other eligible replicas.
+  Duration power_loss_election_wait = Duration::Seconds(30);
   // How often the controller moves leaderships back to the preferred replicas. Zero: never.
   Duration leader_balance_interval;
 

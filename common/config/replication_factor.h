@@ -6,7 +6,7 @@
 namespace conclave {
 
 // The number of replicas of a new partition if the request does not specify it. If fewer brokers
-// are alive, the partition gets as many replicas as there are live brokers.
+// are registered, the partition gets a replica on each of them. Brokers that are down count, too.
 inline constexpr int32_t kDefaultReplicationFactor = 3;
 
 }  // namespace conclave

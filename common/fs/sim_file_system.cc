@@ -223,7 +223,10 @@ class SimFileSystem::Disk {
   WallTime WallNow() const { return clock == nullptr ? WallTime() : clock->WallNow(); }
 
   bool SyncFails() { return syncs_to_failure > 0 && --syncs_to_failure == 0; }
-  bool AppendFails() { return appends_to_failure > 0 && --appends_to_failure == 0; }
+  bool AppendFails(const std::string& path) {
+    if (!failing_suffix.empty() && path.ends_with(failing_suffix)) return true;
+    return appends_to_failure > 0 && --appends_to_failure == 0;
+  }
 
   void SyncNames(const NodePtr& directory) {
     std::vector<bool> due(pending.size(), false);
@@ -304,6 +307,7 @@ class SimFileSystem::Disk {
   uint64_t operations = 0;
   int syncs_to_failure = 0;
   int appends_to_failure = 0;
+  std::string failing_suffix;
   std::vector<std::weak_ptr<Node>> locked;
 
  private:
@@ -357,7 +361,7 @@ class SimFileSystem::SimFile : public File {
     if (Gone() || !disk_->Step()) return Dead("append to", path_);
     if (!writable_) return IoError("append to", path_, EBADF);
     CHECK_EQ(size_, node_->bytes.size()) << path_ << " is written through two open files";
-    if (disk_->AppendFails()) return IoError("append to", path_, EIO);
+    if (disk_->AppendFails(path_)) return IoError("append to", path_, EIO);
     if (disk_->used + bytes.size() > disk_->capacity) return IoError("append to", path_, ENOSPC);
     for (const Slice& slice : bytes.slices()) node_->bytes.append(slice.data(), slice.size());
     disk_->used += bytes.size();
@@ -646,6 +650,11 @@ void SimFileSystem::FailSync(int nth) {
   std::lock_guard lock(disk_->mutex);
   disk_->syncs_to_failure = nth;
 }
+void SimFileSystem::FailAppendsTo(std::string suffix) {
+  std::lock_guard lock(disk_->mutex);
+  disk_->failing_suffix = std::move(suffix);
+}
+
 void SimFileSystem::FailAppend(int nth) {
   std::lock_guard lock(disk_->mutex);
   disk_->appends_to_failure = nth;

@@ -69,6 +69,9 @@ class SimFileSystem : public FileSystem {
   void FailSync(int nth);
   // Makes the `nth` append from now on fail without changing the file.
   void FailAppend(int nth);
+  // Makes every append to a file whose name ends with `suffix` fail, also after a crash, while
+  // syncs succeed. An empty `suffix` ends that.
+  void FailAppendsTo(std::string suffix);
   void SetCapacity(uint64_t bytes);
   // Limits the number of files that are open at the same time, like the descriptor limit of a
   // process.

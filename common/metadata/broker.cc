@@ -35,6 +35,7 @@ v1::BrokerState ToState(const Broker& broker) {
   state.set_broker_epoch(broker.epoch.value());
   state.set_fenced(broker.fenced);
   state.set_stopping(broker.stopping);
+  state.set_cannot_write(broker.cannot_write);
   return state;
 }
 
@@ -69,6 +70,7 @@ absl::StatusOr<Broker> BrokerFromState(const v1::BrokerState& state) {
   if (!broker.ok()) return broker;
   broker->fenced = state.fenced();
   broker->stopping = state.stopping();
+  broker->cannot_write = state.cannot_write();
   return broker;
 }
 

@@ -26,6 +26,9 @@ struct Broker {
   bool fenced = true;
   // True if the broker has asked to stop. It gets no new replicas and no leadership.
   bool stopping = false;
+  // True while the broker's disk hangs, is full or fails to write. The broker then joins an ISR
+  // only if that is below its minimum size.
+  bool cannot_write = false;
 
   // Returns true if the broker may become a leader, get replicas, and join an ISR.
   bool IsEligible() const { return !fenced && !stopping; }

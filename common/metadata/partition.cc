@@ -1,7 +1,9 @@
 #include "common/metadata/partition.h"
 
 #include <algorithm>
+#include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
@@ -66,6 +68,7 @@ void FillState(const PartitionId& id, const Partition& partition, Record& record
     record.add_stopped_uncleanly(broker.value());
   }
   record.set_flush_policy(partition.flush_policy);
+  for (BrokerId broker : partition.not_compared) record.add_not_compared(broker.value());
 }
 
 template <class Record>
@@ -78,12 +81,22 @@ void ReadState(const Record& record, Partition& partition) {
   partition.note = record.note();
   partition.stopped_uncleanly = Typed(record.stopped_uncleanly());
   partition.flush_policy = record.flush_policy();
+  partition.not_compared = Typed(record.not_compared());
 }
 
 }  // namespace
 
 std::string ToString(const PartitionId& id) {
   return absl::StrCat(id.topic.ToString(), "-", id.index.value());
+}
+
+std::optional<PartitionId> ParsePartitionId(const std::string& text) {
+  const size_t dash = text.rfind('-');
+  if (dash == std::string::npos) return std::nullopt;
+  const auto topic = TopicId::Parse(text.substr(0, dash));
+  int32_t index = 0;
+  if (!topic || !absl::SimpleAtoi(text.substr(dash + 1), &index)) return std::nullopt;
+  return PartitionId{*topic, PartitionIndex(index)};
 }
 
 bool Partition::HasReplica(BrokerId broker) const {
@@ -105,6 +118,12 @@ bool Partition::HasStoppedUncleanly(BrokerId broker) const {
   return Contains(stopped_uncleanly, broker);
 }
 
+bool Partition::WasNotCompared(BrokerId broker) const { return Contains(not_compared, broker); }
+
+bool Partition::IsElectable(BrokerId broker) const {
+  return InIsr(broker) || InElr(broker) || HasStoppedUncleanly(broker);
+}
+
 std::vector<BrokerId> Partition::InAssignmentOrder(const std::vector<BrokerId>& brokers) const {
   std::vector<BrokerId> ordered;
   for (const PartitionReplica& replica : replicas) {
@@ -115,20 +134,15 @@ std::vector<BrokerId> Partition::InAssignmentOrder(const std::vector<BrokerId>& 
 
 absl::Status CheckPartition(const Partition& partition) {
   if (auto status = CheckReplicas(partition); !status.ok()) return status;
-  if (auto status = CheckSubset(partition, partition.isr, "the ISR"); !status.ok()) return status;
-  if (auto status = CheckSubset(partition, partition.elr, "the ELR"); !status.ok()) return status;
-  if (auto status = CheckSubset(partition, partition.stopped_uncleanly,
-                                "the list of uncleanly stopped replicas");
-      !status.ok()) {
-    return status;
-  }
-  if (auto status = CheckSubset(partition, partition.adding, "the list of added replicas");
-      !status.ok()) {
-    return status;
-  }
-  if (auto status = CheckSubset(partition, partition.removing, "the list of removed replicas");
-      !status.ok()) {
-    return status;
+  const std::pair<const std::vector<BrokerId>*, const char*> subsets[] = {
+      {&partition.isr, "the ISR"},
+      {&partition.elr, "the ELR"},
+      {&partition.stopped_uncleanly, "the list of uncleanly stopped replicas"},
+      {&partition.adding, "the list of added replicas"},
+      {&partition.removing, "the list of removed replicas"},
+      {&partition.not_compared, "the list of replicas that were not compared"}};
+  for (const auto& [subset, name] : subsets) {
+    if (auto status = CheckSubset(partition, *subset, name); !status.ok()) return status;
   }
   if (partition.adding.size() >= partition.replicas.size() ||
       partition.removing.size() >= partition.replicas.size()) {

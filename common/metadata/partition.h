@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_METADATA_PARTITION_H_
 #define CONCLAVE_COMMON_METADATA_PARTITION_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ struct PartitionId {
 
 // Returns "<topic id>-<partition>".
 std::string ToString(const PartitionId& id);
+// Returns nullopt if `text` is not a result of ToString().
+std::optional<PartitionId> ParsePartitionId(const std::string& text);
 
 struct PartitionReplica {
   BrokerId broker;
@@ -57,6 +60,8 @@ struct Partition {
   // are in sync. A replica that an earlier reassignment has added may be in both lists.
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
+  // See PartitionRecord.not_compared. These replicas are not in the ISR.
+  std::vector<BrokerId> not_compared;
 
   bool IsReassigned() const { return !adding.empty() || !removing.empty(); }
   // Returns the number of replicas that limits the effective min.insync.replicas. Replicas that a
@@ -70,6 +75,10 @@ struct Partition {
   bool InIsr(BrokerId broker) const;
   bool InElr(BrokerId broker) const;
   bool HasStoppedUncleanly(BrokerId broker) const;
+  bool WasNotCompared(BrokerId broker) const;
+  // Returns true if the replica is in the ISR, the ELR or `stopped_uncleanly`, so that the
+  // controller may elect it without an unclean election.
+  bool IsElectable(BrokerId broker) const;
   // Returns the replicas that are in `brokers`, in assignment order.
   std::vector<BrokerId> InAssignmentOrder(const std::vector<BrokerId>& brokers) const;
 

@@ -163,6 +163,7 @@ absl::Status MetadataReplay::Replay(const v1::BrokerChangeRecord& record) {
   Broker changed = *found;
   if (record.has_fenced()) changed.fenced = record.fenced();
   if (record.has_stopping()) changed.stopping = record.stopping();
+  if (record.has_cannot_write()) changed.cannot_write = record.cannot_write();
   PutBroker(std::move(changed));
   return absl::OkStatus();
 }

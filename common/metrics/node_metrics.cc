@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include <cstdint>
+#include <filesystem>
 
 #include "common/config/endpoint.h"
 #include "common/metrics/open_descriptors.h"
@@ -20,8 +21,12 @@ constexpr Metric kConnections{
 constexpr Metric kIndex{"conclave_metadata_index", MetricType::kGauge,
                         "The index of the last metadata change that the node has applied. A node "
                         "with a lower value than the others is behind."};
+constexpr Metric kTotalBytes{"conclave_disk_total_bytes", MetricType::kGauge,
+                             "The size of the disk of the data directory, in bytes."};
+constexpr Metric kFreeBytes{"conclave_disk_free_bytes", MetricType::kGauge,
+                            "The free bytes on the disk of the data directory."};
 
-constexpr const Metric* kAll[] = {&kBuild, &kConnections, &kIndex};
+constexpr const Metric* kAll[] = {&kBuild, &kConnections, &kIndex, &kTotalBytes, &kFreeBytes};
 
 bool IsConnectionAt(int descriptor, uint16_t port) {
   union {
@@ -57,6 +62,16 @@ void AddNodeMetrics(const std::string& listener, MetricSamples& samples) {
 
 void AddMetadataIndex(LogIndex index, MetricSamples& samples) {
   samples.Add(kIndex, static_cast<double>(index.value()));
+}
+
+void AddDiskSize(const std::string& data_dir, MetricSamples& samples) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(data_dir, error);
+  if (!error) samples.Add(kTotalBytes, static_cast<double>(space.capacity));
+}
+
+void AddFreeDiskSpace(uint64_t free_bytes, MetricSamples& samples) {
+  samples.Add(kFreeBytes, static_cast<double>(free_bytes));
 }
 
 std::span<const Metric* const> NodeMetrics() { return kAll; }

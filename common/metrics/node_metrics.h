@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_METRICS_NODE_METRICS_H_
 #define CONCLAVE_COMMON_METRICS_NODE_METRICS_H_
 
+#include <cstdint>
 #include <span>
 #include <string>
 
@@ -15,6 +16,11 @@ void AddNodeMetrics(const std::string& listener, MetricSamples& samples);
 
 // Adds the index of the last metadata change that the node has applied.
 void AddMetadataIndex(LogIndex index, MetricSamples& samples);
+
+// Adds the size of the disk that contains `data_dir`. Thread-safe.
+void AddDiskSize(const std::string& data_dir, MetricSamples& samples);
+// Adds the free bytes on that disk.
+void AddFreeDiskSpace(uint64_t free_bytes, MetricSamples& samples);
 
 // Returns the definitions of these metrics, for docs/metrics.md.
 std::span<const Metric* const> NodeMetrics();

@@ -4,6 +4,7 @@
 #include "common/rpc/method.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/controller.pb.h"
+#include "conclave/v1/health.pb.h"
 
 // The methods of ControllerService (proto/conclave/v1/controller_service.proto).
 namespace conclave::controller_methods {
@@ -20,6 +21,8 @@ inline constexpr Method<v1::CreateTopicsRequest, v1::CreateTopicsResponse> kCrea
     "/conclave.v1.ControllerService/CreateInternalTopics"};
 inline constexpr Method<v1::WatchMetadataRequest, v1::WatchMetadataResponse> kWatchMetadata{
     "/conclave.v1.ControllerService/WatchMetadata"};
+inline constexpr Method<v1::DescribeControllerRequest, v1::DescribeControllerResponse>
+    kDescribeController{"/conclave.v1.ControllerService/DescribeController"};
 
 }  // namespace conclave::controller_methods
 

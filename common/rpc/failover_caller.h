@@ -2,6 +2,7 @@
 #define CONCLAVE_COMMON_RPC_FAILOVER_CALLER_H_
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "common/rpc/client.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/method.h"
+#include "common/rpc/request_context.h"
 #include "common/transport/not_sent.h"
 #include "common/transport/transport.h"
 
@@ -38,6 +40,9 @@ class FailoverCaller {
     // field carry it, so that a node of another cluster that now uses the same address refuses
     // them.
     std::string cluster_id = {};
+    // Set by a broker that calls controllers. Returns its current Caller.broker_history, and is
+    // called on the executor.
+    std::function<std::string()> broker_history = {};
   };
 
   FailoverCaller(Transport& transport, Executor& executor, std::vector<std::string> endpoints,
@@ -97,9 +102,10 @@ class FailoverCaller {
   static void Attempt(std::shared_ptr<Shared> shared,
                       std::shared_ptr<Pending<Request, Response>> call) {
     const MonotonicTime now = shared->executor.clock().Now();
+    const auto& history = shared->options.broker_history;
     const CallOptions options{
         .deadline = std::min(call->deadline, now + shared->options.attempt_timeout),
-        .caller = call->caller};
+        .caller = history ? WithBrokerHistory(call->caller, history()) : call->caller};
     ++call->attempts;
     const std::string endpoint = shared->chooser->current();
     CallMethod<Request, Response>(

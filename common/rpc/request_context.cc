@@ -22,6 +22,14 @@ void ParseCaller(const std::string& bytes, RequestContext& context) {
   if (!caller.client_id().empty()) context.client_id = std::move(*caller.mutable_client_id());
   if (!caller.listener().empty()) context.listener = std::move(*caller.mutable_listener());
   if (!caller.peer().empty()) context.peer = std::move(*caller.mutable_peer());
+  context.broker_history = std::move(*caller.mutable_broker_history());
+}
+
+std::string WithBrokerHistory(const std::string& caller, const std::string& broker_history) {
+  v1::Caller added;
+  added.set_broker_history(broker_history);
+  // Protobuf merges messages that follow each other.
+  return caller + added.SerializeAsString();
 }
 
 }  // namespace conclave

@@ -24,12 +24,16 @@ struct RequestContext {
   std::string peer = {};
   // The time at which the client stops waiting.
   MonotonicTime deadline = MonotonicTime::Never();
+  // Set if a broker has sent the request to a controller; see Caller.broker_history.
+  std::string broker_history = {};
 };
 
 // Convert a context for sending it to another node (see caller.proto). The deadline is not
 // included, because every call has its own. If `bytes` is not valid, `context` stays unchanged.
 std::string SerializeCaller(const RequestContext& context);
 void ParseCaller(const std::string& bytes, RequestContext& context);
+// Returns the serialized `caller`, which may be empty, with another `broker_history`.
+std::string WithBrokerHistory(const std::string& caller, const std::string& broker_history);
 
 }  // namespace conclave
 

@@ -4,6 +4,16 @@
 #include "common/error/error.h"
 
 namespace conclave::controller {
+namespace {
+
+v1::MetadataRecord ChangeRecordOf(const Broker& broker) {
+  v1::MetadataRecord record;
+  record.mutable_broker_change()->set_broker_id(broker.id.value());
+  record.mutable_broker_change()->set_broker_epoch(broker.epoch.value());
+  return record;
+}
+
+}  // namespace
 
 absl::StatusOr<const Broker*> FindIncarnation(const MetadataImage& image, BrokerId id,
                                               BrokerEpoch epoch) {
@@ -45,20 +55,20 @@ absl::Status CheckClusterId(ClusterId ours, std::string_view bytes) {
 }
 
 v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced) {
-  v1::MetadataRecord record;
-  v1::BrokerChangeRecord& change = *record.mutable_broker_change();
-  change.set_broker_id(broker.id.value());
-  change.set_broker_epoch(broker.epoch.value());
-  change.set_fenced(fenced);
+  v1::MetadataRecord record = ChangeRecordOf(broker);
+  record.mutable_broker_change()->set_fenced(fenced);
   return record;
 }
 
 v1::MetadataRecord StoppingRecord(const Broker& broker) {
-  v1::MetadataRecord record;
-  v1::BrokerChangeRecord& change = *record.mutable_broker_change();
-  change.set_broker_id(broker.id.value());
-  change.set_broker_epoch(broker.epoch.value());
-  change.set_stopping(true);
+  v1::MetadataRecord record = ChangeRecordOf(broker);
+  record.mutable_broker_change()->set_stopping(true);
+  return record;
+}
+
+v1::MetadataRecord CannotWriteRecord(const Broker& broker, bool cannot_write) {
+  v1::MetadataRecord record = ChangeRecordOf(broker);
+  record.mutable_broker_change()->set_cannot_write(cannot_write);
   return record;
 }
 

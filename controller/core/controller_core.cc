@@ -12,6 +12,7 @@
 #include "controller/core/history_check.h"
 #include "controller/core/isr_changes.h"
 #include "controller/core/leader_election.h"
+#include "controller/core/offsets_topic_growth.h"
 #include "controller/core/partition_creation.h"
 #include "controller/core/producer_ids.h"
 #include "controller/core/reassign_partitions.h"
@@ -25,7 +26,8 @@ ControllerCore::ControllerCore(Options options, const Random& random)
       random_(random.Fork("controller")),
       sessions_(options.broker_session_timeout, options.broker_session_grace),
       balance_(options.leader_balance_interval),
-      lag_(options.broker_session_timeout) {}
+      lag_(options.broker_session_timeout),
+      reports_(options.power_loss_election_wait) {}
 
 absl::Status ControllerCore::CheckActive() const {
   if (active_) return absl::OkStatus();
@@ -65,6 +67,7 @@ Batches ControllerCore::Activate(Term term, Now now) {
     if (!broker.fenced) sessions_.BeginAfterChangeOfController(id, broker.epoch, now.time);
   }
   balance_.Begin(speculative_, now.time);
+  is_offsets_growth_due_ = true;
   LeadershipPlan plan(speculative_, reports_);
   plan.ElectAllLeaderless();
   BatchBuilder builder(now.wall);
@@ -184,16 +187,19 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
     change.response.set_may_stop(change.batches.empty() && MayStop(broker));
   } else if (broker.fenced && why_fenced.empty()) {
     change.batches = Unfence(broker, now);
+    is_offsets_growth_due_ = true;
   } else if (!broker.fenced && is_behind) {
     fenced_reasons_[id] = why_fenced;
     change.batches = Fence({{id, broker.epoch, now.time, why_fenced}}, now);
-  } else if (reports) {
-    change.batches = ActOnReports(broker, now);
+  } else {
+    if (reports || broker.cannot_write) change.batches = ActOnReports(broker, now);
+    if (change.batches.empty()) change.batches = GrowOffsetsTopicIfDue(now);
   }
 
   const Broker* visible = committed_.FindBroker(id);
   change.response.set_commit_index(commit_index.value());
   change.response.set_term(term_.value());
+  change.response.set_session_timeout_ms(session_timeout_.milliseconds());
   if (visible == nullptr || visible->epoch != broker.epoch || visible->fenced) {
     change.response.set_fenced(true);
     if (why_fenced.empty())
@@ -250,13 +256,18 @@ Batches ControllerCore::Unfence(const Broker& broker, Now now) const {
   // fenced.
   builder.Add(FencedRecord(broker, false));
   LeadershipPlan plan(speculative_, reports_);
-  PlanForReports(broker, plan);
+  PlanForReports(broker, plan, builder);
   plan.Unfence(broker.id);
   plan.AddRecords(builder);
   return builder.Take();
 }
 
-void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan) const {
+void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan,
+                                    BatchBuilder& builder) const {
+  // A new controller does not know for how long the disk has been full.
+  const bool cannot_write = reports_.CannotWrite(broker.id) ||
+                            (broker.cannot_write && reports_.FullDiskOf(broker.id).IsFull());
+  if (cannot_write != broker.cannot_write) builder.Add(CannotWriteRecord(broker, cannot_write));
   plan.RemoveDamagedReplicas(broker.id);
   plan.MoveLeadersIfImpaired(broker.id);
   for (const auto& [id, end] : reports_.EndsOn(broker.id)) {
@@ -266,10 +277,17 @@ void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan) 
 
 Batches ControllerCore::ActOnReports(const Broker& broker, Now now) const {
   LeadershipPlan plan(speculative_, reports_);
-  PlanForReports(broker, plan);
   BatchBuilder builder(now.wall);
+  PlanForReports(broker, plan, builder);
   plan.AddRecords(builder);
   return builder.Take();
+}
+
+Batches ControllerCore::GrowOffsetsTopicIfDue(Now now) {
+  if (!is_offsets_growth_due_) return {};
+  OffsetsTopicGrowth growth = GrowOffsetsTopic(speculative_, random_, now);
+  is_offsets_growth_due_ = !growth.is_complete;
+  return std::move(growth.batches);
 }
 
 Batches ControllerCore::BeginStop(const Broker& broker, Now now) const {
@@ -279,7 +297,7 @@ Batches ControllerCore::BeginStop(const Broker& broker, Now now) const {
   // Every heartbeat tries again to move the leaderships, because another replica may have become
   // able to lead since the last one.
   LeadershipPlan plan(speculative_, reports_);
-  PlanForReports(broker, plan);
+  PlanForReports(broker, plan, builder);
   plan.MoveLeadersAwayFrom(broker.id);
   plan.AddRecords(builder);
   return builder.Take();

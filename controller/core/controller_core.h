@@ -12,6 +12,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/controller.pb.h"
+#include "controller/core/batch_builder.h"
 #include "controller/core/change.h"
 #include "controller/core/leader_balance.h"
 #include "controller/core/leadership_plan.h"
@@ -48,6 +49,7 @@ class ControllerCore {
     Duration broker_session_grace = Duration::Milliseconds(200);
     // The time between two checks of LeaderBalance; zero disables them.
     Duration leader_balance_interval = Duration::Seconds(300);
+    Duration power_loss_election_wait = Duration::Seconds(30);
   };
 
   ControllerCore(Options options, const Random& random);
@@ -97,8 +99,9 @@ class ControllerCore {
   // - unfence the broker, or fence it if its metadata is older than the session timeout
   // - move leaderships away from a broker that wants to stop
   // - remove damaged replicas from their ISRs
-  // - move leaderships away from a broker whose disk hangs
+  // - move leaderships away from a broker that cannot write, and remove it from ISRs
   // - elect the replica with the greatest log end among those that stopped uncleanly
+  // - add replicas to __consumer_offsets after a broker has become active
   //
   // The reply contains committed state only. Its commit_index is the index of the last committed
   // batch.
@@ -147,7 +150,9 @@ class ControllerCore {
   // Unfences the broker and acts on the reports about its replicas.
   Batches Unfence(const Broker& broker, Now now) const;
   Batches ActOnReports(const Broker& broker, Now now) const;
-  void PlanForReports(const Broker& broker, LeadershipPlan& plan) const;
+  // Adds the changes of partitions to `plan`, and those of the broker to `builder`.
+  void PlanForReports(const Broker& broker, LeadershipPlan& plan, BatchBuilder& builder) const;
+  Batches GrowOffsetsTopicIfDue(Now now);
   Batches BalanceLeaders(Now now);
   Batches BeginStop(const Broker& broker, Now now) const;
   bool MayStop(const Broker& broker) const;
@@ -164,6 +169,8 @@ class ControllerCore {
   LeaderBalance balance_;
   MetadataLag lag_;
   ReplicaReports reports_;
+  // True if __consumer_offsets may have fewer replicas than the active brokers allow.
+  bool is_offsets_growth_due_ = false;
   // Why this controller last fenced each broker. Heartbeat replies contain this text.
   std::map<BrokerId, std::string> fenced_reasons_;
   // Why brokers that are fenced but send heartbeats are still fenced.

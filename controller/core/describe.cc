@@ -2,18 +2,43 @@
 
 #include <map>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/config/offsets_topic.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "controller/core/broker_names.h"
 #include "controller/core/health.h"
 #include "controller/core/unknown_topic.h"
 
 namespace conclave::controller {
 namespace {
 
+std::string NoteOf(const PartitionId& id, const Partition& partition,
+                   const ReplicaReports& reports) {
+  std::vector<std::string> notes;
+  if (!partition.note.empty()) notes.push_back(partition.note);
+  if (partition.note.empty() && !partition.not_compared.empty()) {
+    notes.push_back(absl::StrCat(
+        "a leader was elected without comparing its log with the logs on ",
+        BrokerNames(partition.not_compared),
+        ". If these have records that the leader lacks, their brokers set the records aside"));
+  }
+  for (const PartitionReplica& replica : partition.replicas) {
+    for (const ReplicaReports::SetAside& records : reports.SetAsideOn(replica.broker)) {
+      if (records.partition != id) continue;
+      notes.push_back(absl::StrCat("possible loss of acknowledged records: broker ",
+                                   replica.broker.value(), " has set aside ",
+                                   DescribeSetAside(records), ", because the leader lacked them"));
+    }
+  }
+  return absl::StrJoin(notes, "; ");
+}
+
 void FillPartition(const Topic& topic, PartitionIndex index, const Partition& partition,
-                   v1::PartitionDescription& out) {
+                   const ReplicaReports& reports, v1::PartitionDescription& out) {
   const v1::PartitionRecord record = ToRecord({TopicId(), index}, partition);
   out.set_partition(record.partition());
   out.set_leader(record.leader());
@@ -22,7 +47,7 @@ void FillPartition(const Topic& topic, PartitionIndex index, const Partition& pa
   *out.mutable_replicas() = record.replicas();
   *out.mutable_isr() = record.isr();
   *out.mutable_elr() = record.elr();
-  out.set_note(record.note());
+  out.set_note(NoteOf({topic.id, index}, partition, reports));
   *out.mutable_stopped_uncleanly() = record.stopped_uncleanly();
   out.set_flush_policy(record.flush_policy());
   *out.mutable_adding() = record.adding();
@@ -30,11 +55,11 @@ void FillPartition(const Topic& topic, PartitionIndex index, const Partition& pa
   out.set_problem(ProblemOf(topic, partition));
 }
 
-void FillTopic(const Topic& topic, v1::TopicDescription& out) {
+void FillTopic(const Topic& topic, const ReplicaReports& reports, v1::TopicDescription& out) {
   out.set_name(topic.name);
   out.set_topic_id(topic.id.ToBytes());
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    FillPartition(topic, PartitionIndex(static_cast<int32_t>(i)), topic.partitions[i],
+    FillPartition(topic, PartitionIndex(static_cast<int32_t>(i)), topic.partitions[i], reports,
                   *out.add_partitions());
   }
   const size_t replicas =
@@ -59,17 +84,18 @@ v1::BrokerLifecycle LifecycleOf(const Broker& broker) {
 }  // namespace
 
 v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
-                                          const v1::DescribeTopicsRequest& request) {
+                                          const v1::DescribeTopicsRequest& request,
+                                          const ReplicaReports& reports) {
   v1::DescribeTopicsResponse response;
   if (request.names().empty()) {
     std::map<std::string, const Topic*> by_name;
     for (const auto& [id, topic] : image.topics()) by_name.emplace(topic->name, &*topic);
-    for (const auto& [name, topic] : by_name) FillTopic(*topic, *response.add_topics());
+    for (const auto& [name, topic] : by_name) FillTopic(*topic, reports, *response.add_topics());
   }
   for (const std::string& name : request.names()) {
     v1::TopicDescription& out = *response.add_topics();
     if (const Topic* topic = image.FindTopic(name); topic != nullptr) {
-      FillTopic(*topic, out);
+      FillTopic(*topic, reports, out);
       continue;
     }
     out.set_name(name);

@@ -3,13 +3,16 @@
 
 #include "common/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
+#include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
 
 // Describes the topics in `request`, or all topics in the order of their names. The result has no
-// offsets, because only partition leaders know them.
+// offsets, because only partition leaders know them. The note of a partition also
+// names the records that its replicas have set aside according to `reports`.
 v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
-                                          const v1::DescribeTopicsRequest& request);
+                                          const v1::DescribeTopicsRequest& request,
+                                          const ReplicaReports& reports = {});
 v1::DescribeClusterResponse DescribeCluster(const MetadataImage& image);
 
 }  // namespace conclave::controller

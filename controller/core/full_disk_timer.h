@@ -7,8 +7,9 @@
 
 namespace conclave::controller {
 
-// Tracks for how long the disk of one broker has been full, or has had space again. The two delays
-// keep leaderships in place if all disks fill up or get space at about the same time.
+// Tracks for how long the disk of one broker has been full, or has had space again. A disk whose
+// writes fail counts as full. The two delays keep leaderships in place if all disks fill up or get
+// space at about the same time.
 class FullDiskTimer {
  public:
   static constexpr Duration kGrace = Duration::Seconds(5);
@@ -17,6 +18,7 @@ class FullDiskTimer {
   // Records the state in a heartbeat. The other methods refer to the time of the last call.
   void Update(bool is_full, MonotonicTime now);
 
+  bool IsFull() const { return full_since_.has_value(); }
   // Returns true if the disk has been full for at least kGrace without a break.
   bool StaysFull() const { return full_since_ && *last_full_ - *full_since_ >= kGrace; }
   // Returns true if the disk is full, or was full within kProbation.

@@ -10,7 +10,6 @@
 #include "absl/strings/str_join.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
-#include "controller/core/quorum_health.h"
 
 namespace conclave::controller {
 namespace {
@@ -76,7 +75,8 @@ class HealthAssessment {
     AssessPartitions();
     for (const auto& [id, broker] : in_.image.brokers()) AssessBroker(broker);
     for (const auto& [id, why] : in_.other_histories) AddOtherHistory(id, why);
-    for (v1::HealthFinding& finding : FindQuorumProblems(in_.quorum, in_.voter_silence)) {
+    for (v1::HealthFinding& finding :
+         FindQuorumProblems(in_.quorum, in_.voter_silence, in_.controller_answers)) {
       *response_.add_findings() = std::move(finding);
     }
     response_.set_cluster_id(in_.image.cluster_id().ToBytes());
@@ -145,6 +145,10 @@ class HealthAssessment {
     if (!answer->disk_problem().empty()) {
       return {Reason::Step::kSeeBroker, absl::StrCat("the disk of ", name, " is full")};
     }
+    if (!answer->write_problem().empty() || broker->cannot_write) {
+      return {Reason::Step::kSeeBroker,
+              absl::StrCat("the disk of ", name, " does not store records")};
+    }
     return {Reason::Step::kWait, name + " is still copying records from the leader"};
   }
 
@@ -173,6 +177,7 @@ class HealthAssessment {
     if (broker.fenced && in_.other_histories.contains(broker.id)) return;
     if (broker.fenced) return AddDown(broker);
     AddDamage(broker);
+    AddSetAside(broker);
     if (in_.reports.HasHangingDisk(broker.id)) {
       Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK, "has stood still for more than 5 s",
           "within the last minute its disk hung, its process was paused, or the machine was "
@@ -190,6 +195,13 @@ class HealthAssessment {
                             absl::StrCat("broker ", description.broker_id(), " answers there"));
     }
     AddCompactionFailures(broker, description);
+    if (!description.write_problem().empty()) {
+      Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK, "cannot write records to its disk",
+          description.write_problem(),
+          "Check the disk, its quotas and the kernel's log on that machine. Other replicas lead "
+          "its "
+          "partitions where possible, and the broker keeps trying");
+    }
     if (description.disk_problem().empty()) return;
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK,
         absl::StrCat("has a full disk and refuses new records; it leads ",
@@ -275,6 +287,32 @@ class HealthAssessment {
                                   Count(damages.size())));
   }
 
+  void AddSetAside(const Broker& broker) {
+    const std::vector<ReplicaReports::SetAside>& all = in_.reports.SetAsideOn(broker.id);
+    if (all.empty()) return;
+    Partitions partitions;
+    for (const ReplicaReports::SetAside& records : all) {
+      const Topic* topic = in_.image.FindTopic(records.partition.topic);
+      if (topic == nullptr) continue;
+      std::vector<int32_t>& indexes = partitions[topic->name];
+      const int32_t index = records.partition.index.value();
+      if (std::ranges::count(indexes, index) == 0) indexes.push_back(index);
+    }
+    AddPartitions(
+        {v1::HEALTH_PROBLEM_RECORDS_SET_ASIDE,
+         absl::StrCat("a leader was elected that lacked ", DescribeSetAside(all.front()),
+                      all.size() == 1 ? "" : ", and those in the directories beside it"),
+         "Read the .log files there with 'conclave dump segment --records FILE', and "
+         "produce them again if you need them. Then move or delete the directory; that ends this "
+         "entry. See 'Records were set aside' in docs/operations.md"},
+        partitions);
+    v1::HealthFinding& finding = *response_.mutable_findings()->rbegin();
+    finding.set_broker_id(broker.id.value());
+    finding.set_lasts(true);
+    finding.set_what(absl::StrCat("broker ", broker.id.value(),
+                                  " has set aside records that may have been acknowledged"));
+  }
+
   void Add(const Broker& broker, v1::HealthProblem problem, const std::string& what,
            const std::string& cause, const std::string& next_step) {
     v1::HealthFinding& finding = *response_.add_findings();
@@ -302,6 +340,11 @@ v1::HealthProblem ProblemOf(const Topic& topic, const Partition& partition) {
   if (is_whole) return v1::HEALTH_PROBLEM_UNSPECIFIED;
   return in_sync == minimum ? v1::HEALTH_PROBLEM_PARTITIONS_AT_MINIMUM
                             : v1::HEALTH_PROBLEM_PARTITIONS_UNDER_REPLICATED;
+}
+
+std::string DescribeSetAside(const ReplicaReports::SetAside& records) {
+  return absl::StrCat("the records at offsets ", records.first.value(), " to ",
+                      records.end.value() - 1, " in ", records.directory);
 }
 
 v1::GetHealthResponse AssessHealth(const HealthInputs& inputs) {

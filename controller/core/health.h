@@ -10,6 +10,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/health.pb.h"
+#include "controller/core/quorum_health.h"
 #include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
@@ -31,11 +32,15 @@ struct HealthInputs {
   const BrokerAnswers& answers;
   // See ControllerCore::other_histories().
   std::map<BrokerId, std::string> other_histories = {};
+  ControllerAnswers controller_answers = {};
 };
 
 // Returns one of the HEALTH_PROBLEM_PARTITIONS_… values, or HEALTH_PROBLEM_UNSPECIFIED if all
 // replicas of the partition are in sync. Replicas that a reassignment adds or removes do not count.
 v1::HealthProblem ProblemOf(const Topic& topic, const Partition& partition);
+
+// Returns a text such as "the records at offsets 5 to 7 in DIRECTORY".
+std::string DescribeSetAside(const ReplicaReports::SetAside& records);
 
 // Finds everything that does not work as it should. Partitions with the same problem for the same
 // reason are one finding.

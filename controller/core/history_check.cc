@@ -54,4 +54,27 @@ absl::Status CheckBrokerHistory(const MetadataImage& image,
           acceptance));
 }
 
+absl::Status CheckNotReplaced(const MetadataImage& image, const v1::BrokerHistory& broker) {
+  const QuorumId quorum = image.history().quorum;
+  if (quorum.IsNone() || std::ranges::count(broker.replaced_quorum_ids(), quorum.ToBytes()) == 0) {
+    return absl::OkStatus();
+  }
+  return MakeError(
+      v1::METADATA_BEHIND,
+      absl::StrCat("the controller that answered belongs to quorum ", quorum.ToString(),
+                   ", which 'conclave quorum recover' has replaced. Nothing was "
+                   "changed. Stop the controllers of that quorum, and start those of "
+                   "the recovered one"));
+}
+
+absl::Status CheckSameHistory(const MetadataImage& image, const v1::BrokerHistory& broker) {
+  const HistoryMark seen = HistoryMark::FromProto(broker.history());
+  if (image.contents().Continues(seen)) return absl::OkStatus();
+  return MakeError(v1::METADATA_BEHIND,
+                   absl::StrCat("the broker has the metadata of ", ToString(seen),
+                                ", but the controller that answered has another history: ",
+                                ToString(image.history()),
+                                ". Nothing was changed. See 'conclave cluster health'"));
+}
+
 }  // namespace conclave::controller

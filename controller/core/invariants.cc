@@ -35,8 +35,8 @@ absl::Status CheckLeader(const MetadataImage& image, const PartitionId& id,
 absl::Status CheckIsr(const MetadataImage& image, const PartitionId& id,
                       const Partition& partition) {
   if (partition.isr.empty()) {
-    const bool noted =
-        !partition.elr.empty() || partition.note.find("possible loss") != std::string::npos;
+    const bool noted = !partition.elr.empty() || !partition.stopped_uncleanly.empty() ||
+                       partition.note.find("possible loss") != std::string::npos;
     return partition.leader == kNoBroker && noted
                ? absl::OkStatus()
                : Violation(id, "the ISR is empty without a reason");

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "common/config/offsets_topic.h"
 #include "common/config/topic_config.h"
+#include "controller/core/broker_names.h"
 #include "controller/core/reassignment.h"
 #include "controller/core/recovered_metadata.h"
 
@@ -19,11 +19,36 @@ void Erase(std::vector<BrokerId>& brokers, BrokerId broker) {
   brokers.erase(std::remove(brokers.begin(), brokers.end(), broker), brokers.end());
 }
 
-std::string Names(const std::vector<BrokerId>& brokers) {
-  return absl::StrCat(brokers.size() == 1 ? "broker " : "brokers ",
-                      absl::StrJoin(brokers, ", ", [](std::string* out, BrokerId broker) {
-                        absl::StrAppend(out, broker.value());
-                      }));
+// Adds `brokers` to the replicas that set records aside before they truncate them.
+void AddNotCompared(Partition& partition, std::vector<BrokerId> brokers) {
+  brokers.insert(brokers.end(), partition.not_compared.begin(), partition.not_compared.end());
+  Erase(brokers, partition.leader);
+  partition.not_compared = partition.InAssignmentOrder(brokers);
+}
+
+// Call this if replicas outside the ISR may lack committed records from now on.
+void ClearElr(Partition& partition) {
+  partition.elr.clear();
+  if (partition.flush_policy == v1::FLUSH_POLICY_FSYNC) partition.stopped_uncleanly.clear();
+}
+
+bool HasOtherElectable(const Partition& partition, BrokerId broker) {
+  return std::ranges::any_of(partition.replicas, [&](const PartitionReplica& replica) {
+    return replica.broker != broker && partition.IsElectable(replica.broker);
+  });
+}
+
+std::string DescribeUncleanStops(const Partition& partition) {
+  std::vector<BrokerId> complete = partition.isr;
+  complete.insert(complete.end(), partition.elr.begin(), partition.elr.end());
+  const std::string others =
+      complete.empty()
+          ? "when all of them are back, the one with the latest log end becomes the leader, and "
+            "records that it lacks are lost: possible loss of acknowledged records. If some of "
+            "them will not return, elect a leader with 'conclave topic elect-leader --unclean'"
+          : absl::StrCat(BrokerNames(complete), " can lead after a restart");
+  return absl::StrCat(BrokerNames(partition.stopped_uncleanly), " stopped uncleanly under ",
+                      kFlushPolicy, "=replicated; ", others);
 }
 
 // Returns the note for a partition that lost its last in-sync replica with a directory.
@@ -45,7 +70,10 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum) 
     eligible.clear();
     partition.stopped_uncleanly.clear();
   }
-  for (const BrokerId member : isr) Erase(partition.stopped_uncleanly, member);
+  for (const BrokerId member : isr) {
+    Erase(partition.stopped_uncleanly, member);
+    Erase(partition.not_compared, member);
+  }
   partition.isr = std::move(isr);
   partition.elr = partition.InAssignmentOrder(eligible);
 }
@@ -118,7 +146,8 @@ std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partitio
 
 std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
                                                           const Partition& partition) const {
-  if (!partition.isr.empty() || !partition.elr.empty()) return std::nullopt;
+  if (!partition.isr.empty() || !partition.elr.empty() || HasLostPower(partition))
+    return std::nullopt;
   // An election that an operator has requested after a recovery must leave a warning.
   if (AwaitsFirstElection(image_, partition) && unclean_once_.contains(id)) return std::nullopt;
   std::optional<BrokerId> furthest;
@@ -133,6 +162,18 @@ std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
   return furthest;
 }
 
+bool LeadershipPlan::HasLostPower(const Partition& partition) const {
+  return partition.flush_policy == v1::FLUSH_POLICY_FSYNC && !partition.stopped_uncleanly.empty() &&
+         !AwaitsFirstElection(image_, partition);
+}
+
+std::optional<PowerLossElection> LeadershipPlan::PowerLossCandidate(
+    const PartitionId& id, const Partition& partition) const {
+  if (!HasLostPower(partition)) return std::nullopt;
+  return ChooseAfterPowerLoss(id, partition, reports_,
+                              [this](BrokerId broker) { return IsEligible(broker); });
+}
+
 std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
                                                          const Partition& partition) const {
   if (!IsUncleanAllowed(id)) return std::nullopt;
@@ -141,6 +182,12 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   const bool may_be_added = unclean_once_.contains(id);
   // A topic's setting must not let the first broker that reconnects after a recovery win.
   if (!may_be_added && AwaitsFirstElection(image_, partition)) return std::nullopt;
+  // A replica that has lost power will lead soon, and should have all records.
+  if (!may_be_added && HasLostPower(partition) &&
+      std::ranges::any_of(partition.stopped_uncleanly,
+                          [this](BrokerId broker) { return IsEligible(broker); })) {
+    return std::nullopt;
+  }
   // If the brokers have reported their log ends, the one with the most records is the best.
   std::optional<BrokerId> best;
   std::optional<BrokerId> damaged;
@@ -160,15 +207,56 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   return damaged ? damaged : added;
 }
 
-void LeadershipPlan::SetUncleanLeader(const PartitionId& id, BrokerId leader, std::string why) {
+void LeadershipPlan::SetUncleanLeader(const PartitionId& id, BrokerId leader, std::string why,
+                                      const std::vector<BrokerId>& compared) {
   Partition& partition = Edit(id);
   partition.leader = leader;
   partition.isr = {leader};
+  std::vector<BrokerId> others;
+  for (const PartitionReplica& replica : partition.replicas) others.push_back(replica.broker);
+  for (const BrokerId broker : compared) Erase(others, broker);
+  AddNotCompared(partition, std::move(others));
   // The log of the new leader replaces the logs of all other replicas, so none of them is an
   // eligible leader replica any more.
   partition.elr.clear();
   partition.stopped_uncleanly.clear();
   partition.note = absl::StrCat("possible loss of acknowledged records: ", why);
+}
+
+void LeadershipPlan::SetLeaderAfterPowerLoss(const PartitionId& id,
+                                             const PowerLossElection& election) {
+  Partition& partition = Edit(id);
+  // A replica with a shorter log stays in `stopped_uncleanly`, because it may be the bad copy.
+  for (const BrokerId broker : election.equal) {
+    Erase(partition.stopped_uncleanly, broker);
+    partition.elr.push_back(broker);
+  }
+  ChangeIsr(partition, {election.leader}, MinimumOf(id));
+  partition.leader = election.leader;
+  AddNotCompared(partition, election.not_compared);
+  partition.note.clear();
+}
+
+void LeadershipPlan::SetFurthestLeader(const PartitionId& id, BrokerId leader) {
+  Partition& partition = Edit(id);
+  if (partition.flush_policy == v1::FLUSH_POLICY_FSYNC || partition.note == kRecoveryNote) {
+    // A recovery of the quorum does not change any log.
+    partition.leader = leader;
+    partition.isr = {leader};
+    partition.stopped_uncleanly.clear();
+    Erase(partition.not_compared, leader);
+    partition.note.clear();
+    return;
+  }
+  const ReplicaEnd end = *reports_.EndOf(leader, id);
+  const std::vector<BrokerId> compared = partition.stopped_uncleanly;
+  SetUncleanLeader(
+      id, leader,
+      absl::StrCat(BrokerNames(compared), " stopped uncleanly or had a damaged log under ",
+                   kFlushPolicy, "=replicated, and no other replica had all records; broker ",
+                   leader.value(), " has the latest log end, offset ", end.log_end.value(),
+                   " of leader epoch ", end.last_epoch.value()),
+      compared);
 }
 
 void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
@@ -179,25 +267,10 @@ void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
     if (!partition.InIsr(*clean)) ChangeIsr(partition, {*clean}, MinimumOf(id));
     partition.leader = *clean;
     partition.note.clear();
-  } else if (const auto furthest = FurthestCandidate(id, partition);
-             furthest && (partition.flush_policy == v1::FLUSH_POLICY_FSYNC ||
-                          partition.note == kRecoveryNote)) {
-    // With FLUSH_POLICY_FSYNC an unclean stop loses no records. The replica was in
-    // `stopped_uncleanly` only because its log was damaged. The log is repaired now and has every
-    // acknowledged record again. A recovery of the quorum does not change any log either.
-    partition.leader = *furthest;
-    partition.isr = {*furthest};
-    partition.stopped_uncleanly.clear();
-    partition.note.clear();
-  } else if (furthest) {
-    const ReplicaEnd end = *reports_.EndOf(*furthest, id);
-    SetUncleanLeader(
-        id, *furthest,
-        absl::StrCat(Names(partition.stopped_uncleanly),
-                     " stopped uncleanly or had a damaged log under ", kFlushPolicy,
-                     "=replicated, and no other replica had all records; broker ",
-                     furthest->value(), " has the latest log end, offset ", end.log_end.value(),
-                     " of leader epoch ", end.last_epoch.value()));
+  } else if (const auto election = PowerLossCandidate(id, partition)) {
+    SetLeaderAfterPowerLoss(id, *election);
+  } else if (const auto furthest = FurthestCandidate(id, partition)) {
+    SetFurthestLeader(id, *furthest);
   } else if (const auto unclean = UncleanCandidate(id, partition)) {
     SetUncleanLeader(id, *unclean,
                      absl::StrCat("unclean election of broker ", unclean->value(),
@@ -205,12 +278,17 @@ void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
                                       ? ", to which the partition was still being copied"
                                       : "",
                                   away.empty() ? ", because no in-sync replica was left"
-                                               : absl::StrCat(", while ", Names(away),
+                                               : absl::StrCat(", while ", BrokerNames(away),
                                                               away.size() == 1 ? " was" : " were",
-                                                              " in sync but not available")));
+                                                              " in sync but not available")),
+                     /*compared=*/{});
   } else {
     partition.leader = kNoBroker;
     partition.note = why_none;
+    if (HasLostPower(partition)) {
+      absl::StrAppend(&partition.note, ". Earlier, ",
+                      DescribePowerLoss(partition, reports_.power_loss_wait()));
+    }
   }
   partition.leader_epoch = image_.FindPartition(id)->leader_epoch + 1;
   // After a recovery of the quorum, a log may have an epoch that the metadata has lost.
@@ -232,8 +310,8 @@ void LeadershipPlan::ElectIfLeaderless(const PartitionId& id) {
       return;
     }
   }
-  if (CleanCandidate(partition) || FurthestCandidate(id, partition) ||
-      UncleanCandidate(id, partition)) {
+  if (CleanCandidate(partition) || PowerLossCandidate(id, partition) ||
+      FurthestCandidate(id, partition) || UncleanCandidate(id, partition)) {
     Elect(id, "");
   }
 }
@@ -251,7 +329,7 @@ void LeadershipPlan::FenceReplica(const PartitionId& id, const Fenced& fenced) {
   if (Current(id).leader != fenced.broker) return;
   std::vector<BrokerId> last = Current(id).isr;
   last.insert(last.end(), Current(id).elr.begin(), Current(id).elr.end());
-  Elect(id, absl::StrCat("no leader: ", Names(last),
+  Elect(id, absl::StrCat("no leader: ", BrokerNames(last),
                          last.size() == 1 ? ", the last" : ", the only ones",
                          " in sync, cannot lead now. Broker ", fenced.broker.value(),
                          " led until it was fenced (", fenced.why, "). Start ",
@@ -289,12 +367,17 @@ void LeadershipPlan::RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker,
   Erase(partition.elr, broker);
   Erase(partition.stopped_uncleanly, broker);
   if (partition.leader == broker) return Elect(id, note);
-  if (partition.leader != kNoBroker || !partition.isr.empty()) return;
+  if (partition.leader != kNoBroker) return;
+  if (HasLostPower(partition)) {
+    partition.note = "no leader: " + DescribePowerLoss(partition, reports_.power_loss_wait());
+    return ElectIfLeaderless(id);
+  }
+  if (!partition.isr.empty()) return;
   if (AwaitsFirstElection(image_, partition) && !partition.stopped_uncleanly.empty())
     return ElectIfLeaderless(id);
   partition.note = partition.elr.empty()
                        ? note
-                       : absl::StrCat("no leader: ", Names(partition.elr), " can lead, but ",
+                       : absl::StrCat("no leader: ", BrokerNames(partition.elr), " can lead, but ",
                                       partition.elr.size() == 1 ? "is" : "are",
                                       " not available. Earlier problem: ", note);
   ElectIfLeaderless(id);
@@ -302,36 +385,50 @@ void LeadershipPlan::RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker,
 
 void LeadershipPlan::RemoveUncleanReplica(const PartitionId& id, BrokerId broker) {
   const Partition& current = Current(id);
-  if (current.flush_policy != v1::FLUSH_POLICY_REPLICATED) return;
+  const bool is_replicated = current.flush_policy == v1::FLUSH_POLICY_REPLICATED;
   const bool is_awaited =
-      AwaitsFirstElection(image_, current) && current.HasStoppedUncleanly(broker);
+      is_replicated && AwaitsFirstElection(image_, current) && current.HasStoppedUncleanly(broker);
   if (!current.InIsr(broker) && !current.InElr(broker) && !is_awaited) return;
   Partition& partition = Edit(id);
   Erase(partition.isr, broker);
   Erase(partition.elr, broker);
   // If there is a leader and the ISR has its minimum size, the partition does not need the log of
-  // this broker. Acknowledged records are then lost only if all remaining members of the ISR have
-  // stopped uncleanly, too. These are at least min.insync.replicas brokers, and the flush policy
-  // promises nothing for that case.
+  // this broker. Acknowledged records are then lost only if all remaining members of the ISR lose
+  // them, too. These are at least min.insync.replicas brokers.
   if (partition.leader != kNoBroker && partition.isr.size() >= MinimumOf(id)) return;
   partition.stopped_uncleanly.push_back(broker);
   partition.stopped_uncleanly = partition.InAssignmentOrder(partition.stopped_uncleanly);
   if (partition.leader != kNoBroker) return;
-  std::vector<BrokerId> complete = partition.isr;
-  complete.insert(complete.end(), partition.elr.begin(), partition.elr.end());
-  const std::string others =
-      complete.empty()
-          ? "when all of them are back, the one with the latest log end becomes the leader, and "
-            "records that it lacks are lost: possible loss of acknowledged records. If some of "
-            "them will not return, elect a leader with 'conclave topic elect-leader --unclean'"
-          : absl::StrCat(Names(complete), " can lead after a restart");
-  partition.note = absl::StrCat("no leader: ", Names(partition.stopped_uncleanly),
-                                " stopped uncleanly under ", kFlushPolicy, "=replicated; ", others);
+  partition.note =
+      "no leader: " + (is_replicated ? DescribeUncleanStops(partition)
+                                     : DescribePowerLoss(partition, reports_.power_loss_wait()));
   ElectIfLeaderless(id);
 }
 
 void LeadershipPlan::HandleUncleanStop(BrokerId broker) {
-  for (const PartitionId& id : image_.PartitionsOn(broker)) RemoveUncleanReplica(id, broker);
+  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+    if (Current(id).flush_policy == v1::FLUSH_POLICY_REPLICATED) RemoveUncleanReplica(id, broker);
+  }
+}
+
+void LeadershipPlan::HandlePowerLoss(BrokerId broker) {
+  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+    if (Current(id).flush_policy == v1::FLUSH_POLICY_FSYNC) RemoveUncleanReplica(id, broker);
+  }
+}
+
+void LeadershipPlan::HandleJournalDamage(BrokerId broker, const std::string& what) {
+  const std::string note = absl::StrCat(
+      "possible loss of acknowledged records: broker ", broker.value(),
+      " lost power, and its journal is damaged: ", what,
+      ". Its log may lack the newest records. To continue with the remaining records, start all "
+      "other replicas and use 'conclave topic elect-leader --unclean'");
+  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+    const Partition& current = Current(id);
+    if (current.flush_policy == v1::FLUSH_POLICY_FSYNC && current.IsElectable(broker)) {
+      RemoveFromIsrAndElr(id, broker, note);
+    }
+  }
 }
 
 void LeadershipPlan::RemoveDamagedReplicas(BrokerId broker) {
@@ -345,15 +442,14 @@ void LeadershipPlan::RemoveDamagedReplicas(BrokerId broker) {
     const Partition* before = image_.FindPartition(id);
     if (before == nullptr || !before->HasReplica(broker)) continue;
     const Partition& current = Current(id);
-    if (!current.InIsr(broker) && !current.InElr(broker) && !current.HasStoppedUncleanly(broker)) {
-      continue;
-    }
+    if (!current.IsElectable(broker)) continue;
     Partition without = current;
     Erase(without.isr, broker);
     Erase(without.elr, broker);
     const std::string found = damaged + damage.what;
-    const bool may_lead = current.leader == broker || current.leader == kNoBroker;
-    if (damage.open && may_lead && !CleanCandidate(without)) {
+    const bool is_needed =
+        current.leader == broker ? !CleanCandidate(without) : !HasOtherElectable(current, broker);
+    if (damage.open && is_needed) {
       if (current.leader == broker && current.note != found) Edit(id).note = found;
       continue;
     }
@@ -388,9 +484,7 @@ void LeadershipPlan::MoveLostReplica(const PartitionId& id, BrokerId broker,
       std::find_if(partition.replicas.begin(), partition.replicas.end(),
                    [broker](const PartitionReplica& r) { return r.broker == broker; });
   const std::string note = LostNote(broker, std::exchange(replica->directory, replacement));
-  const bool counted =
-      partition.InIsr(broker) || partition.InElr(broker) || partition.HasStoppedUncleanly(broker);
-  if (counted) RemoveFromIsrAndElr(id, broker, note);
+  if (partition.IsElectable(broker)) RemoveFromIsrAndElr(id, broker, note);
 }
 
 void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
@@ -401,8 +495,20 @@ void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
     const Condition condition = ConditionOf(broker, partition);
     if (condition != Condition::kUnresponsive && !stays_full) continue;
     const auto candidate = CleanCandidate(partition);
-    if (candidate && ConditionOf(*candidate, partition) < condition) Elect(id, "");
+    if (!candidate || ConditionOf(*candidate, partition) >= condition) continue;
+    Elect(id, "");
+    if (IsUnreachable(broker, Current(id))) RemoveImpairedFollower(id, broker);
   }
+  if (!reports_.CannotWrite(broker)) return;
+  for (const PartitionId& id : image_.PartitionsOn(broker)) RemoveImpairedFollower(id, broker);
+}
+
+void LeadershipPlan::RemoveImpairedFollower(const PartitionId& id, BrokerId broker) {
+  const Partition& partition = Current(id);
+  if (partition.leader == kNoBroker || !partition.InIsr(broker)) return;
+  if (partition.isr.size() <= std::max<size_t>(MinimumOf(id), 1)) return;
+  if (ConditionOf(partition.leader, partition) >= ConditionOf(broker, partition)) return;
+  RemoveFromIsr(id, broker);
 }
 
 void LeadershipPlan::HandleLostDirectories(BrokerId broker, const std::vector<DirectoryId>& kept,
@@ -444,7 +550,7 @@ void LeadershipPlan::ClearElrs(TopicId topic) {
   const size_t count = image_.FindTopic(topic)->partitions.size();
   for (size_t i = 0; i < count; ++i) {
     const PartitionId id{topic, PartitionIndex(static_cast<int32_t>(i))};
-    if (Current(id).leader != kNoBroker && !Current(id).elr.empty()) Edit(id).elr.clear();
+    if (Current(id).leader != kNoBroker) ClearElr(Edit(id));
   }
 }
 
@@ -464,7 +570,7 @@ void LeadershipPlan::AddRecords(BatchBuilder& builder) const {
   for (const auto& [id, edited] : edited_) {
     const Partition& before = *image_.FindPartition(id);
     Partition after = edited;
-    if (after.leader != kNoBroker && after.isr.size() >= MinimumOf(id)) after.elr.clear();
+    if (after.leader != kNoBroker && after.isr.size() >= MinimumOf(id)) ClearElr(after);
     MaybeFinishReassignment(
         before, [this](BrokerId broker) { return IsEligible(broker); }, after);
     if (after == before) continue;

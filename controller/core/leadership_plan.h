@@ -12,13 +12,14 @@
 #include "common/random/random.h"
 #include "common/types/ids.h"
 #include "controller/core/batch_builder.h"
+#include "controller/core/power_loss.h"
 #include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
 
 // Replaces the ISR of a partition. If the new ISR has fewer than `minimum` members, the replicas
 // that left become eligible leader replicas (ELR, KIP-966). Otherwise the ELR and the list
-// `stopped_uncleanly` are cleared.
+// `stopped_uncleanly` are cleared. Members of the new ISR leave `not_compared`.
 void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 
 // Calculates how partitions change when brokers start, stop, fail or lose directories. All rules
@@ -27,17 +28,20 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 // - An election chooses the first eligible member of the ISR in assignment order. Eligible brokers
 //   are neither fenced nor stopping. If the ISR has no eligible member, the new leader comes from
 //   the ELR.
-// - A broker whose disk hangs leads only if no other member of ISR and ELR can.
+// - A broker whose disk hangs leads only if no other member of ISR and ELR can. A broker that
+// cannot
+//   write leaves each ISR that keeps its minimum size without it.
 // - If ISR and ELR are empty because of unclean stops, the controller waits until all replicas that
-//   stopped uncleanly are back. The one with the greatest log end becomes the leader.
+//   stopped uncleanly are back. The one with the greatest log end becomes the leader. After a power
+//   loss under FLUSH_POLICY_FSYNC, the wait has a time limit; see PowerLossElection.
 // - If none of these can lead now, another eligible replica becomes the leader if the topic allows
 //   unclean election. If it does not, the partition has no leader, and its note says why.
 // - A fenced broker leaves the ISR, unless it is the last member.
 // - A replica whose departure leaves the ISR below its minimum size joins the ELR. The ELR is
 //   cleared when the ISR reaches the minimum (KIP-966).
-// - An unclean stop removes a replica from ISR and ELR under FLUSH_POLICY_REPLICATED. A lost
-//   directory or damage does so under any flush policy, even for the last member;
-//   RemoveDamagedReplicas() has an exception.
+// - An unclean stop removes a replica from ISR and ELR under FLUSH_POLICY_REPLICATED, and a
+//   power loss under FLUSH_POLICY_FSYNC. A lost directory or damage does so under any flush policy,
+//   even for the last member; RemoveDamagedReplicas() has an exception.
 // - If a replica was removed by an unclean stop and the ISR is then below its minimum, the
 //   partition remembers the replica until the ISR reaches the minimum. Other members may have
 //   stopped uncleanly too, without the controller knowing it yet.
@@ -71,14 +75,21 @@ class LeadershipPlan {
   // because it may have lost acknowledged records there. Call this after an unclean stop. The
   // broker must be fenced.
   void HandleUncleanStop(BrokerId broker);
-  // Removes the replicas that `broker` has reported as damaged from ISR and ELR. If no other
-  // replica could lead, a damaged one stays if its log can be opened, because it can still serve
-  // its undamaged records. If its log cannot be opened, it becomes the leader again after the
-  // repair.
+  // Does the same for the partitions with flush.policy=fsync. Call this if the broker's disk may
+  // not show everything that it has synced, as after a power loss.
+  void HandlePowerLoss(BrokerId broker);
+  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync, even as
+  // the last member, because its journal has lost records. `what` describes the damage to an
+  // operator.
+  void HandleJournalDamage(BrokerId broker, const std::string& what);
+  // Removes the replicas that `broker` has reported as damaged from ISR and ELR. A damaged replica
+  // whose log can be opened still serves its undamaged records in two cases: it is the leader and
+  // no other replica can lead now, or no other replica is electable at all. If the log of the last
+  // replica cannot be opened, it becomes the leader again after the repair.
   void RemoveDamagedReplicas(BrokerId broker);
   // Elects other leaders for the partitions of `broker` if its disk hangs or stays full, or if no
-  // follower can reach it. A leadership moves only to a replica in a better condition. The broker
-  // stays in the ISR until it falls behind.
+  // follower can reach it. A leadership moves only to a replica in a better condition. If the
+  // broker would delay acknowledgements, it also leaves each ISR that has enough other members.
   void MoveLeadersIfImpaired(BrokerId broker);
   // Handles lost directories: replicas of `broker` outside the directories in `kept` are gone. Each
   // moves to a random directory in `kept`.
@@ -111,7 +122,7 @@ class LeadershipPlan {
   // Describes how well a broker would serve as the leader of a partition, from best to worst.
   enum class Condition {
     kHealthy,
-    // The disk is full or was recently full. The broker still serves consumers.
+    // The disk refuses records, or did so recently. The broker still serves consumers.
     kLowOnSpace,
     // The disk hangs, or no follower can reach the broker.
     kUnresponsive,
@@ -131,15 +142,27 @@ class LeadershipPlan {
   // nullopt until all of them are back, and while ISR or ELR has a member.
   std::optional<BrokerId> FurthestCandidate(const PartitionId& id,
                                             const Partition& partition) const;
+  // Returns true if the replicas in `stopped_uncleanly` are there under FLUSH_POLICY_FSYNC, and not
+  // because of a recovery of the quorum.
+  bool HasLostPower(const Partition& partition) const;
+  std::optional<PowerLossElection> PowerLossCandidate(const PartitionId& id,
+                                                      const Partition& partition) const;
   // Returns the replica that an unclean election would choose; nullopt if it is not allowed or no
   // replica is eligible.
   std::optional<BrokerId> UncleanCandidate(const PartitionId& id, const Partition& partition) const;
 
-  void SetUncleanLeader(const PartitionId& id, BrokerId leader, std::string why);
+  // `compared` are the replicas whose logs are known to end no later than the leader's.
+  void SetUncleanLeader(const PartitionId& id, BrokerId leader, std::string why,
+                        const std::vector<BrokerId>& compared);
+  void SetLeaderAfterPowerLoss(const PartitionId& id, const PowerLossElection& election);
+  void SetFurthestLeader(const PartitionId& id, BrokerId leader);
   // Elects a new leader for the partition. If there is no candidate, the partition has no leader
   // and gets `why_none` as its note.
   void Elect(const PartitionId& id, const std::string& why_none);
   void RemoveFromIsr(const PartitionId& id, BrokerId broker);
+  // Removes a follower from the ISR if that keeps its minimum size, and the leader is in a better
+  // condition than the follower.
+  void RemoveImpairedFollower(const PartitionId& id, BrokerId broker);
   // Removes a replica from ISR, ELR and the list of uncleanly stopped replicas. Elects a new leader
   // if this replica was the leader or the last member.
   void RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker, const std::string& note);
@@ -147,6 +170,7 @@ class LeadershipPlan {
   // could lead, adds it to `stopped_uncleanly`. It can then become the leader after its repair.
   void AwaitRepair(const PartitionId& id, BrokerId broker);
   void FenceReplica(const PartitionId& id, const Fenced& fenced);
+  // Moves a replica from the ISR or the ELR to `stopped_uncleanly`, if the partition may need it.
   void RemoveUncleanReplica(const PartitionId& id, BrokerId broker);
   void MoveLostReplica(const PartitionId& id, BrokerId broker, DirectoryId replacement);
 

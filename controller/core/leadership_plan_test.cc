@@ -597,7 +597,7 @@ TEST_F(LeadershipPlanTest, AFullDiskDoesNotMoveTheLeadershipOutOfTheIsr) {
   partition.elr = Ids({2});
   Add(partition);
   v1::BrokerHeartbeat heartbeat;
-  heartbeat.set_disk_full(true);
+  heartbeat.set_disk_refuses_records(true);
   for (const int seconds : {0, 10}) {
     reports_.Update(BrokerId(1), heartbeat, MonotonicTime() + Duration::Seconds(seconds));
   }
@@ -610,7 +610,7 @@ TEST_F(LeadershipPlanTest, AFullDiskIsBetterThanAHangingOne) {
   Add(PartitionOn({1, 2}));
   ReportHangingDisk(1, true);
   v1::BrokerHeartbeat heartbeat;
-  heartbeat.set_disk_full(true);
+  heartbeat.set_disk_refuses_records(true);
   reports_.Update(BrokerId(2), heartbeat, MonotonicTime());
   LeadershipPlan plan(image_, reports_);
   plan.MoveLeadersIfImpaired(BrokerId(1));

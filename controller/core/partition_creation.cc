@@ -79,11 +79,8 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
   const size_t added = static_cast<size_t>(request.partitions()) - present;
   if (added == 0) return change;
   Placement placement(image);
-  if (placement.broker_count() < replicas) {
-    return MakeError(v1::INVALID_REPLICATION_FACTOR,
-                     absl::StrCat("topic ", topic->name, " has ", replicas,
-                                  " replicas per partition, but only ", placement.broker_count(),
-                                  " brokers are active; start more brokers and retry"));
+  if (placement.broker_count() == 0) {
+    return MakeError(v1::INVALID_REPLICATION_FACTOR, "no broker is active; start one and retry");
   }
   if (request.validate_only()) return change;
   BatchBuilder builder(now.wall);

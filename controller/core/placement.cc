@@ -32,9 +32,9 @@ auto& Least(Candidates& candidates, KeyOf key_of) {
 Placement::Placement(const MetadataImage& image) {
   std::map<std::string, size_t> racks;
   for (const auto& [id, broker] : image.brokers()) {
-    if (!broker.IsEligible()) continue;
     Candidate candidate;
     candidate.broker = id;
+    candidate.is_down = !broker.IsEligible();
     if (!broker.rack.empty()) {
       candidate.rack = racks.try_emplace(broker.rack, racks.size()).first->second;
     }
@@ -44,19 +44,24 @@ Placement::Placement(const MetadataImage& image) {
   }
 }
 
+size_t Placement::broker_count() const {
+  return static_cast<size_t>(std::ranges::count(candidates_, false, &Candidate::is_down));
+}
+
 bool Placement::IsRackUsed(const Candidate& candidate) const {
   return std::find(used_racks_.begin(), used_racks_.end(), candidate.rack) != used_racks_.end();
 }
 
 Placement::Candidate& Placement::ChooseLeader(Random& random) {
   return Least(candidates_, [&random](const Candidate& c) {
-    return std::make_tuple(c.topic_leaders, c.topic_replicas, c.leaders, c.replicas, random.Next());
+    return std::make_tuple(c.is_down, c.topic_leaders, c.topic_replicas, c.leaders, c.replicas,
+                           random.Next());
   });
 }
 
 Placement::Candidate& Placement::ChooseFollower(Random& random) {
   return Least(candidates_, [this, &random](const Candidate& c) {
-    return std::make_tuple(IsRackUsed(c), c.topic_replicas, c.replicas, random.Next());
+    return std::make_tuple(c.is_down, IsRackUsed(c), c.topic_replicas, c.replicas, random.Next());
   });
 }
 
@@ -123,7 +128,9 @@ std::optional<std::vector<BrokerId>> Placement::Replace(const std::vector<Broker
                                                         const std::set<BrokerId>& gone,
                                                         size_t replicas, Random& random) {
   used_racks_.clear();
-  for (Candidate& candidate : candidates_) candidate.chosen = gone.contains(candidate.broker);
+  for (Candidate& candidate : candidates_) {
+    candidate.chosen = candidate.is_down || gone.contains(candidate.broker);
+  }
   size_t kept = 0;
   for (const BrokerId broker : present) {
     if (gone.contains(broker)) continue;

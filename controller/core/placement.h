@@ -14,7 +14,8 @@
 
 namespace conclave::controller {
 
-// Chooses brokers for new replicas, from the eligible brokers of an image.
+// Chooses brokers for new replicas, from the eligible brokers of an image. If there are too few of
+// them, a new partition also gets replicas on registered brokers that are down.
 //
 // Leaders and replicas are balanced first within the topic, then within the cluster; ties are
 // broken at random. Followers go to racks that the partition does not use yet, if possible. A
@@ -23,14 +24,16 @@ class Placement {
  public:
   explicit Placement(const MetadataImage& image);
 
-  size_t broker_count() const { return candidates_.size(); }
+  // The number of eligible brokers, and of all registered brokers.
+  size_t broker_count() const;
+  size_t registered_count() const { return candidates_.size(); }
 
   // Selects the topic whose balance counts for the following calls; nullptr means a new topic.
   void BeginTopic(const Topic* topic);
 
   // Returns the brokers of each new partition, the leader first. `replicas` must not exceed
-  // broker_count(). `topic` is the topic that gets the partitions, or nullptr for a new one. The
-  // result counts as load in later calls.
+  // registered_count(), and broker_count() must not be 0. `topic` is the topic that gets the
+  // partitions, or nullptr for a new one. The result counts as load in later calls.
   std::vector<std::vector<BrokerId>> Place(size_t partitions, size_t replicas, Random& random,
                                            const Topic* topic = nullptr);
 
@@ -46,6 +49,7 @@ class Placement {
 
   struct Candidate {
     BrokerId broker;
+    bool is_down = false;
     // A number for each rack; kNoRack for brokers without one.
     size_t rack = kNoRack;
     size_t leaders = 0;

@@ -1,6 +1,7 @@
 #include "controller/core/quorum_health.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -53,14 +54,57 @@ std::string AdviceFor(const v1::DescribeQuorumResponse& quorum, const v1::Quorum
          "replace-voter --help'";
 }
 
+// Returns why a voter counts as down; empty if it works. A voter that has only just stopped has not
+// been silent for long, but it does not answer a direct request.
+std::string WhyDown(const v1::QuorumMember& voter, Duration silence,
+                    const ControllerAnswers& answers) {
+  if (IsDown(voter, silence)) return Silence(voter);
+  const auto answer = answers.find(voter.endpoint());
+  if (answer == answers.end() || answer->second.ok()) return "";
+  return std::string(answer->second.status().message());
+}
+
+void AddDiskProblem(const v1::QuorumMember& voter, const ControllerAnswers& answers,
+                    std::vector<v1::HealthFinding>& findings) {
+  const auto answer = answers.find(voter.endpoint());
+  if (answer == answers.end() || !answer->second.ok()) return;
+  if (answer->second->disk_problem().empty()) return;
+  findings.push_back(
+      Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DISK, "has a problem with its disk",
+              answer->second->disk_problem(),
+              "Free some space on that disk, or repair it. Delete nothing in the data directory. A "
+              "controller ends when it cannot write its log"));
+}
+
+void AddOtherQuorums(const v1::DescribeQuorumResponse& quorum, const ControllerAnswers& answers,
+                     std::vector<v1::HealthFinding>& findings) {
+  // A controller may have answered at several addresses.
+  std::set<int32_t> seen;
+  for (const auto& [endpoint, answer] : answers) {
+    if (!answer.ok() || answer->quorum_id().empty()) continue;
+    if (answer->quorum_id() == quorum.quorum_id() || !seen.insert(answer->node_id()).second)
+      continue;
+    v1::QuorumMember other;
+    other.set_node_id(answer->node_id());
+    other.set_endpoint(endpoint);
+    findings.push_back(Finding(
+        other, v1::HEALTH_PROBLEM_OTHER_QUORUM, "belongs to another quorum of this cluster",
+        "it has run with its old directory since the quorum was recovered or formatted again. "
+        "Changes that it accepts do not reach the brokers of this quorum",
+        "Stop it. To use it again, give it an empty directory; see 'The quorum is lost' in "
+        "docs/operations.md"));
+  }
+}
+
 }  // namespace
 
 std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumResponse& quorum,
-                                                  Duration silence) {
+                                                  Duration silence,
+                                                  const ControllerAnswers& answers) {
   const auto& voters = quorum.voters();
-  const auto working =
-      std::count_if(voters.begin(), voters.end(),
-                    [silence](const v1::QuorumMember& voter) { return !IsDown(voter, silence); });
+  const auto working = std::ranges::count_if(voters, [&](const v1::QuorumMember& voter) {
+    return WhyDown(voter, silence, answers).empty();
+  });
   const char* const warning =
       working <= Majority(quorum)
           ? ". If one more controller fails, topics and brokers cannot be changed, and partitions "
@@ -68,9 +112,10 @@ std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumRespon
           : "";
   std::vector<v1::HealthFinding> findings;
   for (const v1::QuorumMember& voter : voters) {
-    if (IsDown(voter, silence)) {
-      findings.push_back(Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DOWN, "does not answer",
-                                 Silence(voter), AdviceFor(quorum, voter) + warning));
+    AddDiskProblem(voter, answers, findings);
+    if (const std::string why = WhyDown(voter, silence, answers); !why.empty()) {
+      findings.push_back(Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DOWN, "does not answer", why,
+                                 AdviceFor(quorum, voter) + warning));
     } else if (IsBehind(quorum, voter)) {
       findings.push_back(Finding(
           voter, v1::HEALTH_PROBLEM_CONTROLLER_BEHIND, "is behind",
@@ -80,6 +125,7 @@ std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumRespon
           "disk and its network"));
     }
   }
+  AddOtherQuorums(quorum, answers, findings);
   return findings;
 }
 

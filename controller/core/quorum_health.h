@@ -2,6 +2,8 @@
 #define CONCLAVE_CONTROLLER_CORE_QUORUM_HEALTH_H_
 
 #include <algorithm>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -20,10 +22,15 @@ inline Duration VoterSilence(Duration heartbeat_interval) {
 // A voter that lacks more committed entries than this counts as behind.
 inline constexpr uint64_t kVoterLag = 1000;
 
-// Finds voters that are down or behind. `quorum` is the answer of the active controller. `silence`
-// comes from VoterSilence().
+// The answer to DescribeController at each address that was asked, or the error of the call.
+using ControllerAnswers = std::map<std::string, absl::StatusOr<v1::DescribeControllerResponse>>;
+
+// Finds voters that are down, are behind or have a problem with their disk, and controllers of
+// other quorums. `quorum` is the answer of the active controller. `silence` comes from
+// VoterSilence().
 std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumResponse& quorum,
-                                                  Duration silence);
+                                                  Duration silence,
+                                                  const ControllerAnswers& answers = {});
 
 // Finds what would not work if the controller `node` was stopped. Returns nothing if a majority of
 // the voters works without it, and INVALID_REQUEST if the quorum has no such controller.

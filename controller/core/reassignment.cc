@@ -3,15 +3,6 @@
 #include <algorithm>
 
 namespace conclave::controller {
-namespace {
-
-// Returns true if the partition may still need the records of this replica.
-bool IsCounted(const Partition& partition, BrokerId broker) {
-  return partition.leader == broker || partition.InIsr(broker) || partition.InElr(broker) ||
-         partition.HasStoppedUncleanly(broker);
-}
-
-}  // namespace
 
 Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target) {
   Partition after = before;
@@ -27,7 +18,7 @@ Partition BeginReassignment(const Partition& before, const std::vector<Partition
   for (const PartitionReplica& replica : before.replicas) {
     if (after.HasReplica(replica.broker)) continue;
     const bool is_added = before.IsBeingAdded(replica.broker);
-    if (is_added && !IsCounted(before, replica.broker)) continue;
+    if (is_added && !before.IsElectable(replica.broker)) continue;
     after.replicas.push_back(replica);
     after.removing.push_back(replica.broker);
     if (is_added) after.adding.push_back(replica.broker);
@@ -35,6 +26,7 @@ Partition BeginReassignment(const Partition& before, const std::vector<Partition
   after.isr = after.InAssignmentOrder(before.isr);
   after.elr = after.InAssignmentOrder(before.elr);
   after.stopped_uncleanly = after.InAssignmentOrder(before.stopped_uncleanly);
+  after.not_compared = after.InAssignmentOrder(before.not_compared);
   // Raises the leader epoch. A new broker may have had a replica of this partition before and
   // deleted it. Its acknowledgements must not belong to an epoch in which its old log may have been
   // counted.
@@ -70,6 +62,7 @@ void MaybeFinishReassignment(const Partition& before,
   // All replicas are in sync, so each of them has every committed record.
   after.elr.clear();
   after.stopped_uncleanly.clear();
+  after.not_compared.clear();
 }
 
 }  // namespace conclave::controller

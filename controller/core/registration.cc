@@ -99,6 +99,13 @@ absl::Status CheckReplaceable(const Broker& old, const Broker& broker, const Ses
   return absl::OkStatus();
 }
 
+// After a power loss, the broker cannot notice that its disk has lost the last write. Nor can it
+// notice that somebody has replaced its data directory by an older copy.
+bool MayHaveLostSyncedRecords(const v1::RegisterBrokerRequest& request, const Broker& old) {
+  return request.lost_power() ||
+         (request.previous_epoch() != 0 && BrokerEpoch(request.previous_epoch()) != old.epoch);
+}
+
 }  // namespace
 
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
@@ -123,6 +130,11 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
     if (!old->fenced) plan.Fence({{old->id, "it was restarted"}});
     if (BrokerEpoch(request.clean_stop_epoch()) != old->epoch) plan.HandleUncleanStop(old->id);
     plan.HandleLostDirectories(old->id, broker->directories, random);
+    if (!request.journal_damage().empty()) {
+      plan.HandleJournalDamage(old->id, ShortenedReport(request.journal_damage()));
+    } else if (MayHaveLostSyncedRecords(request, *old)) {
+      plan.HandlePowerLoss(old->id);
+    }
     plan.AddRecords(builder);
   }
   // The registration is the last record, because the broker epoch is the index of the last batch.

@@ -26,7 +26,7 @@ namespace conclave::controller {
 //
 // The last stop was clean if `clean_stop_epoch` equals the broker's previous epoch. After an
 // unclean stop, replicas under FLUSH_POLICY_REPLICATED may lack acknowledged records, so they are
-// removed from ISR and ELR.
+// removed from ISR and ELR. Under FLUSH_POLICY_FSYNC, the same happens after a power loss.
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
     const MetadataImage& image, const Sessions& sessions, const ReplicaReports& reports,
     const v1::RegisterBrokerRequest& request, Random& random, Now now);

@@ -12,14 +12,6 @@ namespace {
 // The maximum length in bytes of a broker's description of damage.
 constexpr size_t kMaxWhat = 500;
 
-// Shortens a text to kMaxWhat bytes and to valid UTF-8. Protobuf would write invalid UTF-8 but fail
-// to parse it again.
-std::string Shortened(std::string what) {
-  if (what.size() > kMaxWhat) what.resize(kMaxWhat);
-  while (!IsValidUtf8(what)) what.pop_back();
-  return what;
-}
-
 // Returns nullopt if the topic id is invalid.
 template <class Report>
 std::optional<PartitionId> IdOf(const Report& report) {
@@ -30,25 +22,54 @@ std::optional<PartitionId> IdOf(const Report& report) {
 
 }  // namespace
 
+// Protobuf would write invalid UTF-8 but fail to parse it again.
+std::string ShortenedReport(std::string what) {
+  if (what.size() > kMaxWhat) what.resize(kMaxWhat);
+  while (!IsValidUtf8(what)) what.pop_back();
+  return what;
+}
+
+bool ReplicaReports::BrokerReports::IsEmpty() const {
+  return damages.empty() && ends.empty() && !disk_hangs && !full_disk.WasRecentlyFull() &&
+         unreachable.empty() && set_aside.empty();
+}
+
+const ReplicaReports::BrokerReports& ReplicaReports::Of(BrokerId broker) const {
+  static const BrokerReports kNone;
+  const auto found = brokers_.find(broker);
+  return found == brokers_.end() ? kNone : found->second;
+}
+
 bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
                             MonotonicTime now) {
+  const BrokerReports& before = Of(broker);
   BrokerReports reported;
+  reported.reported_at = now;
   for (const v1::DamagedReplica& damaged : heartbeat.damaged()) {
     if (const auto id = IdOf(damaged)) {
-      reported.damages[*id] = {Shortened(damaged.what()), damaged.open()};
+      reported.damages[*id] = {ShortenedReport(damaged.what()), damaged.open()};
     }
   }
   for (const v1::ReplicaEnd& end : heartbeat.replica_ends()) {
-    if (const auto id = IdOf(end)) {
-      reported.ends[*id] = {LeaderEpoch(end.last_epoch()), Offset(end.log_end_offset())};
+    const auto id = IdOf(end);
+    if (!id) continue;
+    reported.ends[*id] = {LeaderEpoch(end.last_epoch()), Offset(end.log_end_offset())};
+    const auto since = before.ends_since.find(*id);
+    reported.ends_since[*id] = since == before.ends_since.end() ? now : since->second;
+  }
+  for (const v1::SetAsideRecords& records : heartbeat.set_aside()) {
+    if (const auto id = IdOf(records)) {
+      reported.set_aside.push_back({*id, Offset(records.first_offset()),
+                                    Offset(records.end_offset()),
+                                    ShortenedReport(records.directory())});
     }
   }
   reported.disk_hangs = heartbeat.disk_hangs();
-  reported.full_disk = FullDiskOf(broker);
-  reported.full_disk.Update(heartbeat.disk_full(), now);
+  reported.disk_hangs_now = heartbeat.disk_hangs_now();
+  reported.full_disk = before.full_disk;
+  reported.full_disk.Update(heartbeat.disk_refuses_records(), now);
   for (const int32_t id : heartbeat.unreachable_brokers()) reported.unreachable.emplace(id);
-  if (reported.damages.empty() && reported.ends.empty() && !reported.disk_hangs &&
-      !reported.full_disk.WasRecentlyFull() && reported.unreachable.empty()) {
+  if (reported.IsEmpty()) {
     return brokers_.erase(broker) > 0 ||
            std::any_of(brokers_.begin(), brokers_.end(), [broker](const auto& other) {
              return other.second.unreachable.contains(broker);
@@ -59,34 +80,27 @@ bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbea
 }
 
 const ReplicaReports::Damages& ReplicaReports::DamagedOn(BrokerId broker) const {
-  static const Damages kNone;
-  const auto found = brokers_.find(broker);
-  return found == brokers_.end() ? kNone : found->second.damages;
+  return Of(broker).damages;
 }
 
 const ReplicaReports::Ends& ReplicaReports::EndsOn(BrokerId broker) const {
-  static const Ends kNone;
-  const auto found = brokers_.find(broker);
-  return found == brokers_.end() ? kNone : found->second.ends;
+  return Of(broker).ends;
 }
 
 bool ReplicaReports::IsDamaged(BrokerId broker, const PartitionId& id) const {
   return DamagedOn(broker).contains(id);
 }
 
-bool ReplicaReports::HasHangingDisk(BrokerId broker) const {
-  const auto found = brokers_.find(broker);
-  return found != brokers_.end() && found->second.disk_hangs;
-}
+bool ReplicaReports::HasHangingDisk(BrokerId broker) const { return Of(broker).disk_hangs; }
 
-FullDiskTimer ReplicaReports::FullDiskOf(BrokerId broker) const {
-  const auto found = brokers_.find(broker);
-  return found == brokers_.end() ? FullDiskTimer() : found->second.full_disk;
+FullDiskTimer ReplicaReports::FullDiskOf(BrokerId broker) const { return Of(broker).full_disk; }
+
+bool ReplicaReports::CannotWrite(BrokerId broker) const {
+  return Of(broker).disk_hangs_now || Of(broker).full_disk.StaysFull();
 }
 
 bool ReplicaReports::CannotReach(BrokerId follower, BrokerId leader) const {
-  const auto found = brokers_.find(follower);
-  return found != brokers_.end() && found->second.unreachable.contains(leader);
+  return Of(follower).unreachable.contains(leader);
 }
 
 std::optional<ReplicaEnd> ReplicaReports::EndOf(BrokerId broker, const PartitionId& id) const {
@@ -94,6 +108,17 @@ std::optional<ReplicaEnd> ReplicaReports::EndOf(BrokerId broker, const Partition
   const auto end = ends.find(id);
   if (end == ends.end()) return std::nullopt;
   return end->second;
+}
+
+bool ReplicaReports::HasWaited(BrokerId broker, const PartitionId& id) const {
+  const BrokerReports& reports = Of(broker);
+  const auto since = reports.ends_since.find(id);
+  return since != reports.ends_since.end() &&
+         reports.reported_at - since->second >= power_loss_wait_;
+}
+
+const std::vector<ReplicaReports::SetAside>& ReplicaReports::SetAsideOn(BrokerId broker) const {
+  return Of(broker).set_aside;
 }
 
 }  // namespace conclave::controller

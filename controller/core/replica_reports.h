@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
@@ -24,6 +25,10 @@ struct ReplicaEnd {
   friend constexpr auto operator<=>(const ReplicaEnd&, const ReplicaEnd&) = default;
 };
 
+// Shortens a text from a broker, so that it can be stored in the note of many partitions. The
+// result is valid UTF-8.
+std::string ShortenedReport(std::string what);
+
 // The reports of live brokers about their replicas and disks. Only the active controller has this
 // state. It is not written to the log, because every heartbeat repeats it.
 class ReplicaReports {
@@ -36,6 +41,17 @@ class ReplicaReports {
   };
   using Damages = std::map<PartitionId, Damage>;
   using Ends = std::map<PartitionId, ReplicaEnd>;
+  // See SetAsideRecords in controller.proto.
+  struct SetAside {
+    PartitionId partition;
+    Offset first;
+    Offset end;
+    std::string directory;
+  };
+
+  // See ControllerConfig::power_loss_election_wait.
+  explicit ReplicaReports(Duration power_loss_wait) : power_loss_wait_(power_loss_wait) {}
+  ReplicaReports() = default;
 
   // Replaces the broker's earlier reports with those in the heartbeat. Returns true if there are
   // any now or were any before, or if another broker cannot reach this one. The caller then has to
@@ -51,19 +67,37 @@ class ReplicaReports {
   // Returns true if the broker's disk hangs or has recently hung.
   bool HasHangingDisk(BrokerId broker) const;
   FullDiskTimer FullDiskOf(BrokerId broker) const;
+  // Returns true if the broker's disk hangs now, or has refused records for several seconds.
+  bool CannotWrite(BrokerId broker) const;
   // Returns true if `follower` reports that it cannot reach `leader`.
   bool CannotReach(BrokerId follower, BrokerId leader) const;
   // Returns nullopt if the broker has not reported the end of this replica.
   std::optional<ReplicaEnd> EndOf(BrokerId broker, const PartitionId& id) const;
+  // Returns true if the broker has been reporting the end of this replica for power_loss_wait().
+  bool HasWaited(BrokerId broker, const PartitionId& id) const;
+  Duration power_loss_wait() const { return power_loss_wait_; }
+  const std::vector<SetAside>& SetAsideOn(BrokerId broker) const;
 
  private:
   struct BrokerReports {
     Damages damages;
     Ends ends;
+    // When the broker first reported each of `ends`, and when it sent the last heartbeat.
+    std::map<PartitionId, MonotonicTime> ends_since;
+    MonotonicTime reported_at;
     bool disk_hangs = false;
+    bool disk_hangs_now = false;
     FullDiskTimer full_disk;
     std::set<BrokerId> unreachable;
+    std::vector<SetAside> set_aside;
+
+    bool IsEmpty() const;
   };
+
+  // Returns empty reports if the broker has reported nothing.
+  const BrokerReports& Of(BrokerId broker) const;
+
+  Duration power_loss_wait_ = Duration::Seconds(30);
   // The reports of each broker. Brokers that have reported nothing have no entry.
   std::map<BrokerId, BrokerReports> brokers_;
 };

@@ -176,19 +176,20 @@ class TopicCreation {
   absl::StatusOr<Assignments> Place(const v1::NewTopic& topic) {
     const int32_t partitions = topic.has_partitions() ? topic.partitions() : kDefaultPartitions;
     if (auto status = CheckPartitionCount(partitions); !status.ok()) return status;
-    const size_t live = placement_.broker_count();
+    // Brokers that are down count, too. Otherwise the topic would have too few replicas for good.
+    const size_t registered = placement_.registered_count();
     const int64_t replicas =
         topic.has_replication_factor()
             ? topic.replication_factor()
-            : static_cast<int64_t>(std::min<size_t>(kDefaultReplicationFactor, live));
-    if (live == 0) {
+            : static_cast<int64_t>(std::min<size_t>(kDefaultReplicationFactor, registered));
+    if (placement_.broker_count() == 0) {
       return MakeError(v1::INVALID_REPLICATION_FACTOR, "no broker is active; start one and retry");
     }
-    if (replicas < 1 || static_cast<size_t>(replicas) > live) {
+    if (replicas < 1 || static_cast<size_t>(replicas) > registered) {
       return MakeError(
           v1::INVALID_REPLICATION_FACTOR,
-          absl::StrCat("replication factor ", replicas, " must be between 1 and ", live,
-                       ", the number of active brokers. Request fewer replicas or start more "
+          absl::StrCat("replication factor ", replicas, " must be between 1 and ", registered,
+                       ", the number of registered brokers. Request fewer replicas or start more "
                        "brokers"));
     }
     return placement_.Place(static_cast<size_t>(partitions), static_cast<size_t>(replicas),

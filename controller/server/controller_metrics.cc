@@ -44,9 +44,13 @@ constexpr Metric kSnapshotFailures{
     "conclave_metadata_snapshot_failures_total", MetricType::kCounter,
     "The number of snapshots that the controller could not write. Its log names the cause."};
 
+constexpr Metric kFull{"conclave_controller_disk_full", MetricType::kGauge,
+                       "1 if the controller's disk has less than 64 MiB free."};
+
 constexpr const Metric* kAll[] = {&kActive,    &kBrokers,      &kTopics,        &kPartitions,
                                   &kOffline,   &kUnderMinimum, &kAtMinimum,     &kUnderReplicated,
-                                  &kElections, &kLogEntries,   &kSnapshotIndex, &kSnapshotFailures};
+                                  &kElections, &kLogEntries,   &kSnapshotIndex, &kSnapshotFailures,
+                                  &kFull};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -115,6 +119,8 @@ void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_
   samples.Add(kSnapshotIndex, static_cast<double>(snapshot_index.value()));
   samples.Add(kSnapshotFailures, static_cast<double>(snapshot_failures));
 }
+
+void AddFullDisk(bool is_full, MetricSamples& samples) { samples.Add(kFull, is_full ? 1 : 0); }
 
 std::span<const Metric* const> ControllerMetrics() { return kAll; }
 

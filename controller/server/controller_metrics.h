@@ -35,6 +35,9 @@ void AddControllerMetrics(const MetadataImage& image, bool is_active,
 void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,
                    MetricSamples& samples);
 
+// Adds the result of DiskMonitor::IsFull().
+void AddFullDisk(bool is_full, MetricSamples& samples);
+
 // The definitions of these metrics, for docs/metrics.md.
 std::span<const Metric* const> ControllerMetrics();
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
+#include "common/metrics/node_metrics.h"
 #include "controller/server/metadata_log.h"
 #include "controller/server/quorum_requests.h"
 
@@ -48,11 +49,13 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       environment_(std::move(environment)),
       executor_(environment_.executor),
       snapshots_(environment_.fs, config.data_dir),
+      disk_(environment_.fs, config.data_dir, executor_, environment_.snapshot_executor),
       raft_transport_(environment_.transport, executor_,
                       environment_.random.Fork("raft transport")),
       core_({.broker_session_timeout = config.broker_session_timeout,
              .broker_session_grace = config.broker_session_grace,
-             .leader_balance_interval = config.leader_balance_interval},
+             .leader_balance_interval = config.leader_balance_interval,
+             .power_loss_election_wait = config.power_loss_election_wait},
             environment_.random.Fork("controller")),
       watches_(identity.cluster_id,
                {.image = [this]() -> const MetadataImage& { return core_.committed(); },
@@ -315,6 +318,8 @@ void ControllerNode::AddMetrics(MetricSamples& samples) const {
   const raft::RaftLog& log = raft_->core().log();
   AddLogMetrics(log.last_index() + 1 - log.first_index(), raft_->core().snapshot_index(),
                 raft_->snapshot_failures(), samples);
+  if (disk_.free_bytes()) AddFreeDiskSpace(*disk_.free_bytes(), samples);
+  AddFullDisk(disk_.IsFull(), samples);
 }
 
 controller::Now ControllerNode::Now() const {
@@ -335,6 +340,7 @@ void ControllerNode::ArmCoreTimer() {
 
 void ControllerNode::OnWatchTimer() {
   if (failed_) return;
+  disk_.Refresh();
   const MonotonicTime now = Now().time;
   if (leaderless_since_ && now - *leaderless_since_ >= config_.election_timeout_max) {
     // This timer fires once a second, so the warning comes once a minute.

@@ -24,6 +24,7 @@
 #include "controller/core/controller_core.h"
 #include "controller/server/broker_sessions.h"
 #include "controller/server/controller_metrics.h"
+#include "controller/server/disk_monitor.h"
 #include "controller/server/metadata_watches.h"
 #include "controller/server/pending_replies.h"
 #include "raft/node/raft_node.h"
@@ -101,11 +102,18 @@ class ControllerNode : private raft::RaftListener {
   void AddControllerMethods(MethodTable& table);
   void AddQuorumMethods(MethodTable& table);
   void AddHealthMethods(MethodTable& table);
+  void GetHealth(Responder<v1::GetHealthResponse> respond);
+  v1::DescribeControllerResponse DescribeController() const;
   void CheckStop(const v1::CheckStopRequest& request, Responder<v1::CheckStopResponse> respond);
   v1::DescribeQuorumResponse DescribeQuorum() const;
   // Checks the cluster id in a request. Returns INCONSISTENT_CLUSTER_ID if the caller expects
   // another cluster at this address. Requests without a cluster id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
+  // Also refuses a request from a broker that knows that this quorum was replaced. Operators can
+  // still examine a quorum through brokers that refuse it for another reason.
+  absl::Status CheckQuorum(const std::string& cluster_id, const RequestContext& context) const;
+  // Also refuses a request from a broker with any other history of the metadata.
+  absl::Status CheckCaller(const std::string& cluster_id, const RequestContext& context) const;
 
   // Appends the batches of a change and answers the request once they are committed. If `change` is
   // an error or has no batches, the answer waits until all earlier entries are committed and a
@@ -158,6 +166,7 @@ class ControllerNode : private raft::RaftListener {
   Environment environment_;
   Executor& executor_;
   SnapshotDirectory snapshots_;
+  DiskMonitor disk_;
   raft::RaftTransport raft_transport_;
   std::unique_ptr<raft::RaftNode> raft_;
   ControllerCore core_;

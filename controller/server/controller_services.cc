@@ -7,16 +7,28 @@
 #include "common/error/error.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/controller_methods.h"
+#include "common/text/utf8.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/describe.h"
 #include "controller/core/health.h"
+#include "controller/core/history_check.h"
 #include "controller/core/quorum_health.h"
 #include "controller/core/stop_check.h"
-#include "controller/server/broker_survey.h"
 #include "controller/server/controller_node.h"
 #include "controller/server/quorum_requests.h"
+#include "controller/server/survey.h"
 
 namespace conclave::controller {
+namespace {
+
+// Returns an empty history, which every controller continues, if no broker has sent the request.
+v1::BrokerHistory HistoryOf(const RequestContext& context) {
+  v1::BrokerHistory history;
+  if (!history.ParseFromString(context.broker_history)) history.Clear();
+  return history;
+}
+
+}  // namespace
 
 template <class Response>
 void ControllerNode::Answer(absl::StatusOr<Change<Response>> change, Responder<Response> respond) {
@@ -57,18 +69,30 @@ absl::Status ControllerNode::CheckCluster(const std::string& bytes) const {
   return bytes.empty() ? absl::OkStatus() : CheckClusterId(identity_.cluster_id, bytes);
 }
 
+absl::Status ControllerNode::CheckQuorum(const std::string& cluster_id,
+                                         const RequestContext& context) const {
+  if (absl::Status ours = CheckCluster(cluster_id); !ours.ok()) return ours;
+  return CheckNotReplaced(core_.committed(), HistoryOf(context));
+}
+
+absl::Status ControllerNode::CheckCaller(const std::string& cluster_id,
+                                         const RequestContext& context) const {
+  if (absl::Status ours = CheckQuorum(cluster_id, context); !ours.ok()) return ours;
+  if (!core_.active()) return NotController();
+  return CheckSameHistory(core_.committed(), HistoryOf(context));
+}
+
 template <class Request, class Response>
 void ControllerNode::AddChangeMethod(
     MethodTable& table, const Method<Request, Response>& method,
     std::function<absl::StatusOr<Change<Response>>(const Request&, controller::Now)> handle) {
   table.Unary<Request, Response>(
       method, executor_,
-      [this, handle = std::move(handle)](Request request, RequestContext,
+      [this, handle = std::move(handle)](Request request, RequestContext context,
                                          Responder<Response> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
-        if (!core_.active()) return respond(NotController());
         if (pending_.size() >= kMaxPendingRequests) {
           return respond(MakeError(
               v1::OVERLOADED,
@@ -84,8 +108,9 @@ void ControllerNode::AddReadMethod(MethodTable& table, const Method<Request, Res
                                    std::function<Response(const Request&)> read) {
   table.Unary<Request, Response>(
       method, executor_,
-      [this, read = std::move(read)](Request request, RequestContext, Responder<Response> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
+      [this, read = std::move(read)](Request request, RequestContext context,
+                                     Responder<Response> respond) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
         ReleaseOnceConfirmed([read, request = std::move(request),
@@ -142,7 +167,7 @@ void ControllerNode::AddAdminMethods(MethodTable& table) {
       });
   AddReadMethod<v1::DescribeTopicsRequest, v1::DescribeTopicsResponse>(
       table, admin_methods::kDescribeTopics, [this](const v1::DescribeTopicsRequest& request) {
-        return DescribeTopics(core_.committed(), request);
+        return DescribeTopics(core_.committed(), request, core_.reports());
       });
   AddReadMethod<v1::DescribeClusterRequest, v1::DescribeClusterResponse>(
       table, admin_methods::kDescribeCluster,
@@ -154,10 +179,9 @@ void ControllerNode::AddQuorumStep(MethodTable& table, const Method<Request, Res
                                    QuorumStep<Request, Response> step) {
   table.Unary<Request, Response>(
       method, executor_,
-      [this, step](Request request, RequestContext, Responder<Response> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+      [this, step](Request request, RequestContext context, Responder<Response> respond) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok())
           return respond(ours);
-        if (!core_.active()) return respond(NotController());
         const auto take_step = [this, step, request, respond,
                                 arrival = Now().time](absl::Status current) mutable {
           if (!current.ok()) return respond(current);
@@ -174,9 +198,9 @@ void ControllerNode::AddQuorumMethods(MethodTable& table) {
   AddQuorumStep(table, admin_methods::kTransferLeader, &TransferLeader);
   table.Unary<v1::DescribeQuorumRequest, v1::DescribeQuorumResponse>(
       admin_methods::kDescribeQuorum, executor_,
-      [this](v1::DescribeQuorumRequest request, RequestContext,
+      [this](v1::DescribeQuorumRequest request, RequestContext context,
              Responder<v1::DescribeQuorumResponse> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
+        if (absl::Status ours = CheckQuorum(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
         const auto leader = raft_->core().leader();
@@ -190,28 +214,30 @@ void ControllerNode::AddQuorumMethods(MethodTable& table) {
 void ControllerNode::AddHealthMethods(MethodTable& table) {
   table.Unary<v1::GetHealthRequest, v1::GetHealthResponse>(
       admin_methods::kGetHealth, executor_,
-      [this](v1::GetHealthRequest request, RequestContext,
+      [this](v1::GetHealthRequest request, RequestContext context,
              Responder<v1::GetHealthResponse> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
+        if (absl::Status ours = CheckQuorum(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
         ReleaseOnceConfirmed([this, respond = std::move(respond)](absl::Status current) mutable {
           if (!current.ok()) return respond(current);
-          AskBrokers(
-              core_.committed(), environment_.transport, executor_,
-              [this, respond = std::move(respond)](const BrokerAnswers& answers) mutable {
-                if (!core_.active()) return respond(NotController());
-                respond(AssessHealth({core_.committed(), core_.reports(), core_.FencedReasons(),
-                                      DescribeQuorum(), VoterSilence(config_.heartbeat_interval),
-                                      answers, core_.other_histories()}));
-              });
+          GetHealth(std::move(respond));
         });
+      });
+  table.Unary<v1::DescribeControllerRequest, v1::DescribeControllerResponse>(
+      controller_methods::kDescribeController, executor_,
+      [this](v1::DescribeControllerRequest request, RequestContext,
+             Responder<v1::DescribeControllerResponse> respond) {
+        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
+          return respond(ours);
+        }
+        respond(DescribeController());
       });
   table.Unary<v1::CheckStopRequest, v1::CheckStopResponse>(
       admin_methods::kCheckStop, executor_,
-      [this](v1::CheckStopRequest request, RequestContext,
+      [this](v1::CheckStopRequest request, RequestContext context,
              Responder<v1::CheckStopResponse> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
         // A node that has just died must be noticed first.
@@ -224,6 +250,30 @@ void ControllerNode::AddHealthMethods(MethodTable& table) {
               });
             });
       });
+}
+
+void ControllerNode::GetHealth(Responder<v1::GetHealthResponse> respond) {
+  AskBrokers(
+      core_.committed(), environment_.transport, executor_,
+      [this, respond](const BrokerAnswers& brokers) {
+        AskControllers(
+            DescribeQuorum(), brokers, environment_.transport, executor_,
+            [this, respond = respond, brokers](const ControllerAnswers& controllers) mutable {
+              if (!core_.active()) return respond(NotController());
+              respond(AssessHealth({core_.committed(), core_.reports(), core_.FencedReasons(),
+                                    DescribeQuorum(), VoterSilence(config_.heartbeat_interval),
+                                    brokers, core_.other_histories(), controllers}));
+            });
+      });
+}
+
+v1::DescribeControllerResponse ControllerNode::DescribeController() const {
+  v1::DescribeControllerResponse response;
+  response.set_node_id(config_.node_id.value());
+  const QuorumId quorum = core_.committed().history().quorum;
+  if (!quorum.IsNone()) response.set_quorum_id(quorum.ToBytes());
+  response.set_disk_problem(ToValidUtf8(disk_.Problem(raft_->last_snapshot_result())));
+  return response;
 }
 
 void ControllerNode::CheckStop(const v1::CheckStopRequest& request,

@@ -85,7 +85,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   (*server)->SetServing(true);
   const Monitoring monitoring(
       {{executor, [&node](MetricSamples& samples) { (*node)->AddMetrics(samples); }},
-       {storage_executor, [](MetricSamples&) {}}},
+       {storage_executor,
+        [data_dir = config->data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); }}},
       [&methods, log, listener = (*server)->endpoint()](MetricSamples& samples) {
         AddProcessMetrics(samples);
         AddNodeMetrics(listener, samples);

@@ -110,6 +110,7 @@ class RaftNode {
 
   // The number of snapshots that this node could not write.
   uint64_t snapshot_failures() const { return snapshot_writer_.failures(); }
+  const absl::Status& last_snapshot_result() const { return snapshot_writer_.last_result(); }
   const RaftCore& core() const { return *core_; }
 
   // Returns the host:port of a replica, or "" if it is unknown.

@@ -32,6 +32,7 @@ void SnapshotWriter::Write(LogPrefix prefix, Serialize serialize,
     const Snapshot snapshot{prefix, std::make_shared<const std::string>(serialize())};
     executor_.Post([this, snapshot, saved, status = directory_.Save(ToFile(snapshot))] {
       not_before_ = executor_.clock().Now();
+      last_result_ = status;
       if (status.ok()) return saved(snapshot);
       ++failures_;
       due_at_ = not_before_ = not_before_ + kPauseAfterFailure;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 
+#include "absl/status/status.h"
 #include "common/executor/executor.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "raft/core/snapshot.h"
@@ -42,6 +43,8 @@ class SnapshotWriter {
   void Write(LogPrefix prefix, Serialize serialize, std::function<void(Snapshot)> saved);
 
   uint64_t failures() const { return failures_; }
+  // The result of the last write; OK if there was none.
+  const absl::Status& last_result() const { return last_result_; }
 
  private:
   const Limits limits_;
@@ -53,6 +56,7 @@ class SnapshotWriter {
   // Never() during a write.
   MonotonicTime not_before_;
   uint64_t failures_ = 0;
+  absl::Status last_result_;
 };
 
 }  // namespace conclave::raft

@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/cluster.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -50,6 +51,7 @@ bool Cluster::RunUntil(Duration limit, const std::function<bool()>& done) {
     plane_.CheckAll();
     const std::string broken = invariants_.Check();
     if (!broken.empty()) Break(broken);
+    if (const std::string stale = stale_leaders_.Check(); !stale.empty()) Break(stale);
   }
   return false;
 }
@@ -243,6 +245,12 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
   return "";
 }
 
+bool Cluster::IsEverythingWhole() {
+  return plane_.WhyNotWhole().empty() &&
+         std::ranges::all_of(ActiveImage()->topics(),
+                             [this](const auto& topic) { return IsWhole(topic.second->name); });
+}
+
 std::string Cluster::DescribeReplicas(const std::string& topic, int partition) {
   std::string text = topic + "-" + std::to_string(partition);
   const Partition* state = StateOf(topic, partition);
@@ -300,6 +308,25 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   rotten_.push_back({node, id});
   ReadRotten();
   return true;
+}
+
+void Cluster::CutPowerAndDamageJournal(int broker, JournalDamage damage) {
+  for (const PartitionId& id : plane_.ImageOf(broker).PartitionsOn(BrokerId(broker))) {
+    invariants_.ExpectLostCopy(id);
+  }
+  for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) plane_.Crash(node);
+  plane_.WriteTrace("the journal of " + ControlPlane::NameOf(broker) + " is damaged in way " +
+                    std::to_string(static_cast<int>(damage)));
+  DamageJournal(plane_.DiskOf(broker), damage);
+}
+
+void Cluster::CutOff(int broker, int first, int end) {
+  plane_.WriteTrace("cut " + ControlPlane::NameOf(broker) + " from the nodes " +
+                    std::to_string(first) + " to " + std::to_string(end - 1));
+  for (int other = first; other < end; ++other) {
+    if (other == broker) continue;
+    plane_.wire().CutBothWays(ControlPlane::NameOf(broker), ControlPlane::NameOf(other));
+  }
 }
 
 void Cluster::ReadRotten() {
@@ -367,6 +394,16 @@ std::optional<Offset> Cluster::EndOf(const std::string& topic, int partition) {
   const int leader = LeaderOf(topic, partition);
   if (leader < 0) return std::nullopt;
   return plane_.BrokerAt(leader).replicas().Find(IdOf(topic, partition))->high_watermark();
+}
+
+Offset Cluster::CommittedEndOf(const std::string& topic, int partition) {
+  Offset end;
+  for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
+    if (!plane_.IsUp(node)) continue;
+    const broker::Replica* replica = plane_.BrokerAt(node).replicas().Find(IdOf(topic, partition));
+    if (replica != nullptr) end = std::max(end, replica->high_watermark());
+  }
+  return end;
 }
 
 std::vector<std::optional<std::string>> Cluster::ReadAll(const std::string& topic, int partition) {

@@ -18,6 +18,8 @@
 #include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/produce.pb.h"
 #include "tests/simulation/cluster/data_invariants.h"
+#include "tests/simulation/cluster/journal_damage.h"
+#include "tests/simulation/cluster/stale_leaders.h"
 #include "tests/simulation/controllers/control_plane.h"
 
 namespace conclave::cluster_sim {
@@ -78,11 +80,17 @@ class Cluster {
   // The disk then returns another byte, or fails to read it. Returns false if there is no such
   // segment.
   bool RotAtLeader(const std::string& topic, int partition);
+  // All brokers lose power, and the journal of `broker` is damaged. The caller starts them again.
+  void CutPowerAndDamageJournal(int broker, JournalDamage damage);
+  // Cuts the connections between `broker` and the nodes [first, end), in both directions.
+  void CutOff(int broker, int first, int end);
   // Reads all damaged records that were not replaced yet.
   void ReadRotten();
   // Returns true if every broker is up and in the ISR of every partition of the topic, and nothing
   // is damaged.
   bool IsWhole(const std::string& topic) { return WhyNotWhole(topic).empty(); }
+  // The same for all topics.
+  bool IsEverythingWhole();
   // Returns "" or the first reason why the topic is not whole.
   std::string WhyNotWhole(const std::string& topic);
   // Describes the replicas of a partition for the trace.
@@ -104,6 +112,8 @@ class Cluster {
   void Acknowledged(const std::string& topic, int partition, Offset offset);
   // Returns the leader's high watermark, or nullopt if there is no leader.
   std::optional<Offset> EndOf(const std::string& topic, int partition);
+  // Returns the greatest high watermark of all running replicas. Needs no active controller.
+  Offset CommittedEndOf(const std::string& topic, int partition);
   // Returns all values below the leader's high watermark. The index is the offset. Records that
   // retention has deleted are nullopt.
   std::vector<std::optional<std::string>> ReadAll(const std::string& topic, int partition);
@@ -133,6 +143,7 @@ class Cluster {
   std::map<std::string, TopicId> acknowledged_in_;
   control_sim::ControlPlane plane_;
   DataInvariants invariants_;
+  StaleLeaders stale_leaders_{plane_};
   SimClock clock_;
   SimExecutor executor_;
   std::unique_ptr<Transport> transport_;

@@ -28,6 +28,8 @@ class ConsumerWorkload {
 
   // Returns true if the consumer has read every partition up to the leader's high watermark.
   bool IsAtEnd();
+  // Returns the offset of the next record of a partition.
+  Offset PositionOf(int partition) const { return Offset(next_[static_cast<size_t>(partition)]); }
   uint64_t polled() const { return polled_; }
 
  private:

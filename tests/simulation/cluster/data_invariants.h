@@ -48,6 +48,9 @@ class DataInvariants {
     damaged_.emplace(node, id);
     once_damaged_.insert(id);
   }
+  // Call this if a disk loses records that it had synced. A record that was just acknowledged may
+  // have one copy less.
+  void ExpectLostCopy(const PartitionId& id) { once_damaged_.insert(id); }
   // Call this if more nodes have failed than the partition's flush policy survives. Committed
   // records may then be lost, and others may be committed in their place.
   void ExcuseLoss(const PartitionId& id) { history_.erase(id); }

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <limits>
+#include <string>
 #include <vector>
 
 #include "tests/simulation/cluster/scenario.h"
@@ -43,6 +44,30 @@ class ImpairedLeaderScenario : public Scenario {
     return true;
   }
 
+  // Keeps the disk of the leader `impaired` busy until another replica leads. That one must then
+  // acknowledge records within 2 s, and go on doing so.
+  void ExpectQuickAcknowledgementsWithout(int impaired) {
+    for (int i = 0; i < 30 && cluster_.StateOf("t", 0)->leader == BrokerId(impaired); ++i) {
+      Send(impaired, "during " + std::to_string(i));
+      cluster_.RunUntil(Duration::Seconds(1),
+                        [&] { return cluster_.StateOf("t", 0)->leader != BrokerId(impaired); });
+    }
+    const MonotonicTime elected_at = cluster_.scheduler().now();
+    ASSERT_TRUE(
+        cluster_.RunUntil(Duration::Seconds(1), [&] { return OthersLeadEverything(impaired); }));
+    ASSERT_TRUE(cluster_.RunUntil(Duration::Seconds(1),
+                                  [&] { return cluster_.StateOf("t", 0)->isr.size() == 2; }));
+    // While nothing is written, the old leader has all records and could join the ISR again.
+    cluster_.RunFor(Duration::Milliseconds(500));
+    for (int i = 0; i < 5; ++i) {
+      const std::string value = "after " + std::to_string(i);
+      Send(cluster_.LeaderOf("t", 0), value);
+      ASSERT_TRUE(cluster_.RunUntil(Duration::Milliseconds(200),
+                                    [&] { return acknowledged_.back() == value; }));
+    }
+    EXPECT_LE((cluster_.scheduler().now() - elected_at).milliseconds(), 2'000);
+  }
+
   std::vector<LeaderEpoch> Epochs() {
     std::vector<LeaderEpoch> epochs;
     for (int i = 0; i < kPartitions; ++i) {
@@ -73,6 +98,69 @@ TEST_P(ImpairedLeaderScenario, ABrokerWithAFullDiskLeadsNothingUntilItHasHadSpac
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(ImpairedLeaderScenario, ALeaderWhoseWritesFailIsReplacedAndReported) {
+  const int failing = cluster_.LeaderOf("t", 0);
+  SendAndWait(failing, "before");
+  plane().DiskOf(failing).FailAppendsTo(".log");
+  ExpectQuickAcknowledgementsWithout(failing);
+  ExpectNoElectionFor(Duration::Seconds(90));
+  const auto findings = Findings(v1::HEALTH_PROBLEM_BROKER_DISK);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].broker_id(), failing);
+  EXPECT_NE(findings[0].cause().find("t-0"), std::string::npos) << findings[0].cause();
+  plane().DiskOf(failing).FailAppendsTo("");
+  ExpectWholeAndNothingLost();
+  EXPECT_TRUE(Findings(v1::HEALTH_PROBLEM_BROKER_DISK).empty());
+}
+
+TEST_P(ImpairedLeaderScenario, OneFailedWriteMovesNoLeadership) {
+  const int leader = cluster_.LeaderOf("t", 0);
+  plane().DiskOf(leader).FailAppendsTo(".log");
+  SendAndWait(leader, "refused");
+  plane().DiskOf(leader).FailAppendsTo("");
+  SendAndWait(leader, "sent again");
+  ExpectNoElectionFor(Duration::Seconds(30));
+}
+
+TEST_P(ImpairedLeaderScenario, AcknowledgementsResumeAtOnceAfterTheLeadersDiskIsFull) {
+  const int full = cluster_.LeaderOf("t", 0);
+  SendAndWait(full, "before");
+  FillDisk(full);
+  ExpectQuickAcknowledgementsWithout(full);
+  FreeDisk(full);
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(ImpairedLeaderScenario, AcknowledgementsResumeAtOnceAfterTheLeadersDiskHangs) {
+  const int hanging = cluster_.LeaderOf("t", 0);
+  SendAndWait(hanging, "before");
+  plane().HangDisk(hanging, Duration::Seconds(25));
+  ExpectQuickAcknowledgementsWithout(hanging);
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(ImpairedLeaderScenario, AcknowledgementsResumeAtOnceAfterTheLeaderIsCutFromItsFollowers) {
+  const int cut = cluster_.LeaderOf("t", 0);
+  SendAndWait(cut, "before");
+  cluster_.CutOff(cut, kFirstBroker, plane().nodes());
+  ExpectQuickAcknowledgementsWithout(cut);
+  plane().wire().HealAll();
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(ImpairedLeaderScenario, AFollowerThatCannotWriteLeavesTheIsrUnlessTheMinimumNeedsIt) {
+  const std::vector<int> followers = Others(cluster_.LeaderOf("t", 0));
+  FillDisk(followers[0]);
+  cluster_.RunFor(Duration::Seconds(8));
+  const Partition without = *cluster_.StateOf("t", 0);
+  EXPECT_FALSE(without.InIsr(BrokerId(followers[0])));
+  cluster_.RunFor(kTimeout);
+  EXPECT_EQ(cluster_.StateOf("t", 0)->partition_epoch, without.partition_epoch);
+  plane().Kill(followers[1]);
+  EXPECT_TRUE(cluster_.RunUntil(
+      kTimeout, [&] { return cluster_.StateOf("t", 0)->InIsr(BrokerId(followers[0])); }));
+}
+
 TEST_P(ImpairedLeaderScenario, AFollowerWithAFullDiskStillDeletesOldRecords) {
   const int leader = cluster_.LeaderOf("t", 0);
   const int full = Others(leader).front();
@@ -93,6 +181,7 @@ TEST_P(ImpairedLeaderScenario, NoLeadershipMovesIfAllDisksAreFull) {
     ExpectNoElectionFor(Duration::Seconds(1));
   }
   ExpectNoElectionFor(Duration::Seconds(90));
+  EXPECT_TRUE(cluster_.IsWhole("t"));
   for (int broker = kFirstBroker; broker < plane().nodes(); ++broker) {
     FreeDisk(broker);
     ExpectNoElectionFor(Duration::Seconds(1));

@@ -50,9 +50,15 @@ Nemesis::Nemesis(Cluster& cluster, const Random& random, Coverage& coverage, std
   AddFault(0.25, 12, [this] { HangDisk(); });
   AddFault(0.7, 3, [this] { FlipBits(); });
   if (acknowledges_unsynced_) AddFault(0.5, 8, [this] { ChangeFlushPolicy(); });
-  if (group_ == nullptr) return;
-  AddFault(0.5, 6, [this] { group_->CrashMember(); });
-  AddFault(0.4, 8, [this] { PauseMember(); });
+  if (group_ != nullptr) {
+    AddFault(0.5, 6, [this] { group_->CrashMember(); });
+    AddFault(0.4, 8, [this] { PauseMember(); });
+  }
+  AddFault(0.25, 12, [this] { FailWrites(); });
+}
+
+void Nemesis::DamageJournals() {
+  AddFault(1, 2, [this] { CutPowerAndDamageJournal(); });
 }
 
 void Nemesis::End() {
@@ -61,7 +67,8 @@ void Nemesis::End() {
   plane_.wire().HealAll();
   for (int node = 0; node < plane_.nodes(); ++node) {
     plane_.Resume(node);
-    if (node >= ControlPlane::kControllers) plane_.DiskOf(node).SetCapacity(kNoLimit);
+    plane_.DiskOf(node).SetCapacity(kNoLimit);
+    plane_.DiskOf(node).FailAppendsTo("");
     if (plane_.IsEnding(node) && plane_.IsUp(node)) EndProcess(node);
     if (!plane_.IsUp(node)) plane_.Start(node);
   }
@@ -152,6 +159,24 @@ void Nemesis::CutPower() {
   for (int node = 0; node < plane_.nodes(); ++node) {
     if (all || random().Chance(0.6)) Crash(node, Ms(3'000));
   }
+}
+
+void Nemesis::CutPowerAndDamageJournal() {
+  // Only if the other replicas have every record.
+  if (!cluster_.IsEverythingWhole()) return;
+  coverage_.Count("journals damaged");
+  const int damaged = AnyBroker();
+  const auto damage = random().Chance(0.6)   ? JournalDamage::kLastGroup
+                      : random().Chance(0.5) ? JournalDamage::kCut
+                                             : JournalDamage::kDeleted;
+  cluster_.CutPowerAndDamageJournal(damaged, damage);
+  // Usually the sessions end first, so that the controller knows that all brokers are down.
+  After(Ms(random().Between(0, 9'000)), [this, damaged] {
+    if (!plane_.IsUp(damaged)) plane_.Start(damaged);
+    for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
+      RestartLater(node, Duration::Seconds(5));
+    }
+  });
 }
 
 void Nemesis::CrashLeaderAfterCut() {
@@ -343,6 +368,17 @@ void Nemesis::HangDisk() {
   const int node = AnyBroker();
   coverage_.Count("disks hung");
   plane_.HangDisk(node, Duration::Seconds(random().Between(1, 20)));
+}
+
+void Nemesis::FailWrites() {
+  const int node = AnyBroker();
+  coverage_.Count("disks that fail to write");
+  plane_.WriteTrace("the writes of " + ControlPlane::NameOf(node) + " fail");
+  plane_.DiskOf(node).FailAppendsTo(".log");
+  Later(kLongerThanAnything, [this, node] {
+    plane_.WriteTrace("the writes of " + ControlPlane::NameOf(node) + " succeed again");
+    plane_.DiskOf(node).FailAppendsTo("");
+  });
 }
 
 void Nemesis::FlipBits() {

@@ -28,6 +28,9 @@ class Nemesis : public FaultSchedule {
 
   // Ends all faults.
   void End();
+  // Adds a power loss of all brokers in which one journal is damaged. Call this before Begin(), and
+  // only if no replica leads alone after a power loss, because that may lose records.
+  void DamageJournals();
 
  private:
   int AnyController();
@@ -49,6 +52,8 @@ class Nemesis : public FaultSchedule {
   void CrashController();
   // Several nodes lose power at the same moment.
   void CutPower();
+  // The damaged broker returns first.
+  void CutPowerAndDamageJournal();
   // A follower is cut off, the leader continues without it, and dies when the follower returns. The
   // records that each of them wrote alone must be distinguished.
   void CrashLeaderAfterCut();
@@ -76,6 +81,8 @@ class Nemesis : public FaultSchedule {
   void FailBrokerSync();
   void FillDisk();
   void HangDisk();
+  // Appends to segments fail, while syncs succeed.
+  void FailWrites();
   // Changes a byte on the disk, in a closed segment of a leader, and reads the segment.
   void FlipBits();
   void ChangeFlushPolicy();

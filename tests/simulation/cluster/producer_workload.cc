@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/producer_workload.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "common/error/error.h"
@@ -21,7 +22,8 @@ ProducerWorkload::ProducerWorkload(Cluster& cluster, const Random& random, Recor
       topic_(std::move(topic)),
       partitions_(partitions),
       number_(static_cast<uint64_t>(number)),
-      host_(cluster.scheduler(), cluster.plane().network(), "producer-" + std::to_string(number)) {
+      host_(cluster.scheduler(), cluster.plane().network(), "producer-" + std::to_string(number)),
+      acknowledged_sent_at_(static_cast<size_t>(partitions)) {
   ProducerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
   options.delivery_timeout =
@@ -68,18 +70,24 @@ void ProducerWorkload::SendOne() {
   const size_t place = recorder_.Add(std::move(send));
   ++open_;
   ++counters_.sent;
+  const MonotonicTime now = cluster_.scheduler().now();
   const absl::Status taken = producer_->Send(
-      record, [this, place](const Delivery& delivery) { Delivered(place, delivery); });
-  if (!taken.ok()) Delivered(place, {.status = taken, .partition = {}});
+      record, [this, place, now](const Delivery& delivery) { Delivered(place, now, delivery); });
+  if (!taken.ok()) Delivered(place, now, {.status = taken, .partition = {}});
 }
 
-void ProducerWorkload::Delivered(size_t send, const Delivery& delivery) {
+bool ProducerWorkload::HasProgressSince(MonotonicTime since) const {
+  return std::ranges::min(acknowledged_sent_at_) >= since;
+}
+
+void ProducerWorkload::Delivered(size_t send, MonotonicTime sent_at, const Delivery& delivery) {
   --open_;
   history::Send& sent = recorder_.At<history::Send>(send);
   sent.complete = recorder_.Now();
   if (!delivery.status.ok()) last_failure_ = delivery.status;
   if (delivery.status.ok()) {
     ++counters_.acknowledged;
+    acknowledged_sent_at_[static_cast<size_t>(delivery.partition.partition.value())] = sent_at;
     counters_.duplicates += delivery.duplicate;
     sent.outcome = history::Outcome::kOk;
     sent.offset = delivery.offset.value();

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "client/producer/producer.h"
@@ -41,6 +42,8 @@ class ProducerWorkload {
   // Returns true if no record is in flight.
   bool idle() const { return open_ == 0; }
 
+  // Returns true if each partition has acknowledged a record that was sent at `since` or later.
+  bool HasProgressSince(MonotonicTime since) const;
   const Counters& counters() const { return counters_; }
   // The error of the last record that failed.
   const absl::Status& last_failure() const { return last_failure_; }
@@ -48,7 +51,7 @@ class ProducerWorkload {
  private:
   void Next();
   void SendOne();
-  void Delivered(size_t send, const Delivery& delivery);
+  void Delivered(size_t send, MonotonicTime sent_at, const Delivery& delivery);
 
   Cluster& cluster_;
   Recorder& recorder_;
@@ -63,6 +66,8 @@ class ProducerWorkload {
   uint64_t open_ = 0;
   uint64_t last_value_ = 0;
   Counters counters_;
+  // When the newest acknowledged record of each partition was sent.
+  std::vector<MonotonicTime> acknowledged_sent_at_;
   absl::Status last_failure_;
 };
 

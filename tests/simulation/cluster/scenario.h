@@ -6,10 +6,15 @@
 #include <algorithm>
 #include <cstdlib>
 #include <iostream>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/error/error.h"
+#include "common/rpc/admin_methods.h"
+#include "common/rpc/client.h"
+#include "common/rpc/method.h"
 #include "tests/simulation/cluster/cluster.h"
 
 namespace conclave::cluster_sim {
@@ -61,6 +66,29 @@ class Scenario : public testing::TestWithParam<int> {
   void SendAndWait(int broker, const std::string& value) {
     Send(broker, value);
     ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] { return open_ == 0; }));
+  }
+
+  // Sends one request to a node, and returns the answer.
+  template <class Request, class Response>
+  absl::StatusOr<Response> Ask(int node, const Method<Request, Response>& method,
+                               const Request& request) {
+    std::optional<absl::StatusOr<Response>> answer;
+    CallMethod<Request, Response>(
+        cluster_.transport(), ControlPlane::EndpointTextOf(node), method, request,
+        {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
+        [&answer](absl::StatusOr<Response> response) { answer = std::move(response); });
+    cluster_.RunUntil(kTimeout * 2, [&answer] { return answer.has_value(); });
+    return answer.value_or(absl::UnknownError("no answer: " + cluster_.violation()));
+  }
+  // Returns the findings of the active controller that have this problem.
+  std::vector<v1::HealthFinding> Findings(v1::HealthProblem problem) {
+    const auto health = Ask(plane().Active(), admin_methods::kGetHealth, v1::GetHealthRequest());
+    EXPECT_TRUE(health.ok()) << health.status();
+    std::vector<v1::HealthFinding> findings;
+    for (int i = 0; health.ok() && i < health->findings_size(); ++i) {
+      if (health->findings(i).problem() == problem) findings.push_back(health->findings(i));
+    }
+    return findings;
   }
 
   // Checks that the partition accepts records, that all replicas are in sync, and that each

@@ -1,19 +1,23 @@
 #include "tests/simulation/cluster/simulation.h"
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <sstream>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "common/config/offsets_topic.h"
+#include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
 #include "tests/simulation/cluster/group_workload.h"
+#include "tests/simulation/cluster/lasting_fault.h"
 #include "tests/simulation/cluster/metadata_coverage.h"
 #include "tests/simulation/cluster/nemesis.h"
 #include "tests/simulation/cluster/offsets_workload.h"
@@ -64,6 +68,7 @@ class Run : private control_sim::ControlPlane::Observer {
       StartClients();
       Nemesis nemesis(cluster_, random_.Fork("nemesis"), result_.coverage, kTopic, clients_,
                       group_.get(), swarm_.acknowledges_unsynced);
+      if (swarm_.damages_journals) nemesis.DamageJournals();
       nemesis.Begin();
       control_sim::QuorumWorkload quorum(cluster_.plane(), random_.Fork("quorum"));
       if (swarm_.changes_quorum) quorum.Start();
@@ -209,6 +214,57 @@ class Run : private control_sim::ControlPlane::Observer {
            cluster_.plane().admin().idle();
   }
 
+  // Returns true if each partition of the topic can lose one replica and keep its minimum.
+  bool HasSpareReplicas() {
+    const Topic& topic =
+        *cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopic(std::string_view(kTopic));
+    return std::ranges::all_of(topic.partitions, [&](const Partition& partition) {
+      return !partition.IsReassigned() &&
+             partition.isr.size() >
+                 EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
+    });
+  }
+
+  // Checks that all clients make progress while a fault lasts that the cluster can work around.
+  // Returns true if the simulation can continue.
+  bool CheckProgressDuringFault() {
+    if (!AwaitNowAndThen(kWholeWithin, "not every topic is whole",
+                         [&] { return cluster_.IsEverythingWhole(); })) {
+      return false;
+    }
+    if (!HasSpareReplicas()) return true;
+    const LastingFault fault(cluster_, random_.Fork("lasting fault"), kTopic, clients_);
+    result_.coverage.Count("lasting faults");
+    // Records and commits from before the leader's lease has ended prove little.
+    cluster_.RunFor(Duration::Seconds(8));
+    const MonotonicTime since = cluster_.scheduler().now();
+    const Duration limit = fault.limit() - Duration::Seconds(8);
+    const auto offsets = offsets_ ? offsets_->counters() : OffsetsWorkload::Counters();
+    const auto await = [&](const std::string& what, const std::function<bool()>& done) {
+      return AwaitNowAndThen(since + limit - cluster_.scheduler().now(),
+                             "no progress with " + fault.name() + ": " + what, done);
+    };
+    if (!await("a producer got no acknowledgement", [&] {
+          return std::ranges::all_of(
+              producers_, [&](const auto& producer) { return producer->HasProgressSince(since); });
+        })) {
+      return false;
+    }
+    std::vector<Offset> ends;
+    for (int i = 0; i < swarm_.partitions; ++i) ends.push_back(cluster_.CommittedEndOf(kTopic, i));
+    return await("the consumer got no records",
+                 [&] {
+                   for (int i = 0; consumer_ && i < swarm_.partitions; ++i) {
+                     if (consumer_->PositionOf(i) < ends[static_cast<size_t>(i)]) return false;
+                   }
+                   return true;
+                 }) &&
+           await("no offset was committed and read", [&] {
+             return !offsets_ || (offsets_->counters().committed > offsets.committed &&
+                                  offsets_->counters().read > offsets.read);
+           });
+  }
+
   // Checks the cluster after the faults: it must recover, accept requests, and have lost nothing.
   void Recover() {
     if (!AwaitNowAndThen(kWholeWithin, "after the last fault not whole", [&] {
@@ -231,7 +287,7 @@ class Run : private control_sim::ControlPlane::Observer {
           return !offsets_ || (offsets_->counters().committed > offsets_before.committed &&
                                offsets_->counters().read > offsets_before.read);
         });
-    if (!serves) return;
+    if (!serves || (swarm_.has_lasting_fault && !CheckProgressDuringFault())) return;
     for (const auto& producer : producers_) producer->Stop();
     if (offsets_) offsets_->Stop();
     if (removals_) removals_->Stop();

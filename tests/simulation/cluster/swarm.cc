@@ -43,6 +43,15 @@ void DrawCompaction(Random& random, Swarm& swarm) {
   }
 }
 
+void DrawPowerLoss(Random random, Swarm& swarm) {
+  // With a minimum of one replica, or without syncs, the only copy of a record may be lost.
+  swarm.damages_journals = random.Chance(0.3) && swarm.cluster.journal_file_bytes > 0 &&
+                           !swarm.acknowledges_unsynced &&
+                           !swarm.topic_settings.contains("min.insync.replicas");
+  swarm.cluster.power_loss_election_wait =
+      swarm.damages_journals ? Duration::Seconds(300) : Ms(random.Between(0, 5'000));
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random) {
@@ -99,6 +108,8 @@ Swarm Swarm::Draw(Random random) {
   swarm.changes_quorum = quorum.Chance(0.3);
   swarm.cluster.snapshot_bytes = 200 + quorum.Below(quorum.Chance(0.7) ? 1'000 : 20'000);
   swarm.cluster.retained_entries = quorum.Below(10);
+  DrawPowerLoss(random.Fork("power loss"), swarm);
+  swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -107,7 +118,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   producers = 1;
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
-  offsets = admin = changes_quorum = false;
+  offsets = admin = changes_quorum = has_lasting_fault = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

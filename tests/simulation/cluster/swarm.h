@@ -35,6 +35,12 @@ struct Swarm {
   // Whether the topic has flush.policy=replicated. Fewer nodes than the minimum ISR then lose power
   // at once, and the policy changes from time to time.
   bool acknowledges_unsynced = false;
+  // Whether the journal of a broker is damaged in a power loss of all brokers. The election then
+  // waits for longer than all faults last.
+  bool damages_journals = false;
+  // Whether one more fault follows and lasts until the clients have made progress; see
+  // LastingFault.
+  bool has_lasting_fault = false;
   // Whether an operator replaces and moves controllers; see QuorumWorkload.
   bool changes_quorum = false;
   // Whether an administrator creates and deletes other topics.

@@ -45,6 +45,7 @@ ControllerConfig ConfigOfController(int node, const ControlPlane::Options& optio
   config.broker_session_timeout = Duration::Seconds(6);
   config.broker_session_grace = Duration::Milliseconds(200);
   config.leader_balance_interval = options.leader_balance_interval;
+  config.power_loss_election_wait = options.power_loss_election_wait;
   config.data_dir = kDataDir;
   config.snapshot_bytes = options.snapshot_bytes;
   config.retained_entries = options.retained_entries;
@@ -351,7 +352,7 @@ void ControlPlane::Pause(int node) {
 }
 
 void ControlPlane::Resume(int node) {
-  if (!IsUp(node) || !host(node).executor->paused()) return;
+  if (!IsPaused(node)) return;
   WriteTrace("resume " + NameOf(node));
   for (std::unique_ptr<SimExecutor>* executor : ExecutorsOf(host(node))) (*executor)->Resume();
 }

@@ -53,6 +53,7 @@ class ControlPlane {
     broker::Compactor::Options compaction{.key_bytes = 64 << 10};
     // Zero means never.
     Duration leader_balance_interval{};
+    Duration power_loss_election_wait = Duration::Seconds(30);
     // How much of their logs brokers keep in memory. The default is small, so that they also read
     // from disks.
     size_t tail_bytes = 512;
@@ -113,6 +114,7 @@ class ControlPlane {
   bool IsEnding(int node) const { return host(node).stopping || host(node).may_fail; }
   void Pause(int node);
   void Resume(int node);
+  bool IsPaused(int node) const { return IsUp(node) && host(node).executor->paused(); }
   void BreakStreams(int a, int b) { network_->BreakStreams(NameOf(a), NameOf(b)); }
   void FailDisk(int controller, bool written);
   // The following functions need a controller that is down. MoveController() gives it another

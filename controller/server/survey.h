@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_CONTROLLER_SERVER_BROKER_SURVEY_H_
-#define CONCLAVE_CONTROLLER_SERVER_BROKER_SURVEY_H_
+#ifndef CONCLAVE_CONTROLLER_SERVER_SURVEY_H_
+#define CONCLAVE_CONTROLLER_SERVER_SURVEY_H_
 
 #include <functional>
 
@@ -7,11 +7,13 @@
 #include "common/metadata/image.h"
 #include "common/transport/transport.h"
 #include "common/types/time.h"
+#include "conclave/v1/admin.pb.h"
 #include "controller/core/health.h"
+#include "controller/core/quorum_health.h"
 
 namespace conclave::controller {
 
-// How long a broker may take to answer AskBrokers().
+// How long a node may take to answer.
 inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 
 // Asks all active brokers at the same time to describe themselves, at their advertised addresses.
@@ -20,6 +22,12 @@ inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
                 std::function<void(BrokerAnswers)> done);
 
+// Does the same for the voters of `quorum`, and for the controllers in the configurations of the
+// `brokers`. Among the latter may be controllers of another quorum.
+void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,
+                    Transport& transport, Executor& executor,
+                    std::function<void(ControllerAnswers)> done);
+
 }  // namespace conclave::controller
 
-#endif  // CONCLAVE_CONTROLLER_SERVER_BROKER_SURVEY_H_
+#endif  // CONCLAVE_CONTROLLER_SERVER_SURVEY_H_

@@ -1,0 +1,75 @@
+#include "broker/partition/leadership_lease.h"
+
+#include <glog/logging.h>
+
+#include <cstdint>
+
+#include "absl/strings/str_cat.h"
+
+namespace conclave::broker {
+
+namespace {
+
+// The followers are asked when a confirmation has this part of the timeout as its age.
+constexpr int64_t kRenewalsPerTimeout = 3;
+// How often the leaderships are checked while the controller does not answer.
+constexpr int64_t kChecksPerTimeout = 24;
+
+}  // namespace
+
+void LeadershipLease::Renew(MonotonicTime at, Duration session_timeout) {
+  confirmed_at_ = at;
+  timeout_ = session_timeout;
+  Check();
+}
+
+bool LeadershipLease::Holds(const Replica& leader) const {
+  const MonotonicTime since = Now() - timeout_;
+  return !unconfirmed_.contains(leader.id()) &&
+         (IsConfirmedSince(since) || leader.leader()->WasFollowedSince(since));
+}
+
+std::string LeadershipLease::Explanation() const {
+  return absl::StrCat(
+      "neither the active controller nor all other replicas have confirmed for ",
+      timeout_.milliseconds(),
+      " ms that this broker is still the leader. It may be cut off from the cluster; "
+      "ask another broker");
+}
+
+std::set<PartitionId> LeadershipLease::AskFollowers() {
+  const MonotonicTime now = Now();
+  std::set<PartitionId> unconfirmed;
+  partitions_.ForEachReplica([&](Replica& replica) {
+    replication::LeaderReplica* leader = replica.leader();
+    if (leader == nullptr) return;
+    if (leader->RenewFollowing(now - timeout_ / kRenewalsPerTimeout, now)) pending_.Add(replica);
+    if (IsConfirmedSince(now - timeout_) || leader->WasFollowedSince(now - timeout_)) return;
+    unconfirmed.insert(replica.id());
+    if (unconfirmed_.contains(replica.id())) return;
+    replica.EndWaitingRequests(Explanation());
+    pending_.Add(replica);
+  });
+  return unconfirmed;
+}
+
+void LeadershipLease::Check() {
+  const Duration renewal = timeout_ / kRenewalsPerTimeout;
+  const bool is_recent = confirmed_at_ && Now() < *confirmed_at_ + renewal;
+  executor_.Cancel(timer_);
+  timer_ =
+      executor_.PostAt(is_recent ? *confirmed_at_ + renewal : Now() + timeout_ / kChecksPerTimeout,
+                       [this] { Check(); });
+  std::set<PartitionId> unconfirmed = is_recent ? std::set<PartitionId>() : AskFollowers();
+  if (unconfirmed == unconfirmed_) return;
+  if (unconfirmed.size() > unconfirmed_.size()) {
+    LOG(WARNING) << "this broker does not answer as the leader of " << unconfirmed.size()
+                 << " partitions: " << Explanation();
+  } else if (unconfirmed.empty()) {
+    LOG(INFO) << "all leaderships of this broker are confirmed again";
+  }
+  unconfirmed_ = std::move(unconfirmed);
+  on_change_();
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,77 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LEADERSHIP_LEASE_H_
+#define CONCLAVE_BROKER_PARTITION_LEADERSHIP_LEASE_H_
+
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "broker/partition/partition_states.h"
+#include "broker/partition/pending_replicas.h"
+#include "broker/partition/replica.h"
+#include "common/executor/executor.h"
+#include "common/metadata/partition.h"
+#include "common/types/time.h"
+
+namespace conclave::broker {
+
+// Decides whether this broker may still answer as the leader of its partitions
+// (docs/decisions/0040-confirmed-leadership.md). A leadership holds for one session timeout after
+// it was confirmed in one of two ways:
+// - The active controller has confirmed that the broker's metadata is up to date.
+// - All other electable replicas of the partition have confirmed that they follow this leader. They
+//   are asked only while the controller does not answer.
+//
+// A leader without a confirmation keeps its role, so that it can continue after the next one.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
+// the executor has stopped.
+class LeadershipLease {
+ public:
+  // `on_change` is called when unconfirmed() has changed.
+  LeadershipLease(PartitionStates& partitions, PendingReplicas& pending, Executor& executor,
+                  std::function<void()> on_change)
+      : partitions_(partitions),
+        pending_(pending),
+        executor_(executor),
+        on_change_(std::move(on_change)) {}
+
+  void Start() { Check(); }
+  // Reports that the metadata, which has been applied to the partitions, was up to date at `at`.
+  void Renew(MonotonicTime at, Duration session_timeout);
+
+  // Returns true if the active controller has confirmed the metadata within the session timeout.
+  bool IsMetadataCurrent() const { return IsConfirmedSince(Now() - timeout_); }
+  // Returns true if the leadership of `leader` holds now. Every request must check this, because
+  // the process may have been paused since unconfirmed() was computed.
+  bool Holds(const Replica& leader) const;
+  // The partitions whose leadership did not hold at the last check. Their waiting requests have
+  // ended.
+  const std::set<PartitionId>& unconfirmed() const { return unconfirmed_; }
+  // Explains to a client why a leadership does not hold.
+  std::string Explanation() const;
+
+ private:
+  MonotonicTime Now() const { return executor_.clock().Now(); }
+  bool IsConfirmedSince(MonotonicTime since) const {
+    return confirmed_at_ && *confirmed_at_ >= since;
+  }
+  void Check();
+  // Starts the leadership checks that are due, and returns the partitions without a confirmation.
+  std::set<PartitionId> AskFollowers();
+
+  PartitionStates& partitions_;
+  PendingReplicas& pending_;
+  Executor& executor_;
+  const std::function<void()> on_change_;
+  // The default of `broker.session.timeout.ms`, until the controller has reported its value.
+  Duration timeout_ = Duration::Seconds(6);
+  std::optional<MonotonicTime> confirmed_at_;
+  std::set<PartitionId> unconfirmed_;
+  TimerId timer_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LEADERSHIP_LEASE_H_

@@ -1,0 +1,46 @@
+#include "controller/core/offsets_topic_growth.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "common/config/offsets_topic.h"
+#include "common/config/replication_factor.h"
+#include "conclave/v1/admin.pb.h"
+#include "controller/core/reassign_partitions.h"
+
+namespace conclave::controller {
+
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, Random& random, Now now) {
+  OffsetsTopicGrowth growth;
+  const Topic* topic = image.FindTopic(std::string_view(kConsumerOffsetsTopic));
+  if (topic == nullptr) return growth;
+  std::map<int32_t, v1::ReassignPartitionsRequest> by_replicas;
+  for (int32_t index = 0; index < std::ssize(topic->partitions); ++index) {
+    const Partition& partition = topic->partitions[static_cast<size_t>(index)];
+    const auto possible = std::ranges::count_if(image.brokers(), [&](const auto& broker) {
+      return broker.second.IsEligible() || partition.HasReplica(broker.first);
+    });
+    const int32_t wanted = std::min(kDefaultReplicationFactor, static_cast<int32_t>(possible));
+    if (std::ssize(partition.replicas) >= wanted) continue;
+    if (partition.leader == kNoBroker || !partition.removing.empty()) {
+      growth.is_complete = false;
+    } else {
+      by_replicas[wanted].add_partitions(index);
+    }
+  }
+  for (auto& [replicas, request] : by_replicas) {
+    request.set_topic(topic->name);
+    request.set_replication_factor(replicas);
+    auto change = ReassignPartitions(image, request, random, now);
+    CHECK(change.ok()) << "the brokers were counted wrongly: " << change.status();
+    for (v1::MetadataBatch& batch : change->batches) growth.batches.push_back(std::move(batch));
+  }
+  return growth;
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,23 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_OFFSETS_TOPIC_GROWTH_H_
+#define CONCLAVE_CONTROLLER_CORE_OFFSETS_TOPIC_GROWTH_H_
+
+#include "common/metadata/image.h"
+#include "common/random/random.h"
+#include "controller/core/change.h"
+
+namespace conclave::controller {
+
+struct OffsetsTopicGrowth {
+  Batches batches;
+  // False if a partition must wait, because it has no leader or is being reassigned.
+  bool is_complete = true;
+};
+
+// Starts reassignments that give each partition of __consumer_offsets kDefaultReplicationFactor
+// replicas, as far as there are active brokers. The topic has fewer if a group has used the cluster
+// before all brokers were registered.
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, Random& random, Now now);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_OFFSETS_TOPIC_GROWTH_H_

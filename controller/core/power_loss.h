@@ -1,0 +1,41 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_POWER_LOSS_H_
+#define CONCLAVE_CONTROLLER_CORE_POWER_LOSS_H_
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+#include "common/types/time.h"
+#include "controller/core/replica_reports.h"
+
+namespace conclave::controller {
+
+// The election among replicas that have lost power under FLUSH_POLICY_FSYNC
+// (docs/decisions/0039-one-bad-copy.md). Each of them should have all acknowledged records. But a
+// disk that has lost its last write looks like one that was interrupted during that write, so only
+// a comparison shows the loss.
+struct PowerLossElection {
+  // The replica with the greatest log end.
+  BrokerId leader;
+  // The other replicas with the same log end.
+  std::vector<BrokerId> equal;
+  // The replicas that may have acknowledged records that `leader` lacks.
+  std::vector<BrokerId> not_compared;
+};
+
+// Chooses among the replicas in `stopped_uncleanly` that are eligible and have reported their log
+// ends. Returns nullopt if there is none. Also returns nullopt if another electable replica is
+// missing, until one of them has waited for it long enough.
+std::optional<PowerLossElection> ChooseAfterPowerLoss(
+    const PartitionId& id, const Partition& partition, const ReplicaReports& reports,
+    const std::function<bool(BrokerId)>& is_eligible);
+
+// Explains to an operator why the replicas in `stopped_uncleanly` do not lead yet.
+std::string DescribePowerLoss(const Partition& partition, Duration wait);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_POWER_LOSS_H_

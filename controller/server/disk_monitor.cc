@@ -1,0 +1,35 @@
+#include "controller/server/disk_monitor.h"
+
+#include <glog/logging.h>
+
+#include "absl/strings/str_cat.h"
+
+namespace conclave::controller {
+
+void DiskMonitor::Refresh() {
+  if (std::exchange(is_reading_, true)) return;
+  background_.Post(
+      [this] { executor_.Post([this, free = fs_.FreeBytes(directory_)] { OnRead(free); }); });
+}
+
+void DiskMonitor::OnRead(const absl::StatusOr<uint64_t>& free) {
+  const bool was_full = IsFull();
+  is_reading_ = false;
+  read_error_ = free.status();
+  free_bytes_ = free.ok() ? std::optional(*free) : std::nullopt;
+  LOG_IF(ERROR, IsFull() && !was_full)
+      << Problem(absl::OkStatus())
+      << ". Free some space, because the controller ends when it cannot write its log";
+}
+
+std::string DiskMonitor::Problem(const absl::Status& last_snapshot) const {
+  if (IsFull()) {
+    return absl::StrCat("the disk of ", directory_, " has ", *free_bytes_,
+                        " bytes free, but a controller needs ", kMinFreeBytes);
+  }
+  if (!last_snapshot.ok())
+    return "it cannot write a snapshot: " + std::string(last_snapshot.message());
+  return std::string(read_error_.message());
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,53 @@
+#ifndef CONCLAVE_CONTROLLER_SERVER_DISK_MONITOR_H_
+#define CONCLAVE_CONTROLLER_SERVER_DISK_MONITOR_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/fs/file_system.h"
+
+namespace conclave::controller {
+
+// Watches the free space on the disk of a controller. A controller ends when it cannot write its
+// log, so operators must learn of a full disk before that.
+//
+// Not thread-safe; use it on `executor`. It asks the file system on `background`. All references
+// must outlive it. Destroy it after both executors have stopped.
+class DiskMonitor {
+ public:
+  // With fewer free bytes, the disk counts as full. RocksDB may need this much for one new file.
+  static constexpr uint64_t kMinFreeBytes = uint64_t{64} << 20;
+
+  DiskMonitor(FileSystem& fs, std::string directory, Executor& executor, Executor& background)
+      : fs_(fs), directory_(std::move(directory)), executor_(executor), background_(background) {}
+
+  // Starts to read the free space, unless that is running already. Call this about once a second.
+  void Refresh();
+
+  // Returns nullopt if the free space is not known.
+  std::optional<uint64_t> free_bytes() const { return free_bytes_; }
+  bool IsFull() const { return free_bytes_ && *free_bytes_ < kMinFreeBytes; }
+  // Describes the problem of the disk to an operator; empty if there is none. `last_snapshot` is
+  // the result of the last attempt to write a snapshot.
+  std::string Problem(const absl::Status& last_snapshot) const;
+
+ private:
+  void OnRead(const absl::StatusOr<uint64_t>& free);
+
+  FileSystem& fs_;
+  const std::string directory_;
+  Executor& executor_;
+  Executor& background_;
+  bool is_reading_ = false;
+  std::optional<uint64_t> free_bytes_;
+  absl::Status read_error_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_SERVER_DISK_MONITOR_H_

@@ -1,0 +1,64 @@
+#include "controller/server/survey.h"
+
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "common/rpc/admin_methods.h"
+#include "common/rpc/client.h"
+#include "common/rpc/controller_methods.h"
+
+namespace conclave::controller {
+
+namespace {
+
+// Sends `request` to all `endpoints` at the same time, and collects the answers under their keys.
+template <class Key, class Request, class Response>
+void Ask(const std::map<Key, std::string>& endpoints, const Method<Request, Response>& method,
+         const Request& request, Transport& transport, Executor& executor,
+         std::function<void(std::map<Key, absl::StatusOr<Response>>)> done) {
+  if (endpoints.empty()) return executor.Post([done = std::move(done)] { done({}); });
+  const auto answers = std::make_shared<std::map<Key, absl::StatusOr<Response>>>();
+  const MonotonicTime deadline = executor.clock().Now() + kSurveyTimeout;
+  for (const auto& [key, endpoint] : endpoints) {
+    CallMethod<Request, Response>(
+        transport, endpoint, method, request, {.deadline = deadline}, executor,
+        [answers, key = key, count = endpoints.size(), done](absl::StatusOr<Response> answer) {
+          answers->emplace(key, std::move(answer));
+          if (answers->size() == count) done(std::move(*answers));
+        });
+  }
+}
+
+}  // namespace
+
+void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
+                std::function<void(BrokerAnswers)> done) {
+  std::map<BrokerId, std::string> endpoints;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (!broker.fenced) endpoints[id] = broker.endpoint;
+  }
+  v1::DescribeBrokerRequest request;
+  request.set_cluster_id(image.cluster_id().ToBytes());
+  Ask(endpoints, admin_methods::kDescribeBroker, request, transport, executor, std::move(done));
+}
+
+void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,
+                    Transport& transport, Executor& executor,
+                    std::function<void(ControllerAnswers)> done) {
+  std::map<std::string, std::string> endpoints;
+  for (const v1::QuorumMember& voter : quorum.voters())
+    endpoints[voter.endpoint()] = voter.endpoint();
+  for (const auto& [id, answer] : brokers) {
+    if (!answer.ok()) continue;
+    for (const std::string& endpoint : answer->controllers()) endpoints[endpoint] = endpoint;
+  }
+  endpoints.erase("");
+  v1::DescribeControllerRequest request;
+  request.set_cluster_id(quorum.cluster_id());
+  Ask(endpoints, controller_methods::kDescribeController, request, transport, executor,
+      std::move(done));
+}
+
+}  // namespace conclave::controller

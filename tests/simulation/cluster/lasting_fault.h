@@ -1,0 +1,39 @@
+#ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_LASTING_FAULT_H_
+#define CONCLAVE_TESTS_SIMULATION_CLUSTER_LASTING_FAULT_H_
+
+#include <string>
+#include <vector>
+
+#include "common/random/random.h"
+#include "common/types/time.h"
+#include "tests/simulation/cluster/cluster.h"
+
+namespace conclave::cluster_sim {
+
+// One fault that a whole cluster with a spare replica of each partition must work around. It lasts
+// as long as this object exists, so clients cannot simply wait for its end.
+class LastingFault {
+ public:
+  // Hits the leader of the first partition of `topic`, or the controllers. `clients` are the names
+  // of all clients on the network.
+  LastingFault(Cluster& cluster, Random random, const std::string& topic,
+               const std::vector<std::string>& clients);
+  ~LastingFault();
+
+  // Clients must make progress within this time.
+  Duration limit() const { return limit_; }
+  const std::string& name() const { return name_; }
+
+ private:
+  void Inject(Random& random, int broker, const std::vector<std::string>& clients);
+
+  Cluster& cluster_;
+  control_sim::ControlPlane& plane_;
+  // Enough to detect the fault, to elect a leader, and for a request to the old one to time out.
+  Duration limit_ = Duration::Seconds(40);
+  std::string name_;
+};
+
+}  // namespace conclave::cluster_sim
+
+#endif  // CONCLAVE_TESTS_SIMULATION_CLUSTER_LASTING_FAULT_H_

@@ -1,0 +1,44 @@
+#include "tests/simulation/cluster/stale_leaders.h"
+
+#include <iterator>
+
+#include "broker/partition/replica.h"
+
+namespace conclave::cluster_sim {
+
+namespace {
+
+constexpr Duration kInterval = Duration::Milliseconds(500);
+// The session timeout, and the time for which a deposed controller may still answer heartbeats.
+constexpr Duration kLimit = Duration::Seconds(8);
+
+}  // namespace
+
+using control_sim::ControlPlane;
+
+std::string StaleLeaders::Check() {
+  if (plane_.scheduler().now() < next_check_) return "";
+  next_check_ = plane_.scheduler().now() + kInterval;
+  std::string broken;
+  for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
+    if (!plane_.IsUp(node)) continue;
+    plane_.BrokerAt(node).replicas().partitions().ForEachReplica(
+        [&](const broker::Replica& replica) {
+          if (broken.empty() && replica.leader() != nullptr) broken = CheckLeader(node, replica);
+        });
+  }
+  return broken;
+}
+
+std::string StaleLeaders::CheckLeader(int node, const broker::Replica& replica) {
+  const MonotonicTime now = plane_.scheduler().now();
+  auto& epochs = first_seen_[replica.id()];
+  const auto next = std::next(epochs.try_emplace(replica.leader()->leader_epoch(), now).first);
+  if (next == epochs.end() || now - next->second <= kLimit) return "";
+  if (!plane_.BrokerAt(node).replicas().lease().Holds(replica)) return "";
+  return ControlPlane::NameOf(node) + " still answers as the leader of " + replica.name() +
+         ", although leader epoch " + ToString(next->first) + " began " +
+         std::to_string((now - next->second).milliseconds()) + " ms ago";
+}
+
+}  // namespace conclave::cluster_sim

@@ -1,0 +1,35 @@
+#ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_STALE_LEADERS_H_
+#define CONCLAVE_TESTS_SIMULATION_CLUSTER_STALE_LEADERS_H_
+
+#include <map>
+#include <string>
+
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+#include "common/types/time.h"
+#include "tests/simulation/controllers/control_plane.h"
+
+namespace conclave::cluster_sim {
+
+// Checks that a broker does not answer as the leader of a partition for much longer than a session
+// timeout after another broker has begun to lead it.
+class StaleLeaders {
+ public:
+  // `plane` must outlive this object.
+  explicit StaleLeaders(control_sim::ControlPlane& plane) : plane_(plane) {}
+
+  // Returns "" if there is no violation. Call it often; it does its work only now and then.
+  std::string Check();
+
+ private:
+  std::string CheckLeader(int node, const broker::Replica& replica);
+
+  control_sim::ControlPlane& plane_;
+  MonotonicTime next_check_;
+  // When the leader of each epoch was first seen.
+  std::map<PartitionId, std::map<LeaderEpoch, MonotonicTime>> first_seen_;
+};
+
+}  // namespace conclave::cluster_sim
+
+#endif  // CONCLAVE_TESTS_SIMULATION_CLUSTER_STALE_LEADERS_H_
