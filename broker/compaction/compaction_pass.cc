@@ -130,7 +130,9 @@ absl::StatusOr<bool> CompactionPass::ContinueAt(Offset from, PartitionLog& log, 
   const LogConfig& config = log.config();
   std::optional<Duration> max_span;
   if (config.retention_age) max_span = std::min(*config.retention_age, config.segment_age);
-  next.resize(SegmentsToMerge(next, static_cast<uint64_t>(config.segment_bytes), max_span));
+  const uint64_t max_bytes =
+      std::min(static_cast<uint64_t>(config.segment_bytes), plan_.max_merged_bytes);
+  next.resize(SegmentsToMerge(next, max_bytes, max_span));
   if (next.size() == 1) {
     BeginPhase(Phase::kFindChange, std::move(next));
   } else if (absl::Status status = BeginWriting(log, std::move(next)); !status.ok()) {

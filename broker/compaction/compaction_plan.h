@@ -21,6 +21,8 @@ struct CompactionPlan {
   // The pass removes the tombstones below this offset. An earlier pass has removed the older
   // records of their keys.
   Offset tombstones_end;
+  // The pass merges segments only up to this size, and never beyond segment.bytes.
+  uint64_t max_merged_bytes = UINT64_MAX;
 
   friend bool operator==(const CompactionPlan&, const CompactionPlan&) = default;
 };

@@ -379,9 +379,12 @@ void GroupCoordinator::ExpireGroups(Now now) {
   next_expiry_check_ = now.mono + kExpiryCheckInterval;
   ScheduleTick(next_expiry_check_);
   std::vector<std::string> expired;
+  std::vector<std::string> active;
   for (const auto& [name, group] : speculative_.groups()) {
     if (HasExpired(group, config_.offsets_retention, now.wall)) expired.push_back(name);
+    if (!group.members.empty()) active.push_back(name);
   }
+  for (const std::string& name : active) ExpireUnreadOffsets(name, now);
   for (const std::string& name : expired) {
     const size_t offsets = RemoveGroup(name, {}, now);
     AddAction(LogLine{absl::StrCat("group ", name, " has been empty for ",

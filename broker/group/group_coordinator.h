@@ -37,7 +37,8 @@ struct CoordinatorConfig {
   Duration rebalance_timeout_max = Duration::Seconds(60 * 60);
   // How long the stream of a dynamic member may be broken before the member is removed.
   Duration stream_grace = Duration::Milliseconds(200);
-  // How long the committed offsets of an empty group are kept (Kafka: offsets.retention.minutes).
+  // How long the committed offsets of an empty group are kept, and those of a topic that no member
+  // reads (Kafka: offsets.retention.minutes).
   Duration offsets_retention = Duration::Seconds(7 * 24 * 60 * 60);
   // A call that is not finished after this time fails with REQUEST_TIMED_OUT; its outcome is then
   // unknown.
@@ -113,6 +114,7 @@ class GroupCoordinator {
   void DescribeGroups(RequestId request, const v1::DescribeGroupsRequest& describe, Now now);
   void ListGroups(RequestId request, const v1::ListGroupsRequest& list);
   void DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked, Now now);
+  void DeleteOffsets(RequestId request, const v1::DeleteOffsetsRequest& asked, Now now);
 
   // --- Time ---
 
@@ -206,6 +208,12 @@ class GroupCoordinator {
   void ScheduleTick(MonotonicTime at) { next_deadline_ = std::min(next_deadline_, at); }
   absl::Status CheckServing() const;
   absl::Status CheckGroupId(const std::string& group) const;
+  static absl::Status UnknownGroup(const std::string& name);
+
+  // --- unread_offsets.cc ---
+  void ExpireUnreadOffsets(const std::string& group, Now now);
+  absl::StatusOr<PartitionSet> OffsetsToDelete(const Group& group,
+                                               const v1::DeleteOffsetsRequest& asked) const;
 
   // --- group_members.cc ---
   void HandleFirstMessage(StreamId stream, const v1::MemberMessage& message, Now now);

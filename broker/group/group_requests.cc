@@ -16,13 +16,13 @@ const char* StateOf(const Group& group) {
   return group.IsStable() ? "stable" : "reconciling";
 }
 
-absl::Status UnknownGroup(const std::string& name) {
+}  // namespace
+
+absl::Status GroupCoordinator::UnknownGroup(const std::string& name) {
   return MakeError(v1::GROUP_ID_NOT_FOUND,
                    absl::StrCat("there is no consumer group ", name,
                                 "; 'conclave group list' shows all groups"));
 }
-
-}  // namespace
 
 // --- Waiting calls ---
 

@@ -159,6 +159,7 @@ GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partitio
   out.set_metadata(offset.metadata);
   out.set_topic(offset.topic);
   out.set_committed_unix_ms(offset.committed_at.unix_millis());
+  if (offset.unread_since) out.set_unread_since_unix_ms(offset.unread_since->unix_millis());
   return MakeRecord(OffsetKeyBytes(group, partition), std::move(value));
 }
 
@@ -276,8 +277,11 @@ absl::StatusOr<StoredOffset> ParseOffsetValue(std::string_view bytes) {
   const auto value = ParseValue(bytes, v1::GroupRecordValue::kOffset);
   if (!value.ok()) return value.status();
   const v1::GroupOffsetValue& in = value->offset();
-  return StoredOffset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
+  StoredOffset offset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
                       in.topic(), WallTime::FromUnixMillis(in.committed_unix_ms())};
+  if (in.has_unread_since_unix_ms())
+    offset.unread_since = WallTime::FromUnixMillis(in.unread_since_unix_ms());
+  return offset;
 }
 
 }  // namespace conclave::group

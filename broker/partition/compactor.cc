@@ -16,18 +16,48 @@ namespace {
 
 constexpr uint64_t kMaxStepBytes = 1 << 20;
 constexpr Duration kMaxRetryPause = Duration::Seconds(300);
-constexpr uint64_t kSmallSegmentBytes = 16 << 20;
+// These limits apply while the disk is nearly full. Compaction begins at a lower share of new
+// bytes, and includes the newest segment unless that is small. It merges only small segments,
+// because it needs free space for the whole result.
+constexpr double kLowSpaceDirtyRatio = 0.1;
+constexpr uint64_t kLowSpaceMinRollBytes = 1 << 20;
+constexpr uint64_t kLowSpaceMaxMergedBytes = 4 << 20;
 
-// A small segment may use a part of the disk's reserve, so that compaction can free a full disk. A
-// large one stops as early as the copy of a new replica, so that producers are not refused.
-absl::Status CheckSpace(const FreeSpace& space, uint64_t written_bytes) {
-  const bool has_room = written_bytes <= kSmallSegmentBytes ? space.HasRoomForCompaction()
-                                                            : space.CheckForNewReplica().ok();
-  if (has_room) return absl::OkStatus();
-  return MakeError(v1::OUT_OF_RESOURCES,
-                   absl::StrCat("the disk has only ", space.free_bytes(),
-                                " bytes free. Compaction needs space for one more segment "
-                                "(segment.bytes) and four times log.dir.free.bytes.min"));
+bool IsLow(const FreeSpace& space) { return !space.CheckForNewReplica().ok(); }
+
+// Returns the settings of a topic, changed so that compaction frees space before the disk is full.
+CompactionConfig ConfigFor(const FreeSpace& space, CompactionConfig config) {
+  if (!IsLow(space)) return config;
+  // A full disk gets no new records, so even the ratio 0 causes only one pass.
+  config.min_dirty_ratio =
+      space.Check().ok() ? std::min(config.min_dirty_ratio, kLowSpaceDirtyRatio) : 0;
+  return config;
+}
+
+// Returns true if the newest segment must end early, because compaction could free its space.
+bool MustRollForSpace(const FreeSpace& space, const PartitionLog& log, WallTime now) {
+  if (!IsLow(space) || !space.HasRoomForCompaction()) return false;
+  uint64_t newest_bytes = log.size_bytes();
+  for (const ClosedSegment& closed : log.ClosedSegments(log.log_end(), now)) {
+    newest_bytes -= closed.size_bytes;
+  }
+  const double share = space.Check().ok() ? kLowSpaceDirtyRatio : 0;
+  return newest_bytes >= kLowSpaceMinRollBytes &&
+         static_cast<double>(newest_bytes) >= share * static_cast<double>(log.size_bytes());
+}
+
+// Compaction may use the disk's reserve, because it frees space when it finishes a segment.
+absl::Status CheckSpace(FreeSpace& space, uint64_t written_bytes) {
+  // FreeSpace reads the free space too rarely for the last part of the reserve.
+  if (!space.Check().ok()) space.Refresh();
+  if (space.HasRoomForCompaction()) return absl::OkStatus();
+  return MakeError(
+      v1::OUT_OF_RESOURCES,
+      absl::StrCat("the disk has only ", space.free_bytes(),
+                   " bytes free after compaction has written ", written_bytes,
+                   " bytes. Compaction needs space for a copy of the records that stay in one "
+                   "segment. Free some space, or move the partition with 'conclave topic "
+                   "reassign'. A lower segment.bytes helps only with new segments"));
 }
 
 }  // namespace
@@ -86,17 +116,21 @@ absl::StatusOr<std::unique_ptr<Compactor::Job>> Compactor::BeginJob(Replica& rep
   if (replica.leader() == nullptr && replica.follower() == nullptr) return nullptr;
   PartitionLog& log = replica.log();
   const WallTime now = executor_.clock().WallNow();
-  if (absl::Status status = log.RollIfAged(now); !status.ok()) return status;
+  // To end the newest segment early, the log gets the time at which that segment is old enough.
+  const Duration ahead = MustRollForSpace(space_, log, now) ? log.config().segment_age : Duration();
+  const WallTime roll_time = WallTime::FromUnixMillis(now.unix_millis() + ahead.milliseconds());
+  if (absl::Status status = log.RollIfAged(roll_time); !status.ok()) return status;
   // Records that only the journal has durably cannot be compacted before the next check.
   if (log.durable_offset() < log.newest_segment()) replica.RequestSegmentSync();
   if (replica.NeedsSync()) pending_.Add(replica);
 
   const Offset committed = replica.high_watermark();
   replication::LeaderReplica* leader = replica.leader();
-  const auto plan = PlanCompaction(log.ClosedSegments(committed, now), log.compaction(),
-                                   *replica.config().compaction,
-                                   leader != nullptr ? leader->TombstoneLimit() : committed, now);
+  auto plan = PlanCompaction(log.ClosedSegments(committed, now), log.compaction(),
+                             ConfigFor(space_, *replica.config().compaction),
+                             leader != nullptr ? leader->TombstoneLimit() : committed, now);
   if (!plan) return nullptr;
+  if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;
   auto pass = CompactionPass::Begin(log, *plan, committed, options_.key_bytes, now);
   if (!pass.ok()) return pass.status();
   if (leader != nullptr) leader->TombstonesRemoved(plan->tombstones_end);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "broker/log/testing/keyed_records.h"
+#include "broker/partition/free_space.h"
 #include "broker/partition/testing/partition_world.h"
 
 namespace conclave::broker {
@@ -90,6 +91,33 @@ TEST_F(CompactorTest, AReplicaMayBeRemovedDuringItsPass) {
   world_.partitions.Erase(removed);
   world_.RunFor(Duration::Seconds(40));
   EXPECT_EQ(RecordsOf(other.log()), "10:a=x");
+}
+
+TEST_F(CompactorTest, FreesAFullDiskAlthoughTheLogHasOnlyOneSegment) {
+  constexpr uint64_t kReserve = 1 << 20;
+  Replica& replica = world_.Create(0);
+  world_.AppendCommitted(replica, 0);
+  // 7 keys, whose latest values need more than half of the reserve.
+  for (int i = 0; i < 28; ++i) {
+    const Buffer batch =
+        log_testing::KeyedBatch(std::to_string(i % 7) + "=" + std::string(100'000, 'x'));
+    ASSERT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
+  }
+  world_.AppendCommitted(replica, 0);
+  replica.SetConfig(ResolveTopicConfig({{"cleanup.policy", "compact"}}, 1));
+  world_.fs->SetCapacity(1 << 30);
+  world_.fs->SetCapacity((1 << 30) - world_.fs->FreeBytes("data").value() + kReserve - 1);
+  FreeSpace space(*world_.fs, "data", kReserve);
+  space.Refresh();
+  ASSERT_FALSE(space.Check().ok());
+  Compactor compactor({Duration::Seconds(1), 1024, 1'000'000}, world_.partitions, world_.pending,
+                      world_.run_state, space, world_.executor, world_.background);
+  compactor.Start();
+  world_.RunFor(Duration::Seconds(30));
+  space.Refresh();
+  EXPECT_TRUE(space.Check().ok());
+  EXPECT_LT(replica.log().size_bytes(), 710'000u);
+  EXPECT_EQ(compactor.totals().passes, 1u);
 }
 
 }  // namespace

@@ -50,7 +50,7 @@ void FreeSpace::Refresh() {
       absl::StrCat("the disk of ", directory_, " has ", *free,
                    " bytes free. Records are accepted only while at least ", min_bytes_,
                    " bytes are free (log.dir.free.bytes.min). Free some disk space, or wait until "
-                   "retention deletes old records"));
+                   "retention or compaction removes old records"));
   if (was_ok) LOG(ERROR) << Describe(status_);
 }
 

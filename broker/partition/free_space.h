@@ -33,8 +33,8 @@ class FreeSpace {
   // so that copying it cannot use up the space of the replicas that are already here.
   const absl::Status& CheckForNewReplica() const { return status_for_new_replica_; }
   // Returns false if compaction must stop writing; Check() then returns the reason. Compaction may
-  // use half of the reserve, because it frees space when it finishes a segment.
-  bool HasRoomForCompaction() const { return status_.ok() || free_bytes_ >= min_bytes_ / 2; }
+  // use most of the reserve, because it frees space when it finishes a segment.
+  bool HasRoomForCompaction() const { return status_.ok() || free_bytes_ >= min_bytes_ / 8; }
 
  private:
   FileSystem& fs_;

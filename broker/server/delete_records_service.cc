@@ -41,7 +41,8 @@ absl::Status CheckTopic(const MetadataImage& image, const Replica& replica) {
             "topic \"", name,
             "\" is compacted (cleanup.policy=compact), so its records cannot be deleted by "
             "offset. To delete a key, send a record with that key and no value. To delete "
-            "by offset, add delete to cleanup.policy"));
+            "by offset, set cleanup.policy=compact,delete together with retention.ms=-1, so that "
+            "retention does not delete old keys"));
   }
   return absl::OkStatus();
 }

@@ -8,6 +8,7 @@
 #include "common/error/error.h"
 #include "common/record/batch_builder.h"
 #include "common/record/batch_check.h"
+#include "common/text/printable.h"
 
 namespace conclave::broker {
 namespace {
@@ -105,7 +106,7 @@ void GroupHost::RunActions() {
       } else if (const auto* confirm = std::get_if<group::ConfirmLeadership>(&action)) {
         ConfirmLeadership(confirm->round);
       } else {
-        LOG(INFO) << std::get<group::LogLine>(action).text;
+        LOG(INFO) << Printable(std::get<group::LogLine>(action).text);
       }
     }
   }

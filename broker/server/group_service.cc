@@ -461,6 +461,7 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kCommitOffsets, &group::GroupCoordinator::CommitOffsets);
   AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
   AddCall(table, group_methods::kDeleteGroup, &group::GroupCoordinator::DeleteGroup);
+  AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
   table.Unary<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse>(
       group_methods::kDescribeGroups, executor_,
       [this](const v1::DescribeGroupsRequest& request, RequestContext,

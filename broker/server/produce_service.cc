@@ -10,6 +10,7 @@
 #include "common/metadata/topic_name.h"
 #include "common/record/batch_check.h"
 #include "common/record/record_conversion.h"
+#include "common/record/refused_records.h"
 
 namespace conclave::broker {
 
@@ -139,13 +140,18 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     auto batch = BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now);
     if (!batch.ok()) return batch.status();
     const TopicConfig& config = replica.config();
-    return CheckProduced(*batch, {.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
-                                  .now = now,
-                                  .timestamp_after_max = config.timestamp_after_max,
-                                  .timestamp_before_max = config.timestamp_before_max,
-                                  .log_append_time = config.log_append_time,
-                                  .requires_keys = config.compaction.has_value(),
-                                  .topic = replica.identity().topic});
+    const ProduceLimits limits{.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
+                               .now = now,
+                               .timestamp_after_max = config.timestamp_after_max,
+                               .timestamp_before_max = config.timestamp_before_max,
+                               .log_append_time = config.log_append_time,
+                               .requires_keys = config.compaction.has_value(),
+                               .topic = replica.identity().topic};
+    auto checked = CheckProduced(*batch, limits);
+    if (!checked.ok()) {
+      AddRefusedRecords(*batch, limits, checked.status(), *response_.mutable_partitions(index));
+    }
+    return checked;
   }
 
   static absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch,

@@ -16,8 +16,7 @@ AdminClient::AdminClient(Options options, Transport& transport, Executor& execut
       attempt_timeout_(options.attempt_timeout),
       transport_(transport),
       executor_(executor),
-      caller_(transport, executor, std::move(options.bootstrap),
-              {.attempt_timeout = options.attempt_timeout}),
+      caller_({options.bootstrap, options.timeout, options.attempt_timeout}, transport, executor),
       random_(random) {}
 
 template <class Request, class Response>

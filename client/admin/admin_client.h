@@ -8,6 +8,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
 #include "client/admin/broker_answers.h"
+#include "client/admin/cluster_caller.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
 #include "common/rpc/failover_caller.h"
@@ -23,8 +24,8 @@ namespace conclave {
 // Administers a cluster: topics, settings, brokers and the controller quorum.
 //
 // The client sends a request to one of the bootstrap endpoints, which may be brokers or
-// controllers. If that endpoint is unreachable or not ready, the client tries the next one. If a
-// controller is not active, the client calls the active one.
+// controllers. If that endpoint is unreachable or not ready, the client tries another one, or a
+// broker of which it has learned. If a controller is not active, the client calls the active one.
 //
 // The client repeats a request only if the attempt before had certainly no effect, or if a
 // repetition is harmless. For this, the client chooses the id of a new topic, and deletes a topic
@@ -93,7 +94,7 @@ class AdminClient {
   const Duration attempt_timeout_;
   Transport& transport_;
   Executor& executor_;
-  FailoverCaller caller_;
+  ClusterCaller caller_;
   std::mutex random_mutex_;
   Random random_;
 };

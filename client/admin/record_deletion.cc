@@ -12,6 +12,8 @@
 namespace conclave {
 namespace {
 
+// After this time without an answer, the client looks for the leader again.
+constexpr Duration kAttemptTimeout = Duration::Seconds(10);
 constexpr Duration kLongestPause = Duration::Milliseconds(500);
 // Leaders get a shorter time limit than the client, so that their timeout errors arrive before the
 // client's own deadline.
@@ -118,12 +120,16 @@ void RecordDeletion::AskLeaders(const v1::DescribeTopicsResponse& topics,
   }
   asking_ = groups.size();
   if (asking_ == 0) return NextRound();
-  const Duration left = deadline_ - kMargin - executor_.clock().Now();
+  const MonotonicTime now = executor_.clock().Now();
   for (auto& [endpoint, group] : groups) {
+    const bool may_repeat = std::ranges::all_of(
+        group.request.partitions(), [](const auto& asked) { return asked.before_offset() >= 0; });
+    const MonotonicTime until = may_repeat ? std::min(deadline_, now + kAttemptTimeout) : deadline_;
+    const Duration left = until - kMargin - now;
     group.request.set_timeout_ms(static_cast<int32_t>(
         std::max<int64_t>(1, std::min<int64_t>(left.milliseconds(), INT32_MAX))));
     CallMethod<v1::DeleteRecordsRequest, v1::DeleteRecordsResponse>(
-        transport_, endpoint, admin_methods::kDeleteRecords, group.request, {.deadline = deadline_},
+        transport_, endpoint, admin_methods::kDeleteRecords, group.request, {.deadline = until},
         executor_,
         [self = shared_from_this(),
          indices = std::move(group.indices)](absl::StatusOr<v1::DeleteRecordsResponse> answer) {

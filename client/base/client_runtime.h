@@ -1,9 +1,13 @@
 #ifndef CONCLAVE_CLIENT_BASE_CLIENT_RUNTIME_H_
 #define CONCLAVE_CLIENT_BASE_CLIENT_RUNTIME_H_
 
+#include <sys/types.h>
+
 #include <future>
+#include <memory>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "common/clock/system_clock.h"
 #include "common/executor/executor.h"
 #include "common/executor/thread_executor.h"
@@ -18,19 +22,32 @@ namespace conclave {
 // transport, and random numbers.
 //
 // Thread-safe. Before the runtime is destroyed, the client must be destroyed on the executor.
+//
+// A child process of fork() cannot use Conclave's clients if a runtime existed at that moment,
+// because the child lacks the threads of the runtime and of gRPC. It may destroy the runtime.
 class ClientRuntime {
  public:
-  Transport& transport() { return transport_; }
-  ThreadExecutor& executor() { return executor_; }
-  const Random& random() const { return random_; }
+  ClientRuntime();
+  ~ClientRuntime();
+
+  Transport& transport() { return parts_->transport; }
+  ThreadExecutor& executor() { return parts_->executor; }
+  const Random& random() const { return parts_->random; }
+
+  // Returns true in a child process that cannot use this runtime.
+  bool IsForked() const;
+  // Returns INVALID_REQUEST if the calling thread would wait forever for the executor: if it runs a
+  // callback of this runtime, or if IsForked() is true.
+  absl::Status CheckCanWait() const;
 
   // Calls start(done) on the executor, and waits until done(result) is called. Returns the result.
-  // Must not be called on the executor, because it would wait forever.
+  // Ends the process with a message if CheckCanWait() fails.
   template <class Result, class Start>
   Result Await(Start start) {
+    DieUnlessCanWait();
     std::promise<Result> promise;
     std::future<Result> result = promise.get_future();
-    executor_.Post([start = std::move(start), promise = std::move(promise)]() mutable {
+    executor().Post([start = std::move(start), promise = std::move(promise)]() mutable {
       start([promise = std::move(promise)](Result value) mutable {
         promise.set_value(std::move(value));
       });
@@ -38,7 +55,7 @@ class ClientRuntime {
     return result.get();
   }
 
-  // Runs a task on the executor and waits for its end. Must not be called on the executor.
+  // Runs a task on the executor and waits for its end, like Await().
   void Run(Executor::Task task) {
     Await<bool>([task = std::move(task)](auto done) mutable {
       task();
@@ -47,11 +64,19 @@ class ClientRuntime {
   }
 
  private:
-  // The transport must be destroyed first and the clock last.
-  const SystemClock clock_{};
-  ThreadExecutor executor_{clock_, {.name = "client"}};
-  GrpcTransport transport_;
-  const Random random_{EntropySeed()};
+  struct Parts {
+    // The transport must be destroyed first and the clock last.
+    const SystemClock clock{};
+    ThreadExecutor executor{clock, {.name = "client"}};
+    GrpcTransport transport;
+    const Random random{EntropySeed()};
+  };
+
+  void DieUnlessCanWait() const;
+
+  // The process in which the threads run.
+  const pid_t process_;
+  std::unique_ptr<Parts> parts_;
 };
 
 }  // namespace conclave

@@ -27,5 +27,11 @@ TEST(ClientRuntimeTest, RunReturnsAfterTheTask) {
   EXPECT_TRUE(on_executor);
 }
 
+TEST(ClientRuntimeTest, ACallbackMustNotWait) {
+  ClientRuntime runtime;
+  EXPECT_TRUE(runtime.CheckCanWait().ok());
+  runtime.Run([&] { EXPECT_FALSE(runtime.CheckCanWait().ok()); });
+}
+
 }  // namespace
 }  // namespace conclave

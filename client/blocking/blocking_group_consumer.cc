@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <tuple>
 #include <utility>
 
 #include "common/error/error.h"
@@ -9,14 +10,21 @@
 namespace conclave {
 
 BlockingGroupConsumer::BlockingGroupConsumer(GroupConsumerOptions options,
-                                             std::vector<std::string> topics)
-    : consumer_(std::make_unique<GroupConsumer>(std::move(options), runtime_.transport(),
-                                                runtime_.executor(), runtime_.random())) {
-  runtime_.executor().Post(
-      [this, topics = std::move(topics)]() mutable { consumer_->Subscribe(std::move(topics)); });
+                                             std::vector<std::string> topics) {
+  if (runtime_.IsForked()) return;
+  runtime_.Run([&] {
+    consumer_ = std::make_unique<GroupConsumer>(std::move(options), runtime_.transport(),
+                                                runtime_.executor(), runtime_.random());
+    consumer_->Subscribe(std::move(topics));
+  });
 }
 
 BlockingGroupConsumer::~BlockingGroupConsumer() {
+  if (runtime_.IsForked()) {
+    // The member belongs to the parent process, whose threads may have held locks.
+    std::ignore = consumer_.release();
+    return;
+  }
   const absl::Status closed = Close();
   LOG_IF(WARNING, !closed.ok()) << "the consumer did not leave its group properly: "
                                 << Describe(closed);
@@ -24,16 +32,19 @@ BlockingGroupConsumer::~BlockingGroupConsumer() {
 }
 
 Consumer::PollResult BlockingGroupConsumer::Poll(size_t max_records, Duration timeout) {
+  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return can;
   return runtime_.Await<Consumer::PollResult>([this, max_records, timeout](auto done) {
     consumer_->Poll(max_records, runtime_.executor().clock().Now() + timeout, std::move(done));
   });
 }
 
 absl::Status BlockingGroupConsumer::Commit() {
+  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return can;
   return runtime_.Await<absl::Status>([this](auto done) { consumer_->Commit(std::move(done)); });
 }
 
 absl::Status BlockingGroupConsumer::Close() {
+  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return can;
   return runtime_.Await<absl::Status>([this](auto done) { consumer_->Close(std::move(done)); });
 }
 

@@ -17,8 +17,9 @@ namespace conclave {
 // Reads topics as a member of a consumer group. This is GroupConsumer for programs without
 // executors and callbacks. It has its own thread and its own connections.
 //
-// All methods may be called from any thread, but not from `on_event` callbacks, where they would
-// wait forever. The destructor must not run during another call.
+// All methods may be called from any thread. They fail with INVALID_REQUEST in `on_event` callbacks
+// and after fork() (see ClientRuntime). The destructor must not run during another call or in a
+// callback.
 //
 // To process each record at least once, set `auto_commit` to false, and call Commit() after the
 // work. If the program ends in between, the group reads the records again.

@@ -1,5 +1,6 @@
 #include "client/blocking/blocking_producer.h"
 
+#include <tuple>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -15,6 +16,13 @@ namespace {
 // still be on their way to the network.
 constexpr Duration kCloseTimeout = Duration::Seconds(5);
 
+std::future<Delivery> Refused(const ProducerRecord& record, absl::Status why) {
+  std::promise<Delivery> refused;
+  refused.set_value({.status = std::move(why),
+                     .partition = {record.topic, record.partition.value_or(PartitionIndex(-1))}});
+  return refused.get_future();
+}
+
 }  // namespace
 
 BlockingProducer::BlockingProducer(ProducerOptions options)
@@ -22,6 +30,11 @@ BlockingProducer::BlockingProducer(ProducerOptions options)
                                            runtime_.executor(), runtime_.random())) {}
 
 BlockingProducer::~BlockingProducer() {
+  if (runtime_.IsForked()) {
+    // The producer belongs to the parent process, whose threads may have held locks.
+    std::ignore = producer_.release();
+    return;
+  }
   runtime_.Await<bool>([this](auto done) {
     producer_->Close(kCloseTimeout, [done = std::move(done)]() mutable { done(true); });
   });
@@ -41,6 +54,7 @@ std::vector<Delivery> BlockingProducer::SendAll(std::span<const ProducerRecord> 
 }
 
 std::future<Delivery> BlockingProducer::Start(const ProducerRecord& record) {
+  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return Refused(record, can);
   while (true) {
     std::promise<Delivery> promise;
     std::future<Delivery> delivery = promise.get_future();
@@ -48,13 +62,7 @@ std::future<Delivery> BlockingProducer::Start(const ProducerRecord& record) {
         record,
         [promise = std::move(promise)](const Delivery& d) mutable { promise.set_value(d); });
     if (accepted.ok()) return delivery;
-    if (ErrorCodeOf(accepted) != v1::OVERLOADED) {
-      std::promise<Delivery> refused;
-      refused.set_value(
-          {.status = accepted,
-           .partition = {record.topic, record.partition.value_or(PartitionIndex(-1))}});
-      return refused.get_future();
-    }
+    if (ErrorCodeOf(accepted) != v1::OVERLOADED) return Refused(record, accepted);
     runtime_.Await<bool>([this, bytes = BufferBytes(record)](auto done) {
       producer_->WhenRoom(bytes, [done = std::move(done)]() mutable { done(true); });
     });

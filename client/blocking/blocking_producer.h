@@ -15,7 +15,8 @@ namespace conclave {
 // Sends records and waits until they are stored. This is Producer for programs without executors
 // and callbacks. It has its own thread and its own connections, so create one and share it.
 //
-// Thread-safe. The destructor must not run during another call.
+// Thread-safe. The destructor must not run during another call. After fork(), records fail with
+// INVALID_REQUEST (see ClientRuntime).
 //
 //   ProducerOptions options;
 //   options.bootstrap = {"127.0.0.1:7401"};

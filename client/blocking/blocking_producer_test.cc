@@ -2,6 +2,8 @@
 #include "client/blocking/blocking_producer.h"
 
 #include <gtest/gtest.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <memory>
 #include <string>
@@ -73,6 +75,21 @@ TEST_F(BlockingProducerTest, SendAllWaitsForRoomInTheBuffer) {
     EXPECT_TRUE(deliveries[i].status.ok()) << Describe(deliveries[i].status);
     EXPECT_EQ(deliveries[i].offset, Offset(i));
   }
+}
+
+TEST_F(BlockingProducerTest, AForkedProcessGetsAnErrorAndCanDestroyTheProducer) {
+  auto producer = std::make_unique<BlockingProducer>(options_);
+  ASSERT_TRUE(producer->Send(RecordOf("v")).status.ok());
+  const pid_t child = fork();
+  if (child == 0) {
+    const v1::ErrorCode code = ErrorCodeOf(producer->Send(RecordOf("v")).status);
+    producer.reset();
+    _exit(code == v1::INVALID_REQUEST ? 0 : 1);
+  }
+  int status = -1;
+  ASSERT_EQ(waitpid(child, &status, 0), child);
+  EXPECT_EQ(status, 0);
+  EXPECT_EQ(producer->Send(RecordOf("v")).offset, Offset(1));
 }
 
 }  // namespace

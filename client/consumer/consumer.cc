@@ -3,10 +3,12 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/option_check.h"
 #include "client/consumer/unreadable_records.h"
 #include "common/error/error.h"
 
@@ -26,9 +28,24 @@ Offset PositionOf(const OffsetAnswer& answer) {
 
 }  // namespace
 
+absl::Status CheckOptions(const ConsumerOptions& options) {
+  return OptionCheck()
+      .Bootstrap(options.bootstrap)
+      .Require(options.reset != ResetPolicy::kByDuration || options.reset_duration > Duration(),
+               "reset_duration", "be greater than 0 with ResetPolicy::kByDuration")
+      .Range("fetch_bytes", options.fetch_bytes, 1, INT32_MAX)
+      .Range("partition_fetch_bytes", options.partition_fetch_bytes, 1, INT32_MAX)
+      .Range("prefetch_bytes", options.prefetch_bytes, 1, SIZE_MAX)
+      .NotNegative("unknown_topic_timeout", options.unknown_topic_timeout)
+      .NotNegative("final_error_timeout", options.final_error_timeout)
+      .Positive("metadata_max_age", options.metadata_max_age)
+      .status();
+}
+
 Consumer::Consumer(ConsumerOptions options, Transport& transport, Executor& executor,
                    const Random& random)
     : options_(std::move(options)),
+      options_error_(CheckOptions(options_)),
       transport_(transport),
       executor_(executor),
       random_(random.Fork("consumer")),
@@ -44,6 +61,7 @@ Consumer::~Consumer() {
 // --- Public methods
 
 void Consumer::Assign(const std::vector<Assignment>& partitions) {
+  if (!options_error_.ok()) return;
   std::map<TopicPartition, Partition> assigned;
   for (const Assignment& assignment : partitions) {
     const auto before = partitions_.find(assignment.partition);
@@ -67,7 +85,9 @@ void Consumer::Assign(const std::vector<Assignment>& partitions) {
 
 void Consumer::Poll(size_t max_records, MonotonicTime deadline,
                     absl::AnyInvocable<void(PollResult)> done) {
-  CHECK_GT(max_records, 0u);
+  if (!options_error_.ok()) return done(options_error_);
+  if (max_records == 0)
+    return done(MakeError(v1::INVALID_REQUEST, "max_records must be at least 1"));
   if (poll_) {
     return done(MakeError(v1::INVALID_REQUEST, "another Poll is running; wait until it is done"));
   }
@@ -76,6 +96,12 @@ void Consumer::Poll(size_t max_records, MonotonicTime deadline,
     poll_->timer = executor_.PostAt(deadline, lifetime_.Guard([this] { Wake(); }));
   }
   Wake();
+}
+
+void Consumer::CancelPoll() {
+  if (!poll_) return;
+  executor_.Cancel(poll_->timer);
+  poll_.reset();
 }
 
 bool Consumer::Seek(const TopicPartition& name, StartAt start) {
@@ -129,10 +155,12 @@ bool Consumer::Resume(const TopicPartition& name) {
 }
 
 void Consumer::ListOffsets(OffsetQuery query, MonotonicTime deadline, OffsetLookup::Done done) {
+  if (!options_error_.ok()) return done(options_error_);
   lookup_.Ask(std::move(query), deadline, std::move(done));
 }
 
 void Consumer::Partitions(const std::string& topic, MonotonicTime deadline, PartitionsDone done) {
+  if (!options_error_.ok()) return done(options_error_);
   asked_partitions_.push_back({topic, executor_.clock().Now(), deadline, std::move(done)});
   Wake();
 }
@@ -152,6 +180,7 @@ void Consumer::Serve() {
   CheckTopics();
   LookUp();
   UpdateStreams();
+  CheckSilentStreams();
   ArmTimer();
   ServePartitions();
   ServePoll();
@@ -223,6 +252,12 @@ void Consumer::LookUp() {
 }
 
 void Consumer::LookUp(const TopicPartition& name, Partition& partition) {
+  if (name.partition.value() < 0) {
+    return Fail(
+        name, partition,
+        MakeError(v1::INVALID_PARTITIONS,
+                  absl::StrCat(ToString(name), " does not exist; the first partition is 0")));
+  }
   OffsetQuery query{name, v1::OFFSET_SPEC_EARLIEST, 0};
   StartAt start = partition.start;
   if (start.kind == StartAt::Kind::kOffset && !partition.resetting) {
@@ -491,7 +526,7 @@ void Consumer::ServePartitions() {
 
 void Consumer::ArmTimer() {
   const MonotonicTime now = executor_.clock().Now();
-  MonotonicTime at = MonotonicTime::Never();
+  MonotonicTime at = connections_.empty() ? MonotonicTime::Never() : silence_check_at_;
   for (const auto& [name, partition] : partitions_) {
     if (partition.not_before > now) at = std::min(at, partition.not_before);
     const MetadataCache::Topic* topic = metadata_.Find(name.topic);

@@ -130,6 +130,10 @@ struct ConsumerOptions {
   std::function<void(const ConsumerEvent&)> on_event;
 };
 
+// Returns INVALID_CONFIG for the first option that cannot work. A consumer with such options
+// returns this error from every call that can fail.
+absl::Status CheckOptions(const ConsumerOptions& options);
+
 // Consecutive records of one partition, in order and without duplicates. The next PartitionRecords
 // of the partition continue where these end. The record views are valid as long as this object
 // exists.
@@ -199,6 +203,8 @@ class Consumer : private FetchConnection::Owner {
   // Seek() to the offset after them skips them.
   using PollResult = absl::StatusOr<std::vector<PartitionRecords>>;
   void Poll(size_t max_records, MonotonicTime deadline, absl::AnyInvocable<void(PollResult)> done);
+  // Ends a running Poll() without calling its callback. The records stay for the next Poll().
+  void CancelPoll();
 
   // Sets the position of a partition and drops its fetched records. Returns false if the partition
   // is not assigned.
@@ -311,6 +317,8 @@ class Consumer : private FetchConnection::Owner {
   void SetPosition(Partition& partition, Offset position, LeaderEpoch epoch);
   void Fail(const TopicPartition& name, Partition& partition, absl::Status why);
   void UpdateStreams();
+  // Refreshes the metadata if a stream is silent, because its broker may no longer be the leader.
+  void CheckSilentStreams();
   // A request that asks a broker whether its log contains the positions of some partitions.
   struct Check {
     v1::OffsetsForLeaderEpochRequest request;
@@ -338,6 +346,7 @@ class Consumer : private FetchConnection::Owner {
   const Partition* Find(const TopicPartition& partition) const;
 
   const ConsumerOptions options_;
+  const absl::Status options_error_;
   Transport& transport_;
   Executor& executor_;
   Random random_;
@@ -351,6 +360,7 @@ class Consumer : private FetchConnection::Owner {
   std::optional<PendingPoll> poll_;
   std::list<PendingPartitions> asked_partitions_;
   uint64_t last_generation_ = 0;
+  MonotonicTime silence_check_at_;
   bool serve_posted_ = false;
   TimerId timer_;
   Lifetime lifetime_;

@@ -38,8 +38,9 @@ void Consumer::SendCheck(const std::string& endpoint, Check check) {
   CallMethod<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
       transport_, endpoint, fetch_methods::kOffsetsForLeaderEpoch, check.request,
       {.deadline = executor_.clock().Now() + kAttemptTimeout}, executor_,
-      lifetime_.Guard([this, members = std::move(check.members)](
+      lifetime_.Guard([this, endpoint, members = std::move(check.members)](
                           const absl::StatusOr<v1::OffsetsForLeaderEpochResponse>& answer) {
+        if (!answer.ok()) metadata_.Failed(endpoint);
         HandleCheckResult(members, answer);
       }));
 }

@@ -10,6 +10,9 @@
 namespace conclave {
 namespace {
 
+// An idle partition and a broker that hangs or is cut off look the same on a stream.
+constexpr Duration kSilenceCheckInterval = Duration::Seconds(3);
+
 TopicPartition NameOf(const v1::FetchPartitionResult& result) {
   return {result.topic(), PartitionIndex(result.partition())};
 }
@@ -58,6 +61,15 @@ void Consumer::UpdateStreams() {
   for (auto it = connections_.begin(); it != connections_.end();) {
     it = wanted.count(it->first) > 0 || !it->second->may_open() ? std::next(it)
                                                                 : connections_.erase(it);
+  }
+}
+
+void Consumer::CheckSilentStreams() {
+  const MonotonicTime now = executor_.clock().Now();
+  if (now < silence_check_at_) return;
+  silence_check_at_ = now + kSilenceCheckInterval;
+  for (const auto& [endpoint, connection] : connections_) {
+    if (connection->CheckSilence()) metadata_.Refresh();
   }
 }
 
@@ -160,6 +172,7 @@ void Consumer::HandleError(const TopicPartition& name, Partition& partition,
 }
 
 void Consumer::OnEnded(FetchConnection& from, const absl::Status& status) {
+  metadata_.Failed(from.endpoint());
   // If the stream had several partitions, the status does not show whose leader has moved.
   const bool learned =
       from.members().size() == 1 &&

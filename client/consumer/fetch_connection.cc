@@ -41,7 +41,13 @@ void FetchConnection::SetReading(bool reading) {
   stream_.SetReading(reading);
 }
 
+bool FetchConnection::CheckSilence() {
+  const bool waits = open() && reading_;
+  return std::exchange(silent_, waits) && waits;
+}
+
 void FetchConnection::OnMessage(fetch_methods::FetchResponse response) {
+  silent_ = false;
   bool good = response.message.partitions_size() > 0;
   for (const auto& partition : response.message.partitions()) {
     good = good && partition.error().code() == v1::NONE;

@@ -63,6 +63,9 @@ class FetchConnection
   void Close();
   // Stops or resumes reading from the stream. Open() resumes it.
   void SetReading(bool reading);
+  // Returns true if the stream was open and reading at the previous call, too, and no message has
+  // arrived since.
+  bool CheckSilence();
 
  private:
   void OnMayOpen() override;
@@ -74,6 +77,7 @@ class FetchConnection
   ReconnectingStream<v1::FetchRequest, fetch_methods::FetchResponse> stream_;
   Members members_;
   bool reading_ = true;
+  bool silent_ = false;
 };
 
 }  // namespace conclave

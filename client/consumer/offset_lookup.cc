@@ -97,8 +97,9 @@ void OffsetLookup::Step() {
     CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
         transport_, endpoint, fetch_methods::kListOffsets, group.request,
         {.deadline = now + kAttemptTimeout}, executor_,
-        lifetime_.Guard([this, entries = std::move(group.entries)](
+        lifetime_.Guard([this, asked = endpoint, entries = std::move(group.entries)](
                             absl::StatusOr<v1::ListOffsetsResponse> answer) {
+          if (!answer.ok()) metadata_.Failed(asked);
           Answered(entries, std::move(answer));
         }));
   }

@@ -23,6 +23,8 @@ CoordinatorCaller::~CoordinatorCaller() { executor_.Cancel(timer_); }
 
 void CoordinatorCaller::Find(MonotonicTime deadline, Done<std::string> done) {
   if (!coordinator_.empty()) return done(coordinator_);
+  // The bootstrap addresses are not valid.
+  if (metadata_.endpoint().empty()) return done(metadata_.last_failure());
   waiting_.push_back({deadline, std::move(done)});
   if (!std::exchange(asking_, true)) Ask();
 }
@@ -90,10 +92,16 @@ void CoordinatorCaller::Failed(const std::string& endpoint, const absl::Status& 
       return;  // This broker is the coordinator.
     case v1::NOT_COORDINATOR:
       coordinator_ = ErrorFromStatus(status).hint().endpoint();
-      return;
+      if (!coordinator_.empty() && coordinator_ != endpoint) return;
+      break;
     default:
-      if (IsRetriable(status) || !HasNoEffect(ErrorCodeOf(status))) coordinator_.clear();
+      if (!IsRetriable(status) && HasNoEffect(ErrorCodeOf(status))) return;
   }
+  coordinator_.clear();
+  // The coordinator, or the broker that named it, may be cut off from the cluster.
+  if (metadata_.endpoint() != endpoint) metadata_.SelectAnother();
+  metadata_.Failed(endpoint);
+  if (metadata_.endpoint() == endpoint) metadata_.Refresh();
 }
 
 }  // namespace conclave

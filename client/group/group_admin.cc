@@ -8,6 +8,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/backoff.h"
 #include "common/rpc/client.h"
+#include "common/rpc/failover_caller.h"
 #include "common/rpc/group_methods.h"
 
 namespace conclave {
@@ -43,8 +44,8 @@ GroupAdmin::GroupAdmin(Options options, Transport& transport, Executor& executor
       transport_(transport),
       executor_(executor),
       random_(random.Fork("group admin")),
-      cluster_(transport, executor, options_.bootstrap,
-               {.attempt_timeout = options_.attempt_timeout}) {}
+      cluster_({options_.bootstrap, options_.timeout, options_.attempt_timeout}, transport,
+               executor) {}
 
 CoordinatorCaller& GroupAdmin::CallerOf(const std::string& group) {
   std::unique_ptr<CoordinatorCaller>& caller = callers_[group];
@@ -111,6 +112,17 @@ void GroupAdmin::Delete(std::string group, Done<v1::DeleteGroupResponse> done) {
         CoordinatorCaller& caller = CallerOf(request.group());
         caller.Call<v1::DeleteGroupRequest, v1::DeleteGroupResponse>(
             group_methods::kDeleteGroup, std::move(request), deadline, nullptr, std::move(done));
+      }));
+}
+
+void GroupAdmin::DeleteOffsets(v1::DeleteOffsetsRequest request,
+                               Done<v1::DeleteOffsetsResponse> done) {
+  const MonotonicTime deadline = executor_.clock().Now() + options_.timeout;
+  executor_.Post(lifetime_.Guard(
+      [this, request = std::move(request), deadline, done = std::move(done)]() mutable {
+        CoordinatorCaller& caller = CallerOf(request.group());
+        caller.Call<v1::DeleteOffsetsRequest, v1::DeleteOffsetsResponse>(
+            group_methods::kDeleteOffsets, std::move(request), deadline, nullptr, std::move(done));
       }));
 }
 

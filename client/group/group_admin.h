@@ -8,11 +8,11 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
+#include "client/admin/cluster_caller.h"
 #include "client/base/lifetime.h"
 #include "client/group/coordinator_caller.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
-#include "common/rpc/failover_caller.h"
 #include "common/transport/transport.h"
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
@@ -20,8 +20,8 @@
 
 namespace conclave {
 
-// Describes, lists and deletes consumer groups, and sets their committed offsets. Requests for one
-// group go to its coordinator.
+// Describes, lists and deletes consumer groups, and sets and deletes their committed offsets.
+// Requests for one group go to its coordinator.
 //
 // Methods may be called from any thread. `done` is called once, on the executor, unless the
 // executor stops before. Destroy the object on the executor, or after the executor has stopped. The
@@ -64,6 +64,11 @@ class GroupAdmin {
   // answer to a first, successful attempt was lost.
   void Delete(std::string group, Done<v1::DeleteGroupResponse> done);
 
+  // Deletes committed offsets of topics that no member of the group reads (KIP-496); see
+  // group.proto. If the answer to a first attempt was lost, the response lacks the offsets that it
+  // deleted.
+  void DeleteOffsets(v1::DeleteOffsetsRequest request, Done<v1::DeleteOffsetsResponse> done);
+
   // Lists the groups of all brokers that are not fenced, sorted by name. Fails if one of these
   // brokers does not answer, because an incomplete list would look complete.
   void List(v1::ListGroupsRequest request, Done<v1::ListGroupsResponse> done);
@@ -85,7 +90,7 @@ class GroupAdmin {
   Transport& transport_;
   Executor& executor_;
   Random random_;
-  FailoverCaller cluster_;
+  ClusterCaller cluster_;
   // The callers, by group.
   std::map<std::string, std::unique_ptr<CoordinatorCaller>> callers_;
   Lifetime lifetime_;

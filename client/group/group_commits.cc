@@ -109,6 +109,7 @@ absl::Status GroupConsumer::ApplyCommitResults(const v1::CommitOffsetsResponse& 
       if (first.ok()) first = StatusFromError(result.error());
       continue;
     }
+    uncommitted_.Committed(name, offset->second);
     const auto held = held_.find(name);
     if (!same_membership || held == held_.end()) continue;
     held->second.committed = offset->second;

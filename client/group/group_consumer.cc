@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/option_check.h"
 #include "common/error/error.h"
 #include "common/rpc/group_methods.h"
+#include "common/text/printable.h"
 
 namespace conclave {
 namespace {
@@ -15,11 +17,33 @@ namespace {
 // How long the member tries to notify the coordinator that it leaves.
 constexpr Duration kLeaveTimeout = Duration::Seconds(5);
 
+// Coordinators accept no longer rebalance timeout.
+constexpr Duration kMaxRebalanceTimeout = Duration::Seconds(3600);
+
+Duration RebalanceTimeoutOf(const GroupConsumerOptions& options) {
+  return options.rebalance_timeout.value_or(
+      std::clamp(options.max_poll_interval, Duration::Seconds(1), kMaxRebalanceTimeout / 2) * 2);
+}
+
 }  // namespace
+
+absl::Status CheckOptions(const GroupConsumerOptions& options) {
+  if (absl::Status status = CheckOptions(options.consumer); !status.ok()) return status;
+  return OptionCheck()
+      .Require(!options.group.empty(), "group", "not be empty")
+      .Milliseconds("session_timeout", options.session_timeout)
+      .Positive("max_poll_interval", options.max_poll_interval)
+      .Milliseconds("rebalance_timeout", RebalanceTimeoutOf(options))
+      .Positive("auto_commit_interval", options.auto_commit_interval)
+      .Positive("commit_timeout", options.commit_timeout)
+      .status();
+}
 
 GroupConsumer::GroupConsumer(GroupConsumerOptions options, Transport& transport, Executor& executor,
                              const Random& random)
     : options_(std::move(options)),
+      options_error_(CheckOptions(options_)),
+      rebalance_timeout_(RebalanceTimeoutOf(options_)),
       executor_(executor),
       random_(random.Fork("group consumer")),
       consumer_(OptionsOfConsumer(), transport, executor, random_),
@@ -29,8 +53,10 @@ GroupConsumer::GroupConsumer(GroupConsumerOptions options, Transport& transport,
                    .instance_id = options_.instance_id,
                    .assignor = options_.assignor,
                    .session_timeout = options_.session_timeout,
-                   .rebalance_timeout = options_.rebalance_timeout},
-                  caller_, transport, executor, random_, *this) {}
+                   .rebalance_timeout = rebalance_timeout_},
+                  caller_, transport, executor, random_, *this),
+      pacer_(options_.max_poll_interval,
+             std::min(options_.max_poll_interval, rebalance_timeout_ / 2) / 2) {}
 
 GroupConsumer::~GroupConsumer() {
   executor_.Cancel(revoke_timer_);
@@ -42,6 +68,9 @@ ConsumerOptions GroupConsumer::OptionsOfConsumer() {
   ConsumerOptions options = options_.consumer;
   options.on_event = [this](const ConsumerEvent& event) {
     const auto held = held_.find(event.partition);
+    const bool moved =
+        event.kind == ConsumerEvent::Kind::kReset || event.kind == ConsumerEvent::Kind::kTruncated;
+    if (moved && held != held_.end()) held->second.returned.reset();
     if (event.kind == ConsumerEvent::Kind::kReset && held != held_.end()) {
       held->second.chosen = event.to;
       held->second.consumed.reset();
@@ -57,7 +86,7 @@ ConsumerOptions GroupConsumer::OptionsOfConsumer() {
 // --- Public methods
 
 void GroupConsumer::Subscribe(std::vector<std::string> topics) {
-  if (state_ == State::kClosing || state_ == State::kClosed) return;
+  if (!options_error_.ok() || state_ == State::kClosing || state_ == State::kClosed) return;
   topics_ = std::move(topics);
   refusal_ = absl::OkStatus();
   if (leaving_) {
@@ -79,13 +108,16 @@ void GroupConsumer::Poll(size_t max_records, MonotonicTime deadline,
         MakeError(v1::INVALID_REQUEST, poll_ ? "another Poll is running; wait until it is done"
                                              : "the consumer is closed; create a new one"));
   }
+  if (!options_error_.ok()) return done(options_error_);
   if (!refusal_.ok()) return done(refusal_);
   executor_.Cancel(idle_timer_);
-  lost_error_ = absl::OkStatus();
+  ++polls_;
+  uncommitted_.ForgetReported();
+  pacer_.Finished(executor_.clock().Now());
   CountAsConsumed();
   if (state_ == State::kLeft) Subscribe(topics_);
   poll_ = std::move(done);
-  PollConsumer(max_records, deadline);
+  PollConsumer(pacer_.Limit(max_records), deadline);
   Reconcile();
 }
 
@@ -104,11 +136,14 @@ void GroupConsumer::Polled(size_t max_records, MonotonicTime deadline,
     PollConsumer(max_records, deadline);
     return Report({GroupEvent::Kind::kTrouble, {}, "", result.status()});
   }
+  size_t count = 0;
   if (result.ok()) {
     for (const PartitionRecords& part : *result) {
+      count += part.records.size();
       const auto held = held_.find(part.partition);
       if (held == held_.end()) continue;
       held->second.outstanding = true;
+      held->second.returned = part.records.back().offset + 1;
       // The member must commit the position at which the reset policy started, even if these
       // records are never consumed. Otherwise the policy could choose another position for the next
       // owner.
@@ -118,24 +153,43 @@ void GroupConsumer::Polled(size_t max_records, MonotonicTime deadline,
   ArmIdleTimer();
   auto done = std::move(poll_);
   poll_ = nullptr;
+  const MonotonicTime returned_at = executor_.clock().Now();
+  pacer_.Returned(count, returned_at);
   done(std::move(result));
+  // Work in the callback delays the heartbeats, so it must fit into the session timeout, too.
+  if (executor_.clock().Now() - returned_at > options_.session_timeout / 2) {
+    pacer_.LowerBudget(options_.session_timeout / 3);
+  }
 }
 
 void GroupConsumer::EndPoll(const absl::Status& why) {
   if (!poll_) return;
+  consumer_.CancelPoll();
   auto done = std::move(poll_);
   poll_ = nullptr;
   done(why);
 }
 
 void GroupConsumer::Commit(Done done) {
+  if (state_ == State::kClosing || state_ == State::kClosed) {
+    return done(
+        MakeError(v1::INVALID_REQUEST,
+                  "the consumer is closed, so nothing was committed; call Commit before Close"));
+  }
   CountAsConsumed();
-  if (!lost_error_.ok()) return done(std::exchange(lost_error_, absl::OkStatus()));
-  CommitBy(executor_.clock().Now() + options_.commit_timeout, std::move(done));
+  CommitBy(executor_.clock().Now() + options_.commit_timeout,
+           [this, done = std::move(done)](absl::Status status) mutable {
+             status.Update(uncommitted_.Report());
+             done(std::move(status));
+           });
   Reconcile();
 }
 
-void GroupConsumer::Close(Done done) {
+void GroupConsumer::Close(Done done) { StartClosing(options_.auto_commit, std::move(done)); }
+
+void GroupConsumer::CloseWithoutCommit(Done done) { StartClosing(false, std::move(done)); }
+
+void GroupConsumer::StartClosing(bool commits_consumed, Done done) {
   if (state_ == State::kClosing || state_ == State::kClosed) return done(absl::OkStatus());
   state_ = State::kClosing;
   executor_.Cancel(revoke_timer_);
@@ -152,11 +206,11 @@ void GroupConsumer::Close(Done done) {
     if (leaving_) return left(absl::OkStatus());
     membership_.Leave(executor_.clock().Now() + kLeaveTimeout, lifetime_.Guard(std::move(left)));
   };
-  // Without auto_commit, this commits only positions that the reset policy chose, and the offsets
-  // of a Commit() that still waits. In both cases it waits for a running commit.
+  // Without `commits_consumed`, this commits only positions that the reset policy chose, and the
+  // offsets of a Commit() that still waits. In both cases it waits for a running commit.
   const bool commit_waits = std::any_of(commit_waiters_.begin(), commit_waiters_.end(),
                                         [](const CommitWaiter& waiter) { return waiter.consumed; });
-  if (!options_.auto_commit && !commit_waits) {
+  if (!commits_consumed && !commit_waits) {
     for (auto& [name, held] : held_) held.consumed.reset();
   }
   CommitBy(executor_.clock().Now() + options_.commit_timeout, lifetime_.Guard(std::move(leave)));
@@ -218,7 +272,12 @@ void GroupConsumer::CountAsConsumed() {
     // Otherwise the policy could choose a later position for the next owner, which would skip
     // records.
     const auto position = held.revoked ? held.last : consumer_.Position(name);
-    if (position) held.consumed = position;
+    if (position) {
+      held.consumed = position;
+    } else if (held.returned) {
+      // The partition has failed or lost its position after Poll() returned these records.
+      held.consumed = held.returned;
+    }
     held.outstanding = false;
   }
 }
@@ -234,12 +293,19 @@ void GroupConsumer::OnRefused(const absl::Status& why) {
   EndPoll(why);
 }
 
+bool GroupConsumer::NoteUncommitted(const TopicPartition& name, const Held& held,
+                                    const absl::Status& why) {
+  if (!held.returned || (held.committed && *held.committed >= *held.returned)) return false;
+  uncommitted_.Add(name, *held.returned, why);
+  return true;
+}
+
 // Forgets all partitions. Their offsets cannot be committed any more.
 void GroupConsumer::Drop(const absl::Status& why) {
   GroupEvent event{GroupEvent::Kind::kLost, {}, "", why};
   for (const auto& [name, held] : held_) {
     event.partitions.push_back(name);
-    if (held.outstanding || held.consumed != held.committed) lost_error_ = why;
+    NoteUncommitted(name, held, why);
   }
   ++membership_generation_;
   held_.clear();
@@ -254,9 +320,19 @@ void GroupConsumer::Drop(const absl::Status& why) {
 
 void GroupConsumer::ArmIdleTimer() {
   executor_.Cancel(idle_timer_);
-  if (state_ != State::kMember) return;
-  idle_timer_ = executor_.PostAfter(options_.max_poll_interval,
-                                    lifetime_.Guard([this] { LeaveForIdleness(); }));
+  if (state_ != State::kMember || pacer_.interval() == Duration::Infinite()) return;
+  idle_timer_ =
+      executor_.PostAfter(pacer_.interval(), lifetime_.Guard([this] { CommitAndLeave(); }));
+}
+
+void GroupConsumer::CommitAndLeave() {
+  if (state_ != State::kMember || poll_) return;
+  if (!options_.auto_commit) return LeaveForIdleness();
+  // If the commit fails, the member reports the lost records when it leaves.
+  CommitBy(executor_.clock().Now() + kLeaveTimeout,
+           lifetime_.Guard([this, polls = polls_](const absl::Status&) {
+             if (polls == polls_) LeaveForIdleness();
+           }));
 }
 
 void GroupConsumer::LeaveForIdleness() {
@@ -270,7 +346,7 @@ void GroupConsumer::LeaveForIdleness() {
                       if (std::exchange(rejoin_, false)) Subscribe(topics_);
                     }));
   Drop(MakeError(v1::UNKNOWN_MEMBER_ID,
-                 absl::StrCat("Poll was not called for ", options_.max_poll_interval.milliseconds(),
+                 absl::StrCat("Poll was not called for ", pacer_.interval().milliseconds(),
                               " ms (max_poll_interval), so the member left group ", options_.group,
                               "; the next Poll joins the group again; process fewer records per "
                               "Poll, or increase the interval")));
@@ -284,7 +360,7 @@ void GroupConsumer::Report(GroupEvent event) {
   const std::string where = absl::StrCat("group ", options_.group, ", member ", member_id(), ": ");
   switch (event.kind) {
     case GroupEvent::Kind::kAssigned:
-      LOG(INFO) << where << "started " << partitions << ": " << event.reason;
+      LOG(INFO) << where << "started " << partitions << ": " << Printable(event.reason);
       break;
     case GroupEvent::Kind::kRevoked:
       LOG(INFO) << where << "revoked " << partitions << "; commit: " << Describe(event.status);

@@ -17,6 +17,8 @@
 #include "client/consumer/consumer.h"
 #include "client/group/coordinator_caller.h"
 #include "client/group/membership.h"
+#include "client/group/poll_pacer.h"
+#include "client/group/uncommitted_records.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
 #include "common/rpc/backoff.h"
@@ -32,8 +34,8 @@ struct GroupEvent {
   enum class Kind {
     // The member owns these partitions from now on. `reason` is the reason of the rebalance.
     kAssigned,
-    // The member no longer owns these partitions. With `auto_commit` it has committed the offsets
-    // of consumed records, unless `status` contains an error.
+    // The member no longer owns these partitions. `status` contains an error if Poll() has returned
+    // records of them that are not committed.
     kRevoked,
     // The member is no longer in the group, for the reason in `status`. It joins again, unless the
     // coordinator refuses it. It no longer owns these partitions, and cannot commit their offsets,
@@ -67,10 +69,12 @@ struct GroupConsumerOptions {
   // The coordinator removes a member that sends no heartbeat for this time. It removes a dynamic
   // member earlier if the member's stream breaks and the member does not reconnect within 200 ms.
   Duration session_timeout = Duration::Seconds(10);
-  // The coordinator removes a member that does not revoke a partition within this time.
-  Duration rebalance_timeout = Duration::Seconds(60);
+  // The coordinator removes a member that does not revoke a partition within this time. By default
+  // it is twice `max_poll_interval`, at most an hour, so that a rebalance waits for the work on the
+  // last Poll().
+  std::optional<Duration> rebalance_timeout;
   // The member leaves the group if the user does not call Poll() for this time
-  // (max.poll.interval.ms).
+  // (max.poll.interval.ms). Duration::Infinite() means never.
   Duration max_poll_interval = Duration::Seconds(300);
   // If true, the member commits the offsets of consumed records every `auto_commit_interval`,
   // before it revokes partitions, and in Close(). If false, only Commit() commits them.
@@ -85,6 +89,9 @@ struct GroupConsumerOptions {
   std::function<void(const GroupEvent&)> on_event;
 };
 
+// Returns INVALID_CONFIG for the first option that cannot work. Poll() then returns this error.
+absl::Status CheckOptions(const GroupConsumerOptions& options);
+
 // A member of a consumer group. Reads the partitions that the group's coordinator assigns to it
 // (KIP-848).
 //
@@ -97,6 +104,10 @@ struct GroupConsumerOptions {
 //
 // If the coordinator takes a partition back, the member stops fetching it immediately. The member
 // revokes it when all returned records count as consumed, or after half of the rebalance timeout.
+//
+// Poll() returns fewer records than requested if the program would otherwise need more than half of
+// `max_poll_interval` for them. If a single record took longer than that interval, the member
+// extends it. A slow program therefore makes progress.
 //
 // Call all methods on the executor. Callbacks run on it, too. Destroy the consumer either on the
 // executor, but not from one of its callbacks, or after the executor has stopped. The transport and
@@ -125,8 +136,12 @@ class GroupConsumer : private Membership::Owner {
             absl::AnyInvocable<void(Consumer::PollResult)> done);
 
   // Commits the offsets of all records that Poll() has returned. Retries after retriable errors for
-  // up to `commit_timeout`. UNKNOWN_MEMBER_ID and FENCED_MEMBER_EPOCH mean that the member lost its
-  // partitions before the commit: their new owners will read the uncommitted records again.
+  // up to `commit_timeout`. Succeeds only if all of them are committed.
+  //
+  // UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH and STALE_MEMBER_EPOCH mean that the member lost
+  // partitions before the commit: their new owners will read the uncommitted records again. The
+  // offsets of the other partitions are committed. Commit() returns this error until the next
+  // Poll(). After Close() it fails with INVALID_REQUEST.
   using Done = absl::AnyInvocable<void(absl::Status)>;
   void Commit(Done done);
 
@@ -135,6 +150,8 @@ class GroupConsumer : private Membership::Owner {
   // its session times out. `done` gets the first error. Even after an error the consumer is closed
   // and can only be destroyed.
   void Close(Done done);
+  // Like Close() without `auto_commit`, for a program that could not process records after all.
+  void CloseWithoutCommit(Done done);
 
   // The partitions that Poll() reads.
   std::vector<TopicPartition> Owned() const;
@@ -169,6 +186,9 @@ class GroupConsumer : private Membership::Owner {
     std::optional<Offset> consumed;
     // The position that the reset policy chose; nullopt after it or a later position was committed.
     std::optional<Offset> chosen;
+    // The offset after the last record that Poll() returned; nullopt if there was none since the
+    // position was reset or moved back.
+    std::optional<Offset> returned;
     // True if Poll() returned records of the partition that do not count as consumed yet.
     bool outstanding = false;
     // True if the member must revoke the partition. Its last position is in `last`.
@@ -200,8 +220,12 @@ class GroupConsumer : private Membership::Owner {
   void PollConsumer(size_t max_records, MonotonicTime deadline);
   void Polled(size_t max_records, MonotonicTime deadline, Consumer::PollResult result);
   void CountAsConsumed();
+  void StartClosing(bool commits_consumed, Done done);
+  // Call this before the member forgets a partition. Returns true if it has uncommitted records.
+  bool NoteUncommitted(const TopicPartition& name, const Held& held, const absl::Status& why);
   void Drop(const absl::Status& why);
   void ArmIdleTimer();
+  void CommitAndLeave();
   void LeaveForIdleness();
   void EndPoll(const absl::Status& why);
   void Report(GroupEvent event);
@@ -230,11 +254,14 @@ class GroupConsumer : private Membership::Owner {
   void ArmAutoCommit();
 
   const GroupConsumerOptions options_;
+  const absl::Status options_error_;
+  const Duration rebalance_timeout_;
   Executor& executor_;
   Random random_;
   Consumer consumer_;
   CoordinatorCaller caller_;
   Membership membership_;
+  PollPacer pacer_;
 
   State state_ = State::kIdle;
   std::vector<std::string> topics_;
@@ -252,13 +279,14 @@ class GroupConsumer : private Membership::Owner {
 
   absl::AnyInvocable<void(Consumer::PollResult)> poll_;
   TimerId idle_timer_;
+  // The number of calls of Poll() so far.
+  uint64_t polls_ = 0;
   // True while the member leaves the group because Poll() was not called. `rejoin_` is true if it
   // must join again afterwards.
   bool leaving_ = false;
   bool rejoin_ = false;
   absl::Status refusal_;
-  // The reason why returned records could not be committed; the next Commit() returns it.
-  absl::Status lost_error_;
+  UncommittedRecords uncommitted_;
 
   std::vector<CommitWaiter> commit_waiters_;
   bool committing_ = false;

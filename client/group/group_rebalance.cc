@@ -37,7 +37,7 @@ void GroupConsumer::Reconcile() {
   }
   if (stops) {
     AssignConsumer();
-    if (!revoke_by_) revoke_by_ = executor_.clock().Now() + options_.rebalance_timeout / 2;
+    if (!revoke_by_) revoke_by_ = executor_.clock().Now() + rebalance_timeout_ / 2;
   }
   RevokePartitions();
   StartPartitions();
@@ -67,7 +67,7 @@ void GroupConsumer::RevokePartitions() {
     return FinishRevocation(revoked, absl::OkStatus());
   }
   revoking_ = true;
-  CommitBy(now + std::min(options_.commit_timeout, options_.rebalance_timeout / 3),
+  CommitBy(now + std::min(options_.commit_timeout, rebalance_timeout_ / 3),
            lifetime_.Guard(
                [this, generation = membership_generation_, revoked](const absl::Status& committed) {
                  if (generation != membership_generation_) return;
@@ -78,10 +78,20 @@ void GroupConsumer::RevokePartitions() {
 
 void GroupConsumer::FinishRevocation(const std::vector<TopicPartition>& partitions,
                                      const absl::Status& committed) {
-  for (const TopicPartition& name : partitions) held_.erase(name);
+  absl::Status status = committed;
+  for (const TopicPartition& name : partitions) {
+    const absl::Status why =
+        MakeError(v1::STALE_MEMBER_EPOCH,
+                  absl::StrCat("the member had to give up ", ToString(name),
+                               " before its records were committed, so group ", options_.group,
+                               " will read them again; commit before the next Poll, and within "
+                               "half of the rebalance timeout"));
+    if (NoteUncommitted(name, held_.at(name), why)) status.Update(why);
+    held_.erase(name);
+  }
   revoke_by_.reset();
   membership_.ReportOwned(OwnedPartitionsNow());
-  Report({GroupEvent::Kind::kRevoked, partitions, target_reason_, committed});
+  Report({GroupEvent::Kind::kRevoked, partitions, target_reason_, status});
   Reconcile();
 }
 

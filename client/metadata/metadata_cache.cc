@@ -7,12 +7,15 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/option_check.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
 
 namespace conclave {
 namespace {
+
+constexpr Duration kAvoidTime = Duration::Seconds(10);
 
 // Controllers do not serve metadata. This error usually means that the user gave the addresses of
 // controllers.
@@ -36,7 +39,9 @@ MetadataCache::MetadataCache(Options options, Transport& transport, Executor& ex
       ask_not_before_(executor.clock().Now()),
       unchanged_pause_(options_.pause, options_.unchanged_pause_max),
       failed_pause_(options_.pause, options_.failed_pause_max) {
-  CHECK(!options_.bootstrap.empty()) << "the client needs the address of at least one broker";
+  last_failure_ = OptionCheck().Bootstrap(options_.bootstrap).status();
+  // Without an endpoint the cache sends no requests. The clients report the wrong option.
+  if (!last_failure_.ok()) return;
   endpoint_ = options_.bootstrap[random_.Below(options_.bootstrap.size())];
 }
 
@@ -57,7 +62,7 @@ void MetadataCache::Watch(const std::string& topic) {
 void MetadataCache::Unwatch(const std::string& topic) { topics_.erase(topic); }
 
 void MetadataCache::Refresh() {
-  if (std::exchange(wanted_, true)) return;
+  if (endpoint_.empty() || std::exchange(wanted_, true)) return;
   if (!asking_) Schedule();
 }
 
@@ -96,7 +101,9 @@ void MetadataCache::Answered(const std::string& endpoint, MonotonicTime asked_at
   } else {
     failed_pause_.Reset();
     refreshed_at_ = asked_at;
-    if (Apply(*response)) unchanged_pause_.Reset();
+    const bool changed = Apply(*response);
+    if (changed) unchanged_pause_.Reset();
+    if (endpoint == endpoint_ && (!changed || LacksLeader())) SelectAnother();
     ask_not_before_ = now + unchanged_pause_.Next(random_);
     executor_.Cancel(age_timer_);
     age_timer_ = executor_.PostAt(now + options_.max_age, lifetime_.Guard([this] { Refresh(); }));
@@ -124,7 +131,8 @@ absl::Status MetadataCache::CheckAnswer(const v1::GetMetadataResponse& response)
 }
 
 bool MetadataCache::Apply(const v1::GetMetadataResponse& response) {
-  bool changed = response.metadata_index() != index_;
+  const bool is_newer = response.metadata_index() > index_;
+  bool changed = is_newer;
   cluster_id_ = response.cluster_id();
   index_ = response.metadata_index();
   std::map<BrokerId, std::string> brokers;
@@ -142,12 +150,12 @@ bool MetadataCache::Apply(const v1::GetMetadataResponse& response) {
       found->second.emplace();
       changed = true;
     }
-    if (Apply(metadata, *found->second)) changed = true;
+    if (Apply(metadata, is_newer, *found->second)) changed = true;
   }
   return changed;
 }
 
-bool MetadataCache::Apply(const v1::TopicMetadata& metadata, Topic& topic) {
+bool MetadataCache::Apply(const v1::TopicMetadata& metadata, bool is_newer, Topic& topic) {
   const bool was_ok = topic.status.ok();
   topic.status = StatusFromError(metadata.error());
   if (!topic.status.ok()) {
@@ -179,7 +187,11 @@ bool MetadataCache::Apply(const v1::TopicMetadata& metadata, Topic& topic) {
       continue;
     }
     const Partition& before = topic.partitions[index];
-    if (before.leader_epoch > partition.leader_epoch) partition = before;
+    // A leader that is cut off names no leader for its own epoch. That is no news about the
+    // cluster.
+    const bool only_doubts =
+        !is_newer && partition.leader == kNoBroker && partition.leader_epoch == before.leader_epoch;
+    if (before.leader_epoch > partition.leader_epoch || only_doubts) partition = before;
     if (before.leader != partition.leader || before.leader_epoch != partition.leader_epoch) {
       changed = true;
     }
@@ -238,10 +250,41 @@ std::vector<std::string> MetadataCache::Candidates() const {
   return all;
 }
 
+bool MetadataCache::LacksLeader() const {
+  return std::ranges::any_of(topics_, [](const auto& entry) {
+    return entry.second && std::ranges::any_of(entry.second->partitions, [](const Partition& p) {
+             return p.leader == kNoBroker;
+           });
+  });
+}
+
+bool MetadataCache::SelectHealthy(const std::vector<std::string>& endpoints) {
+  const MonotonicTime now = executor_.clock().Now();
+  std::erase_if(avoided_until_, [now](const auto& entry) { return entry.second <= now; });
+  const auto at = static_cast<size_t>(std::ranges::find(endpoints, endpoint_) - endpoints.begin());
+  for (size_t step = 1; step <= endpoints.size(); ++step) {
+    const std::string& next = endpoints[(at + step) % endpoints.size()];
+    if (next == endpoint_ || avoided_until_.contains(next)) continue;
+    endpoint_ = next;
+    return true;
+  }
+  return false;
+}
+
+void MetadataCache::SelectAnother() {
+  // The other bootstrap addresses may belong to controllers, or to brokers that are down.
+  std::vector<std::string> active;
+  for (const auto& [id, endpoint] : brokers_) active.push_back(endpoint);
+  SelectHealthy(active.size() > 1 ? active : Candidates());
+}
+
 void MetadataCache::Failed(const std::string& endpoint) {
+  if (endpoint.empty()) return;
+  avoided_until_[endpoint] = executor_.clock().Now() + kAvoidTime;
   // Another request has already selected a different broker.
   if (endpoint != endpoint_) return;
   const std::vector<std::string> all = Candidates();
+  if (SelectHealthy(all)) return;
   const auto at = std::find(all.begin(), all.end(), endpoint);
   const size_t next = at == all.end() ? 0 : static_cast<size_t>(at - all.begin()) + 1;
   endpoint_ = all[next % all.size()];

@@ -31,6 +31,9 @@ namespace conclave {
 // created again. This also applies to the hint in a NOT_LEADER error (KIP-951). Refreshes that are
 // requested while another one is running, or during the pause after it, are combined into one.
 //
+// A broker that is cut off from the cluster still answers, but with old metadata. The cache
+// therefore asks another broker next if an answer brings no change or lacks a leader.
+//
 // All methods and callbacks run on the executor. Destroy the cache on the executor, or after the
 // executor has stopped. The transport and the executor must outlive the cache.
 class MetadataCache {
@@ -102,8 +105,12 @@ class MetadataCache {
   const std::string& endpoint() const { return endpoint_; }
   // The id of the cluster, 16 bytes; empty before the first answer.
   const std::string& cluster_id() const { return cluster_id_; }
-  // Reports that a request to `endpoint` failed. The cache then selects another broker.
+  // Reports that a request to `endpoint` failed or is overdue. The cache then prefers other brokers
+  // for some seconds.
   void Failed(const std::string& endpoint);
+  // Selects another broker, because the answers of the current one may be outdated. Keeps the
+  // current one if all others have failed recently.
+  void SelectAnother();
 
   // Returns true if every known address answered that it does not serve metadata, and no broker has
   // ever answered. This happens if the bootstrap addresses belong to controllers.
@@ -125,8 +132,12 @@ class MetadataCache {
   absl::Status CheckAnswer(const v1::GetMetadataResponse& response) const;
   // Applies an answer. Returns true if it changed the cache.
   bool Apply(const v1::GetMetadataResponse& response);
-  bool Apply(const v1::TopicMetadata& metadata, Topic& topic);
+  // `is_newer` is true if the answer has a greater metadata_index than all before.
+  bool Apply(const v1::TopicMetadata& metadata, bool is_newer, Topic& topic);
   std::vector<std::string> Candidates() const;
+  // Selects the next of `endpoints` that has not failed recently. Returns false if there is none.
+  bool SelectHealthy(const std::vector<std::string>& endpoints);
+  bool LacksLeader() const;
 
   const Options options_;
   Transport& transport_;
@@ -142,6 +153,8 @@ class MetadataCache {
   std::map<std::string, std::optional<Topic>> topics_;
 
   std::string endpoint_;
+  // The endpoints that have failed recently, and until when the cache avoids them.
+  std::map<std::string, MonotonicTime> avoided_until_;
   bool wanted_ = false;
   bool asking_ = false;
   MonotonicTime ask_not_before_;

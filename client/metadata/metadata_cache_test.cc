@@ -180,5 +180,39 @@ TEST_F(MetadataCacheTest, R37_ResetsLeaderEpochsIfATopicWasCreatedAgain) {
   EXPECT_EQ(Leader("t", 0), std::pair(1, 0));
 }
 
+TEST_F(MetadataCacheTest, AsksAnotherBrokerIfTheAnswerLacksALeader) {
+  cluster_.world().CreateTopic("t", 1);
+  v1::GetMetadataRequest request;
+  request.add_topics("t");
+  auto& stale = cluster_.world().stale_metadata[1] = cluster_.world().Metadata(request);
+  stale.mutable_topics(0)->mutable_partitions(0)->set_leader(-1);
+  cluster_.world().MoveLeader("t", 0, 2);
+  Make({cluster_.bootstrap().front()});
+  cache_->Watch("t");
+  ASSERT_TRUE(Known("t"));
+  EXPECT_EQ(Leader("t", 0), std::pair(-1, -1));
+  for (int i = 0; i < 10; ++i) {
+    cache_->Refresh();
+    cluster_.RunFor(Duration::Seconds(5));
+    EXPECT_EQ(Leader("t", 0), std::pair(2, 1));
+  }
+}
+
+TEST_F(MetadataCacheTest, ABrokerThatDoubtsItsLeadershipDoesNotReplaceTheLeader) {
+  cluster_.world().CreateTopic("t", 1);
+  Make();
+  cache_->Watch("t");
+  ASSERT_TRUE(Known("t"));
+  v1::GetMetadataRequest request;
+  request.add_topics("t");
+  auto& stale = cluster_.world().stale_metadata[1] = cluster_.world().Metadata(request);
+  stale.mutable_topics(0)->mutable_partitions(0)->set_leader(-1);
+  for (int i = 0; i < 6; ++i) {
+    cache_->Refresh();
+    cluster_.RunFor(Duration::Seconds(1));
+    EXPECT_EQ(Leader("t", 0), std::pair(1, 0));
+  }
+}
+
 }  // namespace
 }  // namespace conclave

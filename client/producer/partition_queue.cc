@@ -12,6 +12,9 @@
 namespace conclave {
 namespace {
 
+// How long the queue assumes that max.message.bytes has not been raised.
+constexpr Duration kTooLargeMemory = Duration::Milliseconds(250);
+
 // Returns true if the error means that the batch does not continue the sequence numbers in the
 // leader's log.
 bool IsSequenceError(v1::ErrorCode code) {
@@ -42,8 +45,8 @@ PartitionQueue::PartitionQueue(TopicPartition partition, const Options& options,
 }
 
 std::shared_ptr<ProduceBatch> PartitionQueue::NextInWindow(bool& more) {
-  const size_t limit = std::min(window_.size(), options_.max_in_flight);
-  for (size_t i = 0; i < limit; ++i) {
+  size_t numbered = 0;
+  for (size_t i = 0; i < window_.size() && numbered < options_.max_in_flight; ++i) {
     ProduceBatch& batch = *window_[i];
     // This batch failed, so the log may lack its sequence numbers. The leader would then refuse all
     // later batches.
@@ -55,8 +58,9 @@ std::shared_ptr<ProduceBatch> PartitionQueue::NextInWindow(bool& more) {
       batch.sent_as_first = i == 0;
       return window_[i];
     }
+    if (!batch.is_placeholder) ++numbered;
   }
-  more = window_.size() < options_.max_in_flight;
+  more = numbered < options_.max_in_flight;
   return nullptr;
 }
 
@@ -77,9 +81,12 @@ std::shared_ptr<ProduceBatch> PartitionQueue::Next(
   while (next == nullptr && more) {
     next = unsent();
     if (next == nullptr) break;
-    if (absl::Status status = next->Number(identity_, next_sequence_); !status.ok()) {
+    if (absl::Status status = Prepare(*next, now); !status.ok()) {
       next->result = std::move(status);
-      completed_.push_back(std::move(next));
+      next->state = State::kDone;
+      next->is_placeholder = true;
+      window_.push_back(std::move(next));
+      PopCompleted();
       next = nullptr;
       continue;
     }
@@ -92,6 +99,14 @@ std::shared_ptr<ProduceBatch> PartitionQueue::Next(
     ++in_flight_;
   }
   return next;
+}
+
+absl::Status PartitionQueue::Prepare(ProduceBatch& batch, MonotonicTime now) {
+  if (absl::Status status = batch.Number(identity_, next_sequence_); !status.ok()) return status;
+  const bool is_too_large = too_large_ && now < too_large_->until && batch.count() == 1 &&
+                            batch.encoded_bytes() >= too_large_->encoded_bytes &&
+                            batch.uncompressed_bytes() >= too_large_->uncompressed_bytes;
+  return is_too_large ? too_large_->error : absl::OkStatus();
 }
 
 void PartitionQueue::Rebase(const ProducerIdentity& current) {
@@ -142,6 +157,9 @@ void PartitionQueue::Failed(ProduceBatch& batch, const absl::Status& status, boo
   if (unknown || !batch.uncertain) batch.last_error = status;
   batch.uncertain = batch.uncertain || unknown;
   const v1::ErrorCode code = ErrorCodeOf(status);
+  if (code == v1::MESSAGE_TOO_LARGE && batch.count() == 1) {
+    too_large_ = {batch.encoded_bytes(), batch.uncompressed_bytes(), status, now + kTooLargeMemory};
+  }
   if (batch.abandoned) {
     FailBatch(batch, status);
   } else if (options_.idempotent && IsSequenceError(code)) {
@@ -169,6 +187,23 @@ void PartitionQueue::Failed(ProduceBatch& batch, const absl::Status& status, boo
   PopCompleted();
 }
 
+bool PartitionQueue::RecordsRefused(ProduceBatch& batch, const v1::ProducePartitionResult& answer) {
+  CHECK(batch.state == State::kInFlight);
+  if (batch.abandoned || batch.uncertain || !batch.Refuse(answer)) return false;
+  --in_flight_;
+  const absl::StatusOr<std::shared_ptr<ProduceBatch>> rest =
+      batch.count() > 0 ? batch.Rebuild() : StatusFromError(answer.error());
+  if (rest.ok()) {
+    Replace(batch, *rest,
+            options_.idempotent ? ProduceBatch::Gap((*rest)->next_sequence()) : nullptr);
+  } else {
+    FailBatch(batch, rest.status());
+  }
+  blocked_ = true;
+  PopCompleted();
+  return true;
+}
+
 void PartitionQueue::Pause(MonotonicTime now) {
   if (retry_at_ <= now) retry_at_ = now + retry_pause_.Next(random_);
 }
@@ -182,13 +217,18 @@ bool PartitionQueue::SplitInWindow(ProduceBatch& batch) {
   if (batch.count() < 2) return false;
   auto parts = batch.Split();
   if (!parts.ok()) return false;
+  Replace(batch, std::move(parts->first), std::move(parts->second));
+  return true;
+}
+
+void PartitionQueue::Replace(ProduceBatch& batch, std::shared_ptr<ProduceBatch> first,
+                             std::shared_ptr<ProduceBatch> second) {
   const auto at = std::find_if(window_.begin(), window_.end(),
                                [&](const auto& b) { return b.get() == &batch; });
   CHECK(at != window_.end());
   batch.state = State::kDone;
-  auto second = window_.insert(window_.erase(at), std::move(parts->second));
-  window_.insert(second, std::move(parts->first));
-  return true;
+  *at = std::move(first);
+  if (second != nullptr) window_.insert(at + 1, std::move(second));
 }
 
 void PartitionQueue::FailBatch(ProduceBatch& batch, absl::Status status) {

@@ -15,6 +15,7 @@
 #include "common/random/random.h"
 #include "common/rpc/backoff.h"
 #include "common/types/time.h"
+#include "conclave/v1/produce.pb.h"
 
 namespace conclave {
 
@@ -70,6 +71,10 @@ class PartitionQueue {
   // nevertheless. `at_once` is true if a retry needs no pause, because the new leader is known.
   void Failed(ProduceBatch& batch, const absl::Status& status, bool unknown, bool at_once,
               MonotonicTime now);
+  // Reports that the broker has refused a batch in flight because of the records that `answer`
+  // lists. Only these records fail; the others are sent again. Returns false if that is not
+  // possible, for example without such a list. Call Failed() then.
+  bool RecordsRefused(ProduceBatch& batch, const v1::ProducePartitionResult& answer);
   // Reports that the partition has another leader, so that a retry needs no pause.
   void LeaderMoved(MonotonicTime now);
 
@@ -104,6 +109,11 @@ class PartitionQueue {
   void Pause(MonotonicTime now);
   void FailBatch(ProduceBatch& batch, absl::Status status);
   bool SplitInWindow(ProduceBatch& batch);
+  // Replaces `batch` by `first`, and by `second` unless that is null.
+  void Replace(ProduceBatch& batch, std::shared_ptr<ProduceBatch> first,
+               std::shared_ptr<ProduceBatch> second);
+  // Gives a new batch its sequence numbers. Returns an error if it must fail without being sent.
+  absl::Status Prepare(ProduceBatch& batch, MonotonicTime now);
   // Removes completed batches from the front of the window.
   void PopCompleted();
   absl::Status Expired(const ProduceBatch& batch, const absl::Status& obstacle) const;
@@ -121,6 +131,15 @@ class PartitionQueue {
   bool needs_identity_ = false;
   // True after a failure, until all batches in flight have ended.
   bool blocked_ = false;
+  // The last batch with one record that the leader refused as too large. For a moment the queue
+  // fails larger records itself, because each refusal interrupts the batches behind it.
+  struct TooLarge {
+    size_t encoded_bytes;
+    size_t uncompressed_bytes;
+    absl::Status error;
+    MonotonicTime until;
+  };
+  std::optional<TooLarge> too_large_;
   MonotonicTime retry_at_;
   Backoff retry_pause_;
 };

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "common/error/error.h"
 #include "common/record/batch_reader.h"
 #include "common/record/record_view.h"
 
@@ -68,32 +69,91 @@ absl::Status ProduceBatch::Number(const ProducerIdentity& identity, int32_t base
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::pair<std::shared_ptr<ProduceBatch>, std::shared_ptr<ProduceBatch>>>
-ProduceBatch::Split() {
-  CHECK_GE(count(), 2);
+absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> ProduceBatch::Divide(
+    const std::vector<int32_t>& counts) {
   auto reader = BatchReader::Open(encoded_);
   if (!reader.ok()) return reader.status();
-  auto first = std::make_shared<ProduceBatch>(codec_, created_, deadline_);
-  auto second = std::make_shared<ProduceBatch>(codec_, created_, deadline_);
-  const size_t half = waiting_.size() / 2;
-  RecordView record;
-  for (size_t i = 0; i < waiting_.size(); ++i) {
-    const auto more = reader->Next(record);
-    if (!more.ok()) return more.status();
-    CHECK(*more);
-    (i < half ? *first : *second)
-        .Add(record, waiting_[i].buffer_bytes, std::move(waiting_[i].done));
+  std::vector<std::shared_ptr<ProduceBatch>> parts;
+  for (size_t i = 0; i < counts.size(); ++i) {
+    parts.push_back(std::make_shared<ProduceBatch>(codec_, created_, deadline_));
   }
-  for (const auto& part : {first, second}) {
+  size_t current = 0;
+  RecordView record;
+  for (const Waiting& one : waiting_) {
+    if (one.is_encoded) {
+      const auto more = reader->Next(record);
+      if (!more.ok()) return more.status();
+      CHECK(*more);
+    }
+    if (one.refusal.ok() && parts[current]->count() == counts[current]) ++current;
+    ProduceBatch& part = *parts[current];
+    if (one.refusal.ok()) {
+      part.Add(record, one.buffer_bytes, nullptr);
+    } else {
+      part.waiting_.push_back({nullptr, one.timestamp_ms, one.buffer_bytes, one.refusal, false});
+      part.buffer_bytes_ += one.buffer_bytes;
+      ++part.refused_;
+    }
+  }
+  int32_t sequence = base_sequence_;
+  for (const auto& part : parts) {
     part->state = State::kWaiting;
     part->last_error = last_error;
     part->generation = generation;
+    if (absl::Status status = part->Number(identity_, sequence); !status.ok()) return status;
+    if (identity_.valid()) sequence = part->next_sequence();
   }
-  const int32_t middle =
-      identity_.valid() ? SequenceAfter(base_sequence_, first->count()) : base_sequence_;
-  if (absl::Status status = first->Number(identity_, base_sequence_); !status.ok()) return status;
-  if (absl::Status status = second->Number(identity_, middle); !status.ok()) return status;
-  return std::pair(std::move(first), std::move(second));
+  // The callbacks move last, so that this batch still has them after an error.
+  auto from = waiting_.begin();
+  for (const auto& part : parts) {
+    for (Waiting& one : part->waiting_) one.done = std::move(from++->done);
+  }
+  return parts;
+}
+
+absl::StatusOr<std::pair<std::shared_ptr<ProduceBatch>, std::shared_ptr<ProduceBatch>>>
+ProduceBatch::Split() {
+  CHECK_GE(count(), 2);
+  const auto parts = Divide({count() / 2, count() - count() / 2});
+  if (!parts.ok()) return parts.status();
+  return std::pair(parts->front(), parts->back());
+}
+
+bool ProduceBatch::Refuse(const v1::ProducePartitionResult& answer) {
+  if (answer.refused_records().empty()) return false;
+  std::vector<absl::Status> refusals(static_cast<size_t>(count()));
+  for (const v1::RefusedRecords& records : answer.refused_records()) {
+    const absl::Status why = StatusFromError(records.error());
+    if (why.ok() || records.indexes().empty()) return false;
+    for (const int32_t index : records.indexes()) {
+      if (index < 0 || index >= count()) return false;
+      refusals[static_cast<size_t>(index)] = why;
+    }
+  }
+  auto refusal = refusals.begin();
+  for (Waiting& one : waiting_) {
+    if (!one.refusal.ok()) continue;
+    one.refusal = *refusal++;
+    if (!one.refusal.ok()) ++refused_;
+  }
+  return true;
+}
+
+absl::StatusOr<std::shared_ptr<ProduceBatch>> ProduceBatch::Rebuild() {
+  CHECK_GE(count(), 1);
+  const auto parts = Divide({count()});
+  if (!parts.ok()) return parts.status();
+  return parts->front();
+}
+
+std::shared_ptr<ProduceBatch> ProduceBatch::Gap(int32_t base_sequence) {
+  auto gap = std::make_shared<ProduceBatch>(Compression::kNone, MonotonicTime(), MonotonicTime());
+  gap->base_sequence_ = base_sequence;
+  gap->state = State::kDone;
+  // There are no callbacks to call.
+  gap->abandoned = true;
+  gap->hole = gap->is_placeholder = true;
+  return gap;
 }
 
 void ProduceBatch::Complete(const TopicPartition& partition, const absl::Status& status,
@@ -102,6 +162,10 @@ void ProduceBatch::Complete(const TopicPartition& partition, const absl::Status&
   std::vector<Waiting> waiting = std::move(waiting_);
   waiting_.clear();
   for (Waiting& one : waiting) {
+    if (!one.refusal.ok()) {
+      if (one.done) one.done({one.refusal, partition, Offset(-1), one.timestamp_ms, false});
+      continue;
+    }
     delivery.timestamp_ms = log_append_time_ms.value_or(one.timestamp_ms);
     if (one.done) one.done(delivery);
     if (base_offset.value() >= 0) ++delivery.offset;

@@ -15,6 +15,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
+#include "conclave/v1/produce.pb.h"
 
 namespace conclave {
 
@@ -56,11 +57,22 @@ class ProduceBatch {
   // sequence number. The batch must have at least two records.
   absl::StatusOr<std::pair<std::shared_ptr<ProduceBatch>, std::shared_ptr<ProduceBatch>>> Split();
 
+  // Marks the records that the broker has listed in `answer` as failed. They leave the encoded
+  // batch with Rebuild(). Returns false, and changes nothing, if the list is empty or not valid.
+  bool Refuse(const v1::ProducePartitionResult& answer);
+  // Returns a batch with the callbacks of this one, which encodes only the records that were not
+  // refused. It has the same first sequence number. At least one record must be left.
+  absl::StatusOr<std::shared_ptr<ProduceBatch>> Rebuild();
+  // Returns a completed batch without records. It stands for the sequence numbers from
+  // `base_sequence` on that refused records have left unused.
+  static std::shared_ptr<ProduceBatch> Gap(int32_t base_sequence);
+
   // Calls the callbacks of all records. `base_offset` is the offset of the first record, or -1 if
   // it is unknown.
   void Complete(const TopicPartition& partition, const absl::Status& status, Offset base_offset);
 
-  int32_t count() const { return static_cast<int32_t>(waiting_.size()); }
+  // The number of records, without those that were refused.
+  int32_t count() const { return static_cast<int32_t>(waiting_.size()) - refused_; }
   size_t encoded_bytes() const {
     return encoded_.empty() ? builder_.uncompressed_bytes() : encoded_.size();
   }
@@ -91,6 +103,8 @@ class ProduceBatch {
   bool abandoned = false;
   // True if the batch failed, so that its sequence numbers may be missing in the log.
   bool hole = false;
+  // True if the batch is never sent. It only keeps its place in the order of the batches.
+  bool is_placeholder = false;
   // The result for the callbacks, which are called after those of all earlier batches; nullopt
   // while the batch is not completed.
   std::optional<absl::Status> result;
@@ -105,7 +119,15 @@ class ProduceBatch {
     DeliveryDone done;
     int64_t timestamp_ms;
     size_t buffer_bytes;
+    // The reason why the broker has refused this record; OK if it has not.
+    absl::Status refusal = {};
+    // False if the record is not in `encoded_`, because it was refused in an earlier batch.
+    bool is_encoded = true;
   };
+
+  // Moves the records to new batches with the given numbers of records that were not refused.
+  absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> Divide(
+      const std::vector<int32_t>& counts);
 
   const Compression codec_;
   const MonotonicTime created_;
@@ -113,6 +135,7 @@ class ProduceBatch {
   BatchBuilder builder_;
   Buffer encoded_;
   std::vector<Waiting> waiting_;
+  int32_t refused_ = 0;
   size_t buffer_bytes_ = 0;
   ProducerIdentity identity_;
   int32_t base_sequence_ = -1;

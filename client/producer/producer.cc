@@ -1,8 +1,10 @@
 #include "client/producer/producer.h"
 
+#include <cstdint>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/option_check.h"
 #include "client/producer/producer_core.h"
 #include "common/error/error.h"
 
@@ -26,13 +28,34 @@ absl::Status Check(const ProducerRecord& record) {
 
 }  // namespace
 
+absl::Status CheckOptions(const ProducerOptions& options) {
+  return OptionCheck()
+      .Bootstrap(options.bootstrap)
+      .Require(v1::Acks_IsValid(options.acks), "acks", "be a value of v1::Acks")
+      .Range("batch_bytes", options.batch_bytes, 0, INT32_MAX)
+      .NotNegative("linger", options.linger)
+      .Require(options.delivery_timeout > options.linger, "delivery_timeout",
+               "be greater than linger")
+      .Milliseconds("request_timeout", options.request_timeout)
+      // Brokers remember only five batches of an idempotent producer.
+      .Range("max_in_flight", options.max_in_flight, 1, options.idempotent ? 5 : INT32_MAX)
+      .Range("buffer_bytes", options.buffer_bytes, 1, SIZE_MAX)
+      .Range("request_bytes", options.request_bytes, 1, INT32_MAX)
+      .NotNegative("unknown_topic_timeout", options.unknown_topic_timeout)
+      .Positive("retry_pause", options.retry_pause)
+      .Positive("retry_pause_max", options.retry_pause_max)
+      .status();
+}
+
 Producer::Producer(ProducerOptions options, Transport& transport, Executor& executor,
                    const Random& random)
-    : core_(std::make_shared<Core>(std::move(options), transport, executor, random)) {}
+    : options_error_(CheckOptions(options)),
+      core_(std::make_shared<Core>(std::move(options), transport, executor, random)) {}
 
 Producer::~Producer() = default;
 
 absl::Status Producer::Send(const ProducerRecord& record, DeliveryDone done) {
+  if (!options_error_.ok()) return options_error_;
   if (absl::Status status = Check(record); !status.ok()) return status;
   return core_->Send(record, std::move(done));
 }

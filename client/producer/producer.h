@@ -66,6 +66,9 @@ struct ProducerOptions {
   Duration retry_pause_max = Duration::Seconds(1);
 };
 
+// Returns INVALID_CONFIG for the first option that cannot work.
+absl::Status CheckOptions(const ProducerOptions& options);
+
 // Sends records to topics.
 //
 // Records of a partition are stored in the order of the Send() calls, even after failures, and
@@ -74,12 +77,14 @@ struct ProducerOptions {
 // then to another one (KIP-794).
 //
 // If a record cannot be sent, the producer retries until the delivery timeout, at the current
-// leader. If a record fails, its error says whether it may be stored nevertheless; see Delivery.
+// leader. If a record fails, its error says whether it may be stored nevertheless; see Delivery. A
+// record that the topic refuses fails alone, except with acks=none: then the broker drops its whole
+// batch.
 //
 // Send() and WhenRoom() may be called from any thread and from callbacks. Call all other methods on
 // the executor; callbacks run there, too. Destroy the producer on the executor or after the
-// executor has stopped; outstanding callbacks are then dropped. The transport and the executor must
-// outlive the producer.
+// executor has stopped; outstanding callbacks are then dropped, with a warning in the log. The
+// transport and the executor must outlive the producer.
 //
 //   Producer producer(options, transport, executor, random);
 //   ProducerRecord record;
@@ -98,6 +103,7 @@ class Producer {
   //   OVERLOADED         the buffer is full; see WhenRoom()
   //   MESSAGE_TOO_LARGE  the record is larger than the whole buffer
   //   NOT_READY          Close() was called
+  //   INVALID_CONFIG     CheckOptions() refuses the options
   //   INVALID_TOPIC, INVALID_PARTITIONS, INVALID_TIMESTAMP  the value is impossible
   // The record is copied, so the caller may reuse it.
   absl::Status Send(const ProducerRecord& record, DeliveryDone done);
@@ -112,7 +118,7 @@ class Producer {
   void Flush(absl::AnyInvocable<void()> done);
 
   // Accepts no more records, flushes, and closes the connections. Records that are not completed
-  // after `timeout` fail. `done` is called at the end.
+  // after `timeout` fail. `done` is called at the end. A second call only waits for the first.
   void Close(Duration timeout, absl::AnyInvocable<void()> done);
 
   // The number of bytes of the buffer that are in use.
@@ -121,6 +127,7 @@ class Producer {
  private:
   class Core;
 
+  const absl::Status options_error_;
   const std::shared_ptr<Core> core_;
 };
 

@@ -41,6 +41,8 @@ constexpr size_t kBusyRequests = 2;
 // whether another broker has become the leader.
 constexpr Duration kSilence = Duration::Seconds(2);
 
+constexpr Duration kRaiseLimitsInterval = Duration::Seconds(10);
+
 bool IsOfLeadership(v1::ErrorCode code) {
   switch (code) {
     case v1::NOT_LEADER_OR_FOLLOWER:
@@ -72,13 +74,12 @@ Producer::Core::Core(ProducerOptions options, Transport& transport, Executor& ex
                   recheck_at_ = executor_.clock().Now();
                   Wake();
                 }),
-      expire_at_(executor.clock().Now() + options_.delivery_timeout) {
-  CHECK_GT(options_.max_in_flight, 0u);
-  CHECK(!options_.idempotent || options_.max_in_flight <= 5)
-      << "an idempotent producer may have at most 5 batches in flight";
-}
+      expire_at_(executor.clock().Now() + options_.delivery_timeout) {}
 
 Producer::Core::~Core() {
+  LOG_IF(WARNING, accumulator_.used() > 0)
+      << "a producer was destroyed with " << accumulator_.used()
+      << " bytes of records that may not be stored; call Close() and wait for it first";
   executor_.Cancel(timer_);
   executor_.Cancel(close_timer_);
 }
@@ -114,6 +115,10 @@ void Producer::Core::Pump() {
     identity_.Ensure();
   }
   if (now >= expire_at_) Expire(now);
+  if (now >= raise_limits_at_) {
+    raise_limits_at_ =
+        accumulator_.RaiseBatchLimits() ? now + kRaiseLimitsInterval : MonotonicTime::Never();
+  }
   CheckSilentBrokers(now);
   RetryMoved(now);
   if (now >= recheck_at_) MakeAllReady();
@@ -410,6 +415,11 @@ void Producer::Core::OnAnswer(const ProduceConnection& from, const ProduceConnec
     MakeReady(partition);
     return;
   }
+  if (Partition& partition = PartitionOf(item.partition);
+      partition.queue.RecordsRefused(*item.batch, result)) {
+    CollectCompleted(partition);
+    return MakeReady(partition);
+  }
   Failed(from, item, StatusFromError(result.error()), !HasNoEffect(code), IsOfLeadership(code));
 }
 
@@ -422,6 +432,7 @@ void Producer::Core::Failed(const ProduceConnection& from, const ProduceConnecti
                             const absl::Status& status, bool unknown, bool may_have_moved) {
   last_failure_ = status;
   Partition& partition = PartitionOf(item.partition);
+  if (may_have_moved) metadata_.Failed(from.endpoint());
   bool moved = metadata_.Learn(item.partition, ErrorFromStatus(status).hint());
   if (!moved) {
     // The new leader may be known already, from a refresh or from the error of another partition.
@@ -433,6 +444,7 @@ void Producer::Core::Failed(const ProduceConnection& from, const ProduceConnecti
   // PartitionQueue splits this batch and sends it again. The topic's next batches are made smaller.
   if (ErrorCodeOf(status) == v1::MESSAGE_TOO_LARGE && item.batch->count() > 1) {
     accumulator_.LimitBatches(item.partition.topic, item.batch->uncompressed_bytes() / 2);
+    raise_limits_at_ = executor_.clock().Now() + kRaiseLimitsInterval;
   }
   partition.queue.Failed(*item.batch, status, unknown, moved, executor_.clock().Now());
   CollectCompleted(partition);
@@ -462,6 +474,7 @@ void Producer::Core::CheckSilentBrokers(MonotonicTime now) {
     if (items.empty()) continue;
     // The broker may hang, or it may only wait for slow replicas. The metadata shows the
     // difference: if the broker hangs, another broker becomes the leader.
+    metadata_.Failed(connection->endpoint());
     metadata_.Refresh();
     const bool deposed =
         std::any_of(items.begin(), items.end(), [&, id = broker](const auto& item) {
@@ -505,7 +518,14 @@ void Producer::Core::CheckFlushes() {
 }
 
 void Producer::Core::Close(Duration timeout, absl::AnyInvocable<void()> done) {
-  CHECK(!closed_) << "Close() must be called only once";
+  if (closed_) {
+    if (!close_done_) return done();
+    close_done_ = [first = std::move(close_done_), second = std::move(done)]() mutable {
+      first();
+      second();
+    };
+    return;
+  }
   closed_ = true;
   accumulator_.Close();
   close_done_ = std::move(done);

@@ -148,6 +148,8 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   MonotonicTime recheck_at_ = MonotonicTime::Never();
   // The time of the next check for silent brokers.
   MonotonicTime silence_check_at_;
+  // The time at which lowered batch sizes grow again, because a topic may accept more by then.
+  MonotonicTime raise_limits_at_ = MonotonicTime::Never();
   // The earliest time at which a record can expire.
   MonotonicTime expire_at_;
   std::map<BrokerId, std::unique_ptr<ProduceConnection>> connections_;

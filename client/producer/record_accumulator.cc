@@ -153,6 +153,17 @@ void RecordAccumulator::LimitBatches(const std::string& name, size_t bytes) {
   for (const LaneId lane : topic.lanes) lanes_[lane.value()].batch_bytes = bytes;
 }
 
+bool RecordAccumulator::RaiseBatchLimits() {
+  std::lock_guard lock(mutex_);
+  bool is_limited = false;
+  for (const auto& [name, topic] : topics_) {
+    topic->batch_bytes = std::min(2 * topic->batch_bytes, options_.batches.batch_bytes);
+    for (const LaneId lane : topic->lanes) lanes_[lane.value()].batch_bytes = topic->batch_bytes;
+    is_limited = is_limited || topic->batch_bytes < options_.batches.batch_bytes;
+  }
+  return is_limited;
+}
+
 BatchLane::Options RecordAccumulator::OptionsOf(const Lane& lane) const {
   BatchLane::Options options = options_.batches;
   options.batch_bytes = lane.batch_bytes;

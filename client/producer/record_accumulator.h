@@ -88,9 +88,11 @@ class RecordAccumulator {
   // partition that is not among them, continues to wait, because its partition may be new.
   Routed SetPartitions(const std::string& topic, std::vector<LaneId> lanes,
                        std::vector<bool> has_leader, MonotonicTime known_at);
-  // Limits the size of the topic's new batches, in bytes before compression. The limit can only be
-  // lowered.
+  // Limits the size of the topic's new batches, in bytes before compression. This method only
+  // lowers the limit.
   void LimitBatches(const std::string& topic, size_t bytes);
+  // Doubles all lowered limits, up to the configured size. Returns true if one is still lower.
+  bool RaiseBatchLimits();
   // Called if the topic is unknown or was deleted. New records wait.
   void ForgetPartitions(const std::string& topic);
   // The time at which the oldest waiting record of the topic was sent; nullopt if none waits.

@@ -162,7 +162,8 @@ FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor&
       [this](v1::GetMetadataRequest request, RequestContext,
              Responder<v1::GetMetadataResponse> answer) {
         ++world_.metadata_requests;
-        answer(world_.Metadata(request));
+        const auto stale = world_.stale_metadata.find(id_);
+        answer(stale != world_.stale_metadata.end() ? stale->second : world_.Metadata(request));
       });
   methods.Unary<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
       produce_methods::kInitProducerId, executor,

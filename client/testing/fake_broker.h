@@ -67,6 +67,8 @@ class FakeWorld {
   // Called after an append. If it returns an error, the broker answers with it although the batch
   // is stored.
   std::function<v1::Error(const TopicPartition&, const BatchHeader&)> after_append;
+  // The metadata with which a broker answers instead of the current one, by broker id.
+  std::map<int, v1::GetMetadataResponse> stale_metadata;
   // The number of produce answers to drop. The stream breaks after the last of them.
   int drop_answers = 0;
   // While this is true, produce answers are held back until AnswerHeld().

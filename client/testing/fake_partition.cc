@@ -8,6 +8,7 @@
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_reader.h"
+#include "common/record/refused_records.h"
 
 namespace conclave::client_testing {
 namespace {
@@ -43,11 +44,16 @@ v1::ErrorCode FakePartition::Classify(const BatchHeader& header,
   return header.base_sequence == expected ? v1::NONE : v1::OUT_OF_ORDER_SEQUENCE_NUMBER;
 }
 
+ProduceLimits FakePartition::DefaultLimits() {
+  ProduceLimits defaults;
+  defaults.max_batch_bytes = size_t{1} << 20;
+  return defaults;
+}
+
 void FakePartition::Append(const Buffer& batch, v1::ProducePartitionResult& result) {
-  ProduceLimits limits;
-  limits.max_batch_bytes = size_t{1} << 20;
   const auto checked = CheckProduced(batch, limits);
   if (!checked.ok()) {
+    AddRefusedRecords(batch, limits, checked.status(), result);
     return Refuse(result, ErrorCodeOf(checked.status()), std::string(checked.status().message()));
   }
   const BatchHeader& header = checked->header;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/buffer/buffer.h"
+#include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 #include "conclave/v1/errors.pb.h"
@@ -27,6 +28,7 @@ class FakePartition {
 
   BrokerId leader;
   LeaderEpoch leader_epoch;
+  ProduceLimits limits = DefaultLimits();
 
   // Appends a batch. Sets `error`, `base_offset` and `duplicate` of the result.
   void Append(const Buffer& batch, v1::ProducePartitionResult& result);
@@ -75,6 +77,7 @@ class FakePartition {
     std::deque<Remembered> last_five;
   };
 
+  static ProduceLimits DefaultLimits();
   void Store(const Buffer& batch, const BatchHeader& header);
 
   // Checks the sequence numbers. Returns NONE if the batch must be appended or is a duplicate; for

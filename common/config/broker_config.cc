@@ -41,28 +41,29 @@ const SettingsSchema& BrokerSettings() {
             MillisecondsSetting("log.retention.check.interval.ms", 60000, 100, 24LL * 3600 * 1000,
                                 "How often the broker checks for segments to delete according to "
                                 "the retention settings."),
-            IntegerSetting(
+            BytesSetting(
                 "log.dir.free.bytes.min", 64 * 1024 * 1024, 0, INT64_MAX,
                 "Minimum free space on the disk of data.dir, in bytes. Below it, the broker "
                 "refuses new records; reading and deleting still work. 0: no minimum."),
-            IntegerSetting("log.tail.bytes", 32 * 1024 * 1024, 0, int64_t{1} << 40,
-                           "Memory in bytes for the newest records of all partitions that this "
-                           "broker leads. Followers and consumers that keep up read from it. 0: "
-                           "they read everything from the files."),
+            BytesSetting("log.tail.bytes", 32 * 1024 * 1024, 0, int64_t{1} << 40,
+                         "Memory in bytes for the newest records of all partitions that this "
+                         "broker leads. Followers and consumers that keep up read from it. 0: "
+                         "they read everything from the files."),
             IntegerSetting("log.sync.threads", 4, 1, 64,
                            "Number of threads that open logs at startup and sync them to disk. "
                            "With several threads, a slow sync does not delay the others."),
             MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
                                 "How often the broker looks for logs to compact."),
-            IntegerSetting("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
-                           "Memory in bytes for the keys of the log that is being compacted. A key "
-                           "needs its own size and about 20 bytes. A log with more new keys is "
-                           "compacted in several passes."),
-            IntegerSetting("log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
-                           "Limit for the reads and writes of compaction together. 0: no limit."),
-            IntegerSetting("offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
-                           "How long a consumer group without members keeps its committed "
-                           "offsets."),
+            BytesSetting("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
+                         "Memory in bytes for the keys of the log that is being compacted. A key "
+                         "needs its own size and about 20 bytes. A log with more new keys is "
+                         "compacted in several passes."),
+            BytesSetting("log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
+                         "Limit for the reads and writes of compaction together. 0: no limit."),
+            MinutesSetting(
+                "offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
+                "How long a consumer group keeps its committed offsets after its last member has "
+                "left, and the offsets of a topic that no member reads any more."),
         });
     schema->SetRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "

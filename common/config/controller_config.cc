@@ -42,11 +42,11 @@ const SettingsSchema& ControllerSettings() {
           MillisecondsSetting("quorum.election.timeout.max.ms", 1000, 50, 600000,
                               "Maximum of that time. Each controller chooses a random time between "
                               "the minimum and the maximum."),
-          IntegerSetting("metadata.log.max.record.bytes.between.snapshots",
-                         static_cast<int64_t>(ControllerConfig().snapshot_bytes), 1, 1 << 30,
+          BytesSetting("metadata.log.max.record.bytes.between.snapshots",
+                       static_cast<int64_t>(ControllerConfig().snapshot_bytes), 1, 1 << 30,
 
-                         "The controller writes a snapshot of the metadata when the log has grown "
-                         "by this many bytes since the last one."),
+                       "The controller writes a snapshot of the metadata when the log has grown "
+                       "by this many bytes since the last one."),
           MillisecondsSetting("metadata.log.max.snapshot.interval.ms",
                               ControllerConfig().snapshot_interval.milliseconds(), 100, 604800000,
                               "The controller also writes a snapshot when a change has been in no "

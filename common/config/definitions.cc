@@ -84,6 +84,22 @@ SettingDefinition IntegerSetting(std::string key, int64_t default_value, int64_t
   return definition;
 }
 
+SettingDefinition MinutesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
+                                 std::string documentation) {
+  auto definition =
+      IntegerSetting(std::move(key), default_value, min, max, std::move(documentation));
+  definition.unit = "minutes";
+  return definition;
+}
+
+SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
+                               std::string documentation) {
+  auto definition =
+      IntegerSetting(std::move(key), default_value, min, max, std::move(documentation));
+  definition.unit = "bytes";
+  return definition;
+}
+
 absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised) {
   if (advertised && advertised->port == 0) {
     return MakeError(v1::INVALID_CONFIG,

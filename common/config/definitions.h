@@ -25,6 +25,10 @@ SettingDefinition RequiredEndpointList(std::string key, std::string documentatio
 SettingDefinition MillisecondsSetting(std::string key, int64_t default_ms, int64_t min_ms,
                                       int64_t max_ms, std::string documentation);
 
+SettingDefinition MinutesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
+                                 std::string documentation);
+SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
+                               std::string documentation);
 SettingDefinition IntegerSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
                                  std::string documentation);
 

@@ -4,8 +4,12 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/config/topic_config.h"
+#include "common/config/units.h"
 
 namespace conclave {
 namespace {
@@ -29,6 +33,24 @@ std::set<std::string> StricterLimits(const TopicConfig& current, const TopicConf
     keys.insert("delete.retention.ms");
   }
   return keys;
+}
+
+// Describes what the limit `key` of `config` removes.
+std::string EffectOf(const std::string& key, const TopicConfig& config) {
+  if (key == "retention.ms") {
+    return absl::StrCat("delete records that are older than ",
+                        DurationWithUnit(config.retention_age->milliseconds()));
+  }
+  if (key == "retention.bytes") {
+    return absl::StrCat("delete the oldest records of partitions that are larger than ",
+                        SizeWithUnit(*config.retention_bytes));
+  }
+  if (key == "min.compaction.lag.ms") {
+    return absl::StrCat("remove replaced records after ",
+                        DurationWithUnit(config.compaction->min_lag.milliseconds()));
+  }
+  return absl::StrCat("remove tombstones after ",
+                      DurationWithUnit(config.compaction->delete_retention.milliseconds()));
 }
 
 }  // namespace
@@ -56,6 +78,25 @@ std::map<std::string, std::string> SettingsToKeepRecords(
     needed[key] = values.at(key);
   }
   return needed;
+}
+
+std::string DescribeAddedDeletion(const std::map<std::string, std::string>& current,
+                                  const std::map<std::string, std::string>& next) {
+  const TopicConfig before = ResolveTopicConfig(current, kReplicas);
+  const TopicConfig after = ResolveTopicConfig(next, kReplicas);
+  std::vector<std::string> effects;
+  if (after.compaction && !before.compaction) {
+    effects.push_back("keep only the latest record of each key (cleanup.policy)");
+  }
+  for (const std::string& key : StricterLimits(before, after)) {
+    effects.push_back(absl::StrCat(EffectOf(key, after), " (", key, ")"));
+  }
+  if (effects.empty()) return "";
+  const bool affects_table =
+      before.compaction && (IsLower(after.retention_age, before.retention_age) ||
+                            IsLower(after.retention_bytes, before.retention_bytes));
+  return absl::StrCat("The brokers would ", absl::StrJoin(effects, ", and "),
+                      affects_table ? ". This includes the latest record of a key" : "");
 }
 
 }  // namespace conclave

@@ -13,6 +13,11 @@ std::map<std::string, std::string> SettingsToKeepRecords(
     const std::map<std::string, std::string>& current,
     const std::map<std::string, std::string>& next);
 
+// Returns a sentence for operators that says how `next` would remove records that `current` keeps;
+// empty if it would not.
+std::string DescribeAddedDeletion(const std::map<std::string, std::string>& current,
+                                  const std::map<std::string, std::string>& next);
+
 }  // namespace conclave
 
 #endif  // CONCLAVE_COMMON_CONFIG_RETENTION_CHANGES_H_

@@ -38,5 +38,14 @@ TEST(RetentionChangesTest, RestoresThePolicyTogetherWithTheLimitsThatItEnables) 
   ExpectNeeded(compacted, {{"retention.ms", "1"}}, compacted);
 }
 
+TEST(RetentionChangesTest, DescribesWhatAChangeWouldDelete) {
+  EXPECT_EQ(DescribeAddedDeletion({{"cleanup.policy", "compact"}}, {}),
+            "The brokers would delete records that are older than 7d (retention.ms). This includes "
+            "the latest record of a key");
+  EXPECT_EQ(DescribeAddedDeletion({}, {{"cleanup.policy", "compact"}}),
+            "The brokers would keep only the latest record of each key (cleanup.policy)");
+  EXPECT_EQ(DescribeAddedDeletion({{"cleanup.policy", "compact"}}, {{"retention.ms", "-1"}}), "");
+}
+
 }  // namespace
 }  // namespace conclave

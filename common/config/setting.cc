@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/config/edit_distance.h"
+#include "common/config/units.h"
 #include "common/error/error.h"
 
 namespace conclave {
@@ -17,11 +18,19 @@ namespace {
 
 constexpr size_t kShownLength = 80;
 
+// Returns the end of an error message that names the units of a setting; empty if it has none.
+std::string UnitsAdvice(const SettingDefinition& definition) {
+  if (definition.unit.empty()) return "";
+  return absl::StrCat(", which may be written with one of the units ",
+                      definition.unit == "bytes" ? kSizeUnits : kDurationUnits);
+}
+
 absl::Status BadValue(const SettingDefinition& definition, std::string_view text) {
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat(definition.key, " cannot be '",
-                                absl::CHexEscape(std::string(text.substr(0, kShownLength))),
-                                "'; allowed is ", AllowedValues(definition)));
+  return MakeError(
+      v1::INVALID_CONFIG,
+      absl::StrCat(definition.key, " cannot be '",
+                   absl::CHexEscape(std::string(text.substr(0, kShownLength))), "'; allowed is ",
+                   AllowedValues(definition), UnitsAdvice(definition)));
 }
 
 std::optional<int64_t> ParseInteger(std::string_view text) {
@@ -38,9 +47,17 @@ std::optional<double> ParseRatio(std::string_view text) {
   return value >= 0 && value <= 1 ? std::optional(value) : std::nullopt;
 }
 
+// Parses a plain number, or converts a number with a unit to the unit of the setting.
+std::optional<int64_t> ParseQuantity(const SettingDefinition& definition, std::string_view text) {
+  if (const auto plain = ParseInteger(text)) return plain;
+  if (definition.unit == "ms") return ParseDuration(text);
+  if (definition.unit == "minutes") return ParseDuration(text, 60'000);
+  return definition.unit == "bytes" ? ParseSize(text) : std::nullopt;
+}
+
 absl::StatusOr<std::string> CheckInteger(const SettingDefinition& definition,
                                          std::string_view text) {
-  const auto value = ParseInteger(text);
+  const auto value = ParseQuantity(definition, text);
   if (!value || *value < definition.min || *value > definition.max) {
     return BadValue(definition, text);
   }

@@ -7,6 +7,7 @@
 
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
+#include "common/text/printable.h"
 
 namespace conclave {
 namespace {
@@ -58,7 +59,7 @@ absl::Status MakeError(v1::ErrorCode code, std::string message) {
   CHECK_NE(code, v1::NONE) << "an error needs a code: " << message;
   v1::Error error;
   error.set_code(code);
-  error.set_message(std::move(message));
+  error.set_message(PrintableLines(message));
   return StatusWith(std::move(error));
 }
 
@@ -66,7 +67,7 @@ absl::Status MakeError(v1::ErrorCode code, std::string message, v1::NodeHint hin
   CHECK_NE(code, v1::NONE) << "an error needs a code: " << message;
   v1::Error error;
   error.set_code(code);
-  error.set_message(std::move(message));
+  error.set_message(PrintableLines(message));
   *error.mutable_hint() = std::move(hint);
   return StatusWith(std::move(error));
 }

@@ -21,6 +21,8 @@ inline constexpr Method<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse> k
     "/conclave.v1.GroupService/DescribeGroups"};
 inline constexpr Method<v1::DeleteGroupRequest, v1::DeleteGroupResponse> kDeleteGroup{
     "/conclave.v1.GroupService/DeleteGroup"};
+inline constexpr Method<v1::DeleteOffsetsRequest, v1::DeleteOffsetsResponse> kDeleteOffsets{
+    "/conclave.v1.GroupService/DeleteOffsets"};
 
 }  // namespace conclave::group_methods
 

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "controller/core/full_disk_advice.h"
 #include "controller/core/quorum_health.h"
 
 namespace conclave::controller {
@@ -194,9 +195,7 @@ class HealthAssessment {
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK,
         absl::StrCat("has a full disk and refuses new records; it leads ",
                      Count(in_.image.PartitionsLedBy(broker.id).size())),
-        description.disk_problem(),
-        "Free some space, or shorten the retention of topics with 'conclave topic alter NAME --set "
-        "retention.ms=…'");
+        description.disk_problem(), FullDiskAdvice(in_.image, broker.id));
   }
 
   // Adds one finding for the broker, with the cause of the oldest failure.

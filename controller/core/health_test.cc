@@ -115,6 +115,21 @@ TEST_F(HealthTest, ReportsBrokersThatCannotBeReachedOrAreFull) {
   EXPECT_EQ(health.findings(2).cause(), "0 bytes are free");
 }
 
+TEST_F(HealthTest, TheAdviceForAFullDiskFitsTheTopicsOnIt) {
+  Create("table", {{3}}, {{"cleanup.policy", "compact"}});
+  Create("elsewhere", {{1}});
+  v1::DescribeBrokerResponse full;
+  full.set_broker_id(3);
+  full.set_disk_problem("0 bytes are free");
+  answers_.insert_or_assign(BrokerId(3), full);
+  const std::string advice = Health().findings(0).next_step();
+  EXPECT_EQ(advice.find("retention.ms"), std::string::npos) << advice;
+  EXPECT_NE(advice.find("compacts them now"), std::string::npos) << advice;
+  Create("events", {{3}});
+  EXPECT_NE(Health().findings(0).next_step().find("retention.ms=… --allow-deletion"),
+            std::string::npos);
+}
+
 TEST_F(HealthTest, ReportsControllersThatAreDownOrBehind) {
   quorum_.mutable_voters(1)->clear_last_contact_ms();
   quorum_.mutable_voters(2)->set_last_index(1);

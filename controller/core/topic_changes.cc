@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/config/offsets_topic.h"
+#include "common/config/retention_changes.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/metadata/topic_name.h"
@@ -94,6 +95,18 @@ void AddConfigRecords(const Topic& topic, const ConfigMap& after, BatchBuilder& 
   }
 }
 
+absl::Status CheckKeepsRecords(const Topic& topic, const ConfigMap& after) {
+  const std::string deletion =
+      DescribeAddedDeletion(WithRequiredTopicConfigs(topic.name, topic.configs),
+                            WithRequiredTopicConfigs(topic.name, after));
+  if (deletion.empty()) return absl::OkStatus();
+  return MakeError(v1::POLICY_VIOLATION,
+                   absl::StrCat("this change can delete records that topic ", topic.name,
+                                " keeps now. ", deletion,
+                                ". Nothing was changed. If you want this, repeat the command with "
+                                "--allow-deletion, or the request with allow_deletion"));
+}
+
 bool MinimumChanges(const Topic& topic, const ConfigMap& after) {
   return std::any_of(topic.partitions.begin(), topic.partitions.end(),
                      [&](const Partition& partition) {
@@ -145,6 +158,9 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
   if (!after.ok()) return after.status();
   const absl::Status allowed = CheckRequiredTopicConfigs(topic->name, topic->configs, *after);
   if (!allowed.ok()) return allowed;
+  if (!request.allow_deletion()) {
+    if (absl::Status keeps = CheckKeepsRecords(*topic, *after); !keeps.ok()) return keeps;
+  }
   Change<v1::AlterConfigsResponse> change;
   if (request.validate_only()) return change;
   BatchBuilder builder(now.wall);

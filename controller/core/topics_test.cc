@@ -56,6 +56,7 @@ class TopicsTest : public ::testing::Test, protected CoreHarness {
     request.set_name(name);
     for (const auto& [key, value] : set) (*request.mutable_set())[key] = value;
     for (const auto& key : unset) request.add_unset(key);
+    request.set_allow_deletion(true);
     const auto change = core.AlterConfigs(request, now);
     if (!change.ok()) return ErrorCodeOf(change.status());
     Append(change->batches);

@@ -213,7 +213,8 @@ class CliTest(unittest.TestCase):
     def test_settings_of_a_topic_are_changed_later(self):
         self.cluster.must("topic", "create", "altered", "--config", "segment.ms=1000")
         altered = self.cluster.json("topic", "alter", "altered", "--set", "retention.ms=5000",
-                                    "--set", "max.message.bytes=4096", "--unset", "segment.ms")
+                                    "--set", "max.message.bytes=4096", "--unset", "segment.ms",
+                                    "--allow-deletion")
         self.assertEqual(altered["name"], "altered")
         self.assertEqual(altered["config"]["retention.ms"], {"value": "5000", "origin": "topic"})
         self.assertEqual(altered["config"]["segment.ms"]["origin"], "default")
@@ -228,7 +229,7 @@ class CliTest(unittest.TestCase):
     def test_settings_of_several_topics_are_changed_at_once(self):
         self.cluster.must("topic", "create", "several1", "several2")
         result = self.cluster.cli("topic", "alter", "several1", "missing", "several2", "--set",
-                                  "retention.ms=5000", "--output", "json")
+                                  "retention.ms=5000", "--allow-deletion", "--output", "json")
         self.assertEqual(result.returncode, 1)
         self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", result.stderr)
         self.assertEqual({t["name"]: t["config"]["retention.ms"]["value"]
@@ -260,7 +261,7 @@ class CliTest(unittest.TestCase):
         for command in (["topic", "describe"], ["topic", "delete"],
                         ["topic", "elect-leader", "--preferred"],
                         ["topic", "alter", "--partitions", 9],
-                        ["topic", "alter", "--set", "retention.ms=1"],
+                        ["topic", "alter", "--set", "retention.ms=1d"],
                         ["topic", "delete-records", "--partition", 0, "--before", "end"],
                         ["produce"], ["consume"], ["consume", "--group", "g"]):
             error = self.refused(*command, "paymets")

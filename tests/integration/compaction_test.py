@@ -35,6 +35,31 @@ class CompactionTest(unittest.TestCase):
         self.assertEqual(consume(self.cluster, "deleted", "--group", "g"), [(0, "a", "1")])
         self.assertEqual(self.cluster.json("group", "list")["groups"][0]["lag"], 0)
 
+    def test_commands_count_the_records_between_gaps(self):
+        create_compacted(self.cluster, "gaps", "delete.retention.ms=0")
+        produce(self.cluster, "gaps", [("a", "1"), ("b", "1"), *[("c", "1")] * 100, ("d", "1"),
+                                       *[("e", "1")] * 100, ("e", None)])
+        self.wait_for("gaps", [(0, "a", "1"), (1, "b", "1"), (101, "c", "1"), (102, "d", "1")])
+
+        def keys(*options):
+            return self.cluster.must("consume", "gaps", "--template", "{key}", *options)
+        self.assertEqual([keys("--tail", n) for n in (1, 3, 5)], ["d", "bcd", "abcd"])
+        self.assertEqual(keys("--offset", 50, "--exit-at-end"), "cd")
+        self.assertEqual(keys("--since", "1h", "--count", 3), "abc")
+        self.assertRegex(self.cluster.must("topic", "list"), r"\ngaps .* <=204 ")
+        self.cluster.must("offsets", "set", "in-gap", "gaps", "--to", 50)
+        self.assertRegex(self.cluster.must("group", "list"), r"\nin-gap .* <=154 .*compaction")
+        self.assertEqual(keys("--group", "in-gap", "--exit-at-end"), "cd")
+        self.assertRegex(self.cluster.must("offsets", "get", "in-gap"), r" 204 +0\n")
+
+    def test_commands_warn_of_changes_that_do_not_fit_a_compacted_topic(self):
+        create_compacted(self.cluster, "warned")
+        for change, warning in ((["--set", "retention.ms=1h"], "no effect"),
+                                (["--partitions", 2], "old values stay behind")):
+            result = self.cluster.cli("topic", "alter", "warned", *change)
+            self.assertEqual(result.returncode, 0)
+            self.assertIn(warning, result.stderr)
+
     def test_health_and_metrics_name_a_failing_partition_until_it_works_again(self):
         create_compacted(self.cluster, "failing")
         obstacle = os.path.join(log_directory(self.cluster, "broker-1", "failing"),

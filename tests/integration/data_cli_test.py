@@ -281,7 +281,7 @@ class DataCliTest(unittest.TestCase):
                     self.cli("consume", "one", *arguments).stdout.decode().split()]
 
         self.assertEqual(consume("--offset", 17, "--exit-at-end"), [17, 18, 19])
-        self.assertEqual(consume("--timestamp", 1750, "--exit-at-end"), [18, 19])
+        self.assertEqual(consume("--timestamp", "1970-01-01T00:00:01.750Z", "--exit-at-end"), [18, 19])
         self.assertEqual(consume("--from-beginning", "--count", 3), [0, 1, 2])
         self.assertEqual(consume("--exit-at-end"), [])
         self.assertEqual(self.consume(topic="none"), b"")
@@ -317,9 +317,10 @@ class DataCliTest(unittest.TestCase):
             return [int(v) for v in
                     self.cli("consume", "one", *arguments).stdout.decode().split()]
 
-        self.assertEqual(consume("--from-beginning", "--until", "1970-01-01T00:00:02Z"), [0, 1])
-        self.assertEqual(consume("--since", 2500, "--until", 5000), [3, 4])
-        self.assertEqual(consume("--tail", 2, "--until", 5000), [3, 4])
+        at = "1970-01-01T00:00:%sZ"
+        self.assertEqual(consume("--from-beginning", "--until", at % "02"), [0, 1])
+        self.assertEqual(consume("--since", at % "02.5", "--until", at % "05"), [3, 4])
+        self.assertEqual(consume("--tail", 2, "--until", at % "05"), [3, 4])
         self.assertEqual(consume("--from-beginning", "--until", "1h"), list(range(20)))
 
     def test_follow_continues_after_the_last_records(self):

@@ -220,7 +220,7 @@ class GroupTest(unittest.TestCase):
         self.assertEqual(len(self.consume("--exit-at-end").split()), ends[1])
         self.set_offsets("--timestamp", 0)
         self.assertEqual(self.committed(), {0: 0, 1: 0})
-        self.set_offsets("--timestamp", 2**62)
+        self.set_offsets("--timestamp", "0s")
         self.assertEqual(self.committed(), ends)
         self.set_offsets("--to", 1)
         self.assertEqual(self.committed(), {0: 1, 1: 1})
@@ -320,7 +320,7 @@ class GroupTest(unittest.TestCase):
         self.assertEqual(set(self.ends()), {0, 1, 2, 3})
         self.assertEqual(member.end(), 0)
         for code, wrong in ((1, ["--partitions", 3]), (2, ["--partitions", 0]),
-                            (2, ["--partitions", 5, "--set", "retention.ms=1"])):
+                            (2, ["--partitions", 5, "--set", "retention.ms=1d"])):
             result = self.cluster.cli("topic", "alter", self.topic, *wrong)
             self.assertEqual(result.returncode, code, result.stderr)
 

@@ -278,7 +278,8 @@ class RecoveryTest(QuorumTestCase):
         self.first.start()
         self.cluster.brokers[0].wait_for_log("older copies")
         for number in range(40):
-            self.cluster.must("topic", "alter", "t", "--set", f"retention.ms={10**9 + number}")
+            self.cluster.must("topic", "alter", "t", "--set", f"retention.ms={10**9 + number}",
+                              "--allow-deletion")
         self.assert_refused(self.cluster.cli("cluster", "health"), "broker 1 cannot register")
         self.first.kill()
 

@@ -1,11 +1,28 @@
 #include "tools/cli/add_partitions.h"
 
+#include <iostream>
+
 #include "common/error/error.h"
 #include "tools/cli/admin_session.h"
 #include "tools/cli/new_partitions.h"
 #include "tools/cli/topic_error.h"
+#include "tools/cli/topic_settings.h"
 
 namespace conclave::tools {
+
+namespace {
+
+// Returns true if the topic is compacted and has fewer partitions. The request that adds the
+// partitions reports all errors.
+bool WouldSplitTable(AdminSession& session, const std::string& name, int32_t partitions) {
+  v1::DescribeTopicsRequest request;
+  request.add_names(name);
+  const auto response = session.Call(&AdminClient::DescribeTopics, std::move(request));
+  return response.ok() && response->topics_size() == 1 && IsCompacted(response->topics(0)) &&
+         response->topics(0).partitions_size() < partitions;
+}
+
+}  // namespace
 
 int AddPartitions(const Globals& globals, const std::string& topic, int32_t partitions,
                   bool validate_only) {
@@ -15,6 +32,12 @@ int AddPartitions(const Globals& globals, const std::string& topic, int32_t part
   request.set_validate_only(validate_only);
   request.set_timeout_ms(globals.timeout_seconds * 1000);
   return WithSession(globals, [&](AdminSession& session) -> int {
+    if (WouldSplitTable(session, topic, partitions)) {
+      std::cerr << "conclave: topic " << topic
+                << " is compacted. With more partitions, keys move to other partitions, and their "
+                   "old values stay behind; later records and tombstones do not remove them"
+                << std::endl;
+    }
     const auto response = session.Call(&AdminClient::CreatePartitions, std::move(request));
     if (!response.ok()) return ReportTopicError(globals, topic, response.status());
     const int exit_code =

@@ -114,6 +114,16 @@ absl::StatusOr<v1::DeleteGroupResponse> AdminSession::DeleteGroup(const std::str
   return answer.get_future().get();
 }
 
+absl::StatusOr<v1::DeleteOffsetsResponse> AdminSession::DeleteOffsets(
+    v1::DeleteOffsetsRequest request) {
+  std::promise<absl::StatusOr<v1::DeleteOffsetsResponse>> answer;
+  groups_->DeleteOffsets(std::move(request),
+                         [&answer](absl::StatusOr<v1::DeleteOffsetsResponse> response) {
+                           answer.set_value(std::move(response));
+                         });
+  return answer.get_future().get();
+}
+
 absl::StatusOr<v1::CommitOffsetsResponse> AdminSession::SetOffsets(
     const std::string& group, std::vector<v1::OffsetCommit> offsets) {
   std::promise<absl::StatusOr<v1::CommitOffsetsResponse>> answer;

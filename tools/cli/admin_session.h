@@ -45,6 +45,7 @@ class AdminSession {
   absl::StatusOr<v1::GroupDescription> DescribeGroup(const std::string& group);
   absl::StatusOr<GroupAdmin::AvailableGroups> ListGroups(const v1::ListGroupsRequest& request);
   absl::StatusOr<v1::DeleteGroupResponse> DeleteGroup(const std::string& group);
+  absl::StatusOr<v1::DeleteOffsetsResponse> DeleteOffsets(v1::DeleteOffsetsRequest request);
   absl::StatusOr<v1::CommitOffsetsResponse> SetOffsets(const std::string& group,
                                                        std::vector<v1::OffsetCommit> offsets);
 

@@ -11,6 +11,7 @@
 #include "tools/cli/command_line.h"
 #include "tools/cli/data_options.h"
 #include "tools/cli/data_session.h"
+#include "tools/cli/option_checks.h"
 #include "tools/cli/progress.h"
 
 namespace conclave::tools {
@@ -186,6 +187,7 @@ void AddCountOptions(Command* command, BenchArguments& arguments) {
   command
       ->AddOption("--bytes", arguments.bytes,
                   "Total size of the values in bytes, instead of --records")
+      ->Transform(SizeToBytes())
       ->Check(Range(uint64_t{1}, uint64_t{1} << 42))
       ->Excludes(records);
 }
@@ -214,16 +216,19 @@ void AddBenchCommands(Command& app, const Globals& globals, Run& run) {
       ->Check(OneOf({"none", "gzip", "snappy", "lz4", "zstd"}))
       ->ShowDefault();
   produce->AddOption("--batch-bytes", produced->batch_bytes, "Maximum size of a batch, in bytes")
+      ->Transform(SizeToBytes())
       ->Check(Range(size_t{1}, size_t{1} << 30))
       ->ShowDefault();
   produce
       ->AddOption("--request-bytes", produced->request_bytes,
                   "Size in bytes at which a request takes no more batches")
+      ->Transform(SizeToBytes())
       ->Check(Range(size_t{1}, size_t{1} << 30))
       ->ShowDefault();
   produce
       ->AddOption("--buffer-bytes", produced->buffer_bytes,
                   "Maximum size in bytes of all records that are not acknowledged yet")
+      ->Transform(SizeToBytes())
       ->Check(Range(size_t{1} << 20, size_t{4} << 30))
       ->ShowDefault();
   produce

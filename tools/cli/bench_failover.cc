@@ -237,11 +237,13 @@ void AddBenchFailoverCommand(Command* bench, const Globals& globals, Run& run) {
       ->Check(Number(1, 1e6))
       ->ShowDefault();
   command->AddOption("--seconds", arguments->seconds, "Duration of the test, in seconds")
+      ->Transform(DurationToSeconds())
       ->Check(Range(1, 86'400))
       ->ShowDefault();
   command
       ->AddOption("--threshold-ms", arguments->threshold_ms,
                   "List all gaps of at least this length, in milliseconds")
+      ->Transform(DurationToMilliseconds())
       ->Check(Range(1, 3'600'000))
       ->ShowDefault();
   AddPartitionOption(command, arguments->partition);

@@ -188,6 +188,7 @@ Command* AddBenchVerb(Command* bench, const char* verb, const char* help,
       ->Check(Utf8Text())
       ->Suggest(Suggestion::kTopics);
   command->AddOption("--record-size", arguments.record_size, "Size of each value, in bytes")
+      ->Transform(SizeToBytes())
       ->Check(Range(kBenchRecordMin, size_t{16} << 20))
       ->ShowDefault();
   command->AddOption("--seed", arguments.seed, "Seed from which the records are generated")

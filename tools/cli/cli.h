@@ -80,9 +80,10 @@ void StartOutput();
 // It is no error if the reader of a pipe has closed it.
 int FinishOutput(int exit_code);
 
-// Prints a table whose columns are as wide as their contents.
+// Prints a table whose columns are as wide as their contents. This function, PrintJson() and
+// Report() escape control characters.
 void PrintTable(const std::vector<std::string>& headings,
-                const std::vector<std::vector<std::string>>& rows);
+                const std::vector<std::vector<std::string>>& cells);
 void PrintJson(const Json& json);
 // Prints an error on stderr with its code and message. Returns the exit code for the error.
 int Report(const absl::Status& status);

@@ -13,6 +13,7 @@
 #include "common/random/entropy.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
+#include "tools/cli/option_checks.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/readiness.h"
@@ -415,6 +416,7 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
                        int (*command)(const Globals&, const ClusterArguments&)) {
     Command* sub = cluster->AddCommand(verb, help);
     sub->AddOption("--dir", arguments->dir, "Directory of the cluster")
+        ->Check(NotEmpty())
         ->Suggest(Suggestion::kFiles)
         ->ShowDefault();
     sub->OnParsed([&globals, &run, arguments, command] {

@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <iostream>
+#include <type_traits>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -13,6 +14,25 @@
 #include "tools/cli/suggest.h"
 
 namespace conclave::tools {
+
+namespace {
+
+// The library would read "010" as the octal number 8, and an empty text as 0.
+std::string ToDecimal(std::string& text) {
+  if (text.empty()) return "\"\" is not a whole number";
+  int64_t number = 0;
+  if (absl::SimpleAtoi(text, &number)) text = absl::StrCat(number);
+  return "";
+}
+
+template <class Value>
+constexpr bool kIsInteger = std::is_integral_v<Value>;
+template <class Value>
+constexpr bool kIsInteger<std::optional<Value>> = kIsInteger<Value>;
+template <class Value>
+constexpr bool kIsInteger<std::vector<Value>> = kIsInteger<Value>;
+
+}  // namespace
 
 ValueCheck Range(int64_t least, int64_t greatest) {
   return {[least, greatest](const std::string& text) -> std::string {
@@ -113,7 +133,8 @@ Option* Command::Keep(CLI::Option* option) {
 
 template <class Value>
 Option* Command::AddOption(const std::string& name, Value& variable, const std::string& help) {
-  return Keep(app_->add_option(name, variable, help));
+  Option* option = Keep(app_->add_option(name, variable, help));
+  return kIsInteger<Value> ? option->Transform(&ToDecimal) : option;
 }
 
 // The library would store nullopt for an empty text.

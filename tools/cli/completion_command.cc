@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/text/printable.h"
 #include "tools/cli/admin_session.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
@@ -42,7 +43,10 @@ int ListNames(const Globals& globals, const std::string& kind) {
   auto bootstrap = FindBootstrap(globals);
   if (!bootstrap.ok()) return kDone;
   AdminSession session(*std::move(bootstrap), Duration::Seconds(kNamesTimeoutSeconds));
-  for (const std::string& name : FindNames(session, kind)) std::cout << name << '\n';
+  for (const std::string& name : FindNames(session, kind)) {
+    // The shell would print control characters as they are.
+    if (Printable(name) == name) std::cout << name << '\n';
+  }
   std::cout << std::flush;
   return kDone;
 }

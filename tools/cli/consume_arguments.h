@@ -44,6 +44,8 @@ struct ConsumeArguments {
   // The consumer group; empty to read without one. The members below are used only with a group.
   std::string group;
   int32_t session_timeout_ms = 10'000;
+  // Nullopt if the member waits for the reader of its output without limit.
+  std::optional<int32_t> max_poll_interval_ms;
   std::string instance_id;
   std::string assignor;
 };

@@ -129,14 +129,12 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
                                  "See below for the forms of TIME")
                       ->Transform(TimeToMilliseconds())
                       ->ValueName("TIME");
-  Option* tail =
-      consume
-          .AddOption(
-              "--tail", arguments.tail,
-              "Print the last N records of each partition and exit. --key and "
-              "--header select from these records. Records that compaction has removed count, too")
-          ->Check(WholeNumber(0))
-          ->ValueName("N");
+  Option* tail = consume
+                     .AddOption("--tail", arguments.tail,
+                                "Print the last N records of each partition and exit. --key and "
+                                "--header select from these records")
+                     ->Check(WholeNumber(0))
+                     ->ValueName("N");
   beginning->Excludes(offset)->Excludes(since)->Excludes(tail);
   offset->Excludes(since)->Excludes(tail);
   since->Excludes(tail);
@@ -188,9 +186,17 @@ void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
       .AddOption(
           "--session-timeout-ms", arguments.session_timeout_ms,
           "Time without a heartbeat, in milliseconds, after which the group removes this member")
+      ->Transform(DurationToMilliseconds())
       ->Check(Range(1, 2147483647))
       ->Needs(group)
       ->ShowDefault();
+  consume
+      .AddOption("--max-poll-interval-ms", arguments.max_poll_interval_ms,
+                 "Leave the group while the output is blocked for longer than this, in "
+                 "milliseconds or with a unit such as 5m (default: never)")
+      ->Transform(DurationToMilliseconds())
+      ->Check(Range(1000, 2147483647))
+      ->Needs(group);
   consume
       .AddOption("--instance-id", arguments.instance_id,
                  "Fixed name of this member. If it restarts within the session timeout, it gets "
@@ -231,8 +237,8 @@ constexpr char kFooter[] =
     "without a key, value or header prints nothing there. \\n is a newline, \\t a tab, \\0 a zero "
     "byte, \\\\ a backslash and \\{ a brace. No newline is added.\n"
     "The command ends after --count records, at the end of the topics with --exit-at-end, --tail "
-    "or "
-    "--until, or when it is stopped. --timeout limits each request, such as the search for a "
+    "or --until, when the reader of its output is gone, or when it is stopped. --timeout limits "
+    "each request, such as the search for a "
     "topic, "
     "and not the whole command. A command that ends at the end of the topics also stops with an "
     "error if it has not reached the end and no record arrives within --timeout. With --group, it "

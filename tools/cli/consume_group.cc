@@ -1,8 +1,10 @@
 #include "tools/cli/consume_group.h"
 
 #include <algorithm>
+#include <atomic>
 #include <iostream>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "client/group/group_consumer.h"
 #include "common/error/error.h"
+#include "common/text/printable.h"
 #include "tools/cli/data_session.h"
 #include "tools/cli/end_marks.h"
 #include "tools/cli/record_output.h"
@@ -33,15 +36,19 @@ constexpr Duration kNewTopicsTimeout = Duration::Seconds(1);
 // cluster must wait until the internal topic for offsets exists.
 constexpr Duration kNotJoinedReportDelay = Duration::Seconds(5);
 
+// A rebalance waits half of this time for a slow reader of the output.
+constexpr Duration kRebalanceTimeout = Duration::Seconds(600);
+
 class MemberCommand {
  public:
   MemberCommand(DataSession& session, GroupConsumer& consumer, const ConsumeArguments& arguments,
-                std::vector<std::string> topics, const StopSignal& stop)
+                std::vector<std::string> topics, const StopSignal& stop, std::atomic<bool>& lost)
       : session_(session),
         consumer_(consumer),
         arguments_(arguments),
         topics_(std::move(topics)),
         stop_(stop),
+        lost_(lost),
         output_(arguments.text),
         left_(arguments.count.value_or(INT64_MAX)) {
     // With --exit-at-end the group reads only what exists now.
@@ -54,13 +61,15 @@ class MemberCommand {
     timeout_ = Duration::Seconds(globals.timeout_seconds);
     if (const int exit_code = Begin(globals); exit_code != kDone) return exit_code;
     const absl::Status read = Read();
-    // If the output failed, records were not printed and must not be committed.
-    absl::Status committed;
-    if (!output_.failed()) committed = Commit();
-    const absl::Status left =
-        session_.Await<absl::Status>([&](auto done) { consumer_.Close(std::move(done)); });
+    // A reader that has left early may have dropped records that it took from the pipe.
+    const bool is_delivered = !output_.failed() || (done_ && !output_.HasLostRecords());
+    const absl::Status committed = is_delivered ? Commit() : absl::OkStatus();
+    const absl::Status left = session_.Await<absl::Status>([&](auto done) {
+      if (!is_delivered) return consumer_.CloseWithoutCommit(std::move(done));
+      consumer_.Close(std::move(done));
+    });
     output_.EndProgress();
-    if (output_.failed()) return output_.ExitCode();
+    if (!is_delivered) return output_.ExitCode();
     ReportUnread(globals, unread_, "the group has not read its records");
     for (const absl::Status& status : {read, committed, left}) {
       if (!status.ok()) return Report(status);
@@ -108,6 +117,8 @@ class MemberCommand {
         if (done_) break;
         if (absl::Status joined = CheckJoinedInTime(); !joined.ok()) return joined;
       }
+      if (output_.failed()) break;
+      ReportRepeatedRecords();
       AddNewTopics();
       if (absl::Status there = CheckTopicsIfIdle(); !there.ok()) return there;
       ReportIfNotJoined();
@@ -128,7 +139,7 @@ class MemberCommand {
         }
       }
       output_.Flush();
-      if (output_.failed()) break;
+      if (output_.HasLostRecords()) break;
       // Reads the clock only after the output. The time that a slow reader of stdout takes must not
       // count as time without records.
       if (!records->empty()) last_record_at_ = session_.clock().Now();
@@ -184,6 +195,18 @@ class MemberCommand {
     return true;
   }
 
+  // Reports printed records that were not committed. The last commit then concerns only the records
+  // after them.
+  void ReportRepeatedRecords() {
+    if (!lost_.exchange(false)) return;
+    const absl::Status committed = Commit();
+    if (committed.ok()) return;
+    output_.EndProgress();
+    std::cerr
+        << "conclave: some printed records are not committed, and the group may read them again: "
+        << Describe(committed) << std::endl;
+  }
+
   // Reports once that the member cannot join the group yet, and why. The consumer continues to try.
   void ReportIfNotJoined() {
     if (reported_ || session_.Run([&] { return consumer_.member_epoch() > 0; })) return;
@@ -197,7 +220,7 @@ class MemberCommand {
     not_joined_because_ = offsets.status();
     reported_ = true;
     output_.EndProgress();
-    std::cerr << "conclave: cannot join group \"" << arguments_.group
+    std::cerr << "conclave: cannot join group \"" << Printable(arguments_.group)
               << "\" yet, and goes on trying: " << Describe(offsets.status()) << std::endl;
   }
 
@@ -274,6 +297,8 @@ class MemberCommand {
   std::optional<TopicFinder> finder_;
   MonotonicTime find_topics_at_;
   const StopSignal& stop_;
+  // Set on the executor when the member gives up partitions without a commit.
+  std::atomic<bool>& lost_;
   RecordOutput output_;
   int64_t left_;
   Duration timeout_;
@@ -307,8 +332,16 @@ int ConsumeAsMember(const Globals& globals, const ConsumeArguments& arguments) {
     options.assignor = arguments.assignor;
     options.session_timeout = Duration::Milliseconds(arguments.session_timeout_ms);
     options.commit_timeout = Duration::Seconds(globals.timeout_seconds);
+    options.max_poll_interval = arguments.max_poll_interval_ms
+                                    ? Duration::Milliseconds(*arguments.max_poll_interval_ms)
+                                    : Duration::Infinite();
+    options.rebalance_timeout = kRebalanceTimeout;
+    const auto lost = std::make_shared<std::atomic<bool>>(false);
+    options.on_event = [lost](const GroupEvent& event) {
+      if (event.kind != GroupEvent::Kind::kTrouble && !event.status.ok()) *lost = true;
+    };
     GroupConsumer& consumer = session.MakeGroupConsumer(std::move(options));
-    MemberCommand command(session, consumer, arguments, *std::move(topics), stop);
+    MemberCommand command(session, consumer, arguments, *std::move(topics), stop, *lost);
     return command.Run(globals);
   });
 }

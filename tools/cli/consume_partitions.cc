@@ -17,6 +17,7 @@
 #include "tools/cli/end_marks.h"
 #include "tools/cli/record_output.h"
 #include "tools/cli/stop_signal.h"
+#include "tools/cli/tail_search.h"
 #include "tools/cli/topic_error.h"
 #include "tools/cli/topic_finder.h"
 #include "tools/cli/unread_partitions.h"
@@ -119,10 +120,24 @@ class ConsumeRun {
     return from_beginning ? StartAt::Earliest() : StartAt::Latest();
   }
 
-  StartAt StartIn(const EndMarks::Mark& mark) const {
+  StartAt StartIn(const TopicPartition& partition, const EndMarks::Mark& mark) {
     if (!arguments_.tail) return Start();
-    const int64_t records = std::min(*arguments_.tail, mark.end - mark.log_start);
-    return StartAt::At(Offset(mark.end.value() - std::max<int64_t>(0, records)));
+    const TailSearch search(*arguments_.tail, mark.log_start, mark.end);
+    if (!search.is_done()) searches_.emplace(partition, search);
+    return StartAt::At(search.from());
+  }
+
+  // Moves on in the partitions whose current range has been read. Runs on the executor.
+  void ContinueSearches() {
+    for (auto it = searches_.begin(); it != searches_.end();) {
+      auto& [partition, search] = *it;
+      const auto position = consumer_.Position(partition);
+      if (position && *position >= search.to()) {
+        search.FinishRange();
+        consumer_.Seek(partition, StartAt::At(search.from()));
+      }
+      it = search.is_done() ? searches_.erase(it) : std::next(it);
+    }
   }
 
   void AddPartition(const TopicPartition& partition, StartAt start) {
@@ -158,11 +173,16 @@ class ConsumeRun {
     if (StartsAtMarks() && !all_marks_assigned_) {
       all_marks_assigned_ = session_.Run([this] { return AssignMarked(); });
     }
+    if (!searches_.empty()) session_.Run([this] { ContinueSearches(); });
     return arguments_.exit_at_end && IsAtEnd();
   }
 
   void Print(const std::vector<PartitionRecords>& records) {
     for (const PartitionRecords& part : records) {
+      if (const auto search = searches_.find(part.partition); search != searches_.end()) {
+        for (const RecordView& record : part.records) search->second.Add(record.offset);
+        continue;
+      }
       const auto end = ends_.find(part.partition);
       for (const RecordView& record : part.records) {
         if (left_ <= 0) return;
@@ -180,6 +200,13 @@ class ConsumeRun {
     auto records = UnreadableRecordsOf(error);
     if (!records) return false;
     session_.Run([&] { consumer_.Seek(records->partition, StartAt::At(records->to)); });
+    if (const auto search = searches_.find(records->partition); search != searches_.end()) {
+      TailSearch& tail = search->second;
+      for (Offset at = std::max(records->from, tail.from()); at < std::min(records->to, tail.to());
+           ++at)
+        tail.Add(at);
+      return true;
+    }
     const auto end = ends_.find(records->partition);
     if (end != ends_.end()) records->to = std::min(records->to, end->second);
     if (records->from < records->to) unreadable_.Add(*records, error);
@@ -193,7 +220,7 @@ class ConsumeRun {
     for (const auto& [partition, mark] : marks_.known()) {
       if (!marked_.insert(partition).second) continue;
       if (arguments_.exit_at_end) ends_.emplace(partition, mark.end);
-      AddPartition(partition, StartIn(mark));
+      AddPartition(partition, StartIn(partition, mark));
     }
     // Without an end, the command also reads partitions whose leader comes back later.
     if (!marks_.pending() && !arguments_.exit_at_end) {
@@ -213,7 +240,8 @@ class ConsumeRun {
         // The topic was deleted, which the command has reported.
         if (!topics_.contains(partition.topic)) continue;
         const auto position = consumer_.Position(partition);
-        if ((position && *position >= end) || consumer_.HasFailed(partition)) continue;
+        const bool is_read = position && *position >= end && !searches_.contains(partition);
+        if (is_read || consumer_.HasFailed(partition)) continue;
         if (stuck) {
           unread_[partition] = NothingCame(session_.timeout());
         } else {
@@ -320,6 +348,8 @@ class ConsumeRun {
   // The partitions of `marks_` that the command has started to read.
   std::set<TopicPartition> marked_;
   bool all_marks_assigned_ = false;
+  // With --tail: the partitions in which the command still looks for the first record to print.
+  std::map<TopicPartition, TailSearch> searches_;
   // With --exit-at-end: where the command stops in each partition.
   std::map<TopicPartition, Offset> ends_;
   // Partitions that cannot be read any more, for a reason that the command has reported.

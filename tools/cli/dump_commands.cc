@@ -13,6 +13,7 @@
 #include "common/fs/posix_file_system.h"
 #include "common/metadata/image.h"
 #include "common/snapshot/snapshot_file.h"
+#include "common/text/printable.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "conclave/v1/raft.pb.h"
 #include "raft/storage/rocksdb_log_storage.h"
@@ -114,7 +115,8 @@ int DumpLog(const std::string& data_dir) {
                      .dump()
               << '\n';
   }
-  for (const raft::Entry& entry : state->entries) std::cout << ToJson(entry).dump() << '\n';
+  for (const raft::Entry& entry : state->entries)
+    std::cout << PrintableJson(ToJson(entry).dump()) << '\n';
   std::cout.flush();
   return kDone;
 }
@@ -148,7 +150,7 @@ int DumpMetadata(const std::string& data_dir) {
   return kDone;
 }
 
-void PrintLine(const std::string& json) { std::cout << json << '\n'; }
+void PrintLine(const std::string& json) { std::cout << PrintableJson(json) << '\n'; }
 
 // Completes the output of what was read before an error, and then reports the error. Returns the
 // exit code.

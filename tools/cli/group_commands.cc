@@ -10,9 +10,11 @@
 #include "absl/strings/str_cat.h"
 #include "client/group/group_admin.h"
 #include "common/error/error.h"
+#include "common/text/printable.h"
 #include "tools/cli/admin_session.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
+#include "tools/cli/delete_offsets_command.h"
 #include "tools/cli/group_progress.h"
 #include "tools/cli/option_checks.h"
 #include "tools/cli/set_offsets_command.h"
@@ -70,8 +72,10 @@ void PrintProgress(const GroupProgress& group) {
   const auto text = [](const std::optional<int64_t>& n) { return n ? std::to_string(*n) : "-"; };
   std::vector<std::vector<std::string>> rows;
   for (const auto& [name, progress] : group.partitions()) {
-    rows.push_back({name.first, std::to_string(name.second), text(progress.committed),
-                    text(progress.log_start), text(progress.high_watermark), text(progress.lag())});
+    rows.push_back(
+        {name.first, std::to_string(name.second), text(progress.committed),
+         text(progress.log_start), text(progress.high_watermark),
+         (progress.is_compacted && progress.lag() > 0 ? "<=" : "") + text(progress.lag())});
   }
   PrintTable({"TOPIC", "PARTITION", "COMMITTED", "LOG START", "HIGH WATERMARK", "LAG"}, rows);
 }
@@ -106,9 +110,10 @@ std::string Joined(const google::protobuf::RepeatedPtrField<v1::GroupTopicPartit
 }
 
 void PrintGroup(const v1::GroupDescription& group, const GroupProgress& progress) {
-  std::cout << "group " << group.group() << ": " << group.state() << ", epoch " << group.epoch()
-            << ", coordinated by broker " << group.coordinator() << ", lag " << progress.LagText()
-            << (progress.Note().empty() ? "" : " (" + progress.Note() + ")") << "\n\n";
+  std::cout << "group " << Printable(group.group()) << ": " << group.state() << ", epoch "
+            << group.epoch() << ", coordinated by broker " << group.coordinator() << ", lag "
+            << progress.LagText() << (progress.Note().empty() ? "" : " (" + progress.Note() + ")")
+            << "\n\n";
   std::vector<std::vector<std::string>> rows;
   for (const v1::MemberDescription& member : group.members()) {
     rows.push_back({member.member_id(), member.client_id(),
@@ -242,8 +247,8 @@ int DeleteGroups(const Globals& globals, const std::vector<std::string>& names) 
       }
       groups.Add({{"group", name}, {"offsets", deleted->offsets()}});
       if (globals.json()) continue;
-      std::cout << "deleted " << name << " with " << deleted->offsets() << " committed offsets"
-                << std::endl;
+      std::cout << "deleted " << Printable(name) << " with " << deleted->offsets()
+                << " committed offsets" << std::endl;
     }
     if (globals.json()) PrintJson({{"groups", groups}});
     return exit_code;
@@ -275,7 +280,7 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   list->Footer(
       "PARTITIONS: the number of partitions for which the group has committed an offset.\n"
       "LAG: the number of records after the committed offsets. '>=' means that the lag of some\n"
-      "partitions is unknown; see NOTE.");
+      "partitions is unknown, and '<=' that compaction may have removed some records; see NOTE.");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListGroups(globals); }; });
 
   auto names = std::make_shared<std::vector<std::string>>();
@@ -305,7 +310,7 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
 
   auto name = std::make_shared<std::string>();
   Command* offsets =
-      app.AddGroup("offsets", "Show or set the committed offsets of consumer groups");
+      app.AddGroup("offsets", "Show, set or delete the committed offsets of consumer groups");
   Command* get =
       offsets->AddCommand("get", "Show the committed offsets and the lag of a consumer group");
   get->AddOption("group", *name, "Name of the group")
@@ -315,6 +320,7 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   get->OnParsed(
       [&globals, &run, name] { run = [&globals, name] { return GetOffsets(globals, *name); }; });
   AddSetOffsets(*offsets, globals, run);
+  AddDeleteOffsets(*offsets, globals, run);
 }
 
 }  // namespace conclave::tools

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "tools/cli/topic_settings.h"
 
 namespace conclave::tools {
 
@@ -35,8 +36,10 @@ void GroupProgress::AddLogBounds(const Topics& topics) {
     const auto topic = topics.find(name);
     // If a topic was deleted and created again, the offsets belong to the old one.
     if (topic == topics.end() || topic->second.topic_id() != id) continue;
+    const bool is_compacted = IsCompacted(topic->second);
     for (const v1::PartitionDescription& partition : topic->second.partitions()) {
       PartitionProgress& progress = partitions_[{name, partition.partition()}];
+      progress.is_compacted = is_compacted;
       if (!partition.has_high_watermark() || !partition.has_log_start_offset()) continue;
       progress.log_start = partition.log_start_offset();
       progress.high_watermark = partition.high_watermark();
@@ -61,10 +64,24 @@ std::optional<int64_t> GroupProgress::lag() const {
 std::string GroupProgress::LagText() const {
   const auto sum = lag();
   if (!sum) return "-";
-  return absl::StrCat(Note().empty() ? "" : ">=", *sum);
+  if (CountsCompactedOffsets()) return absl::StrCat(UnknownNote().empty() ? "<=" : "~", *sum);
+  return absl::StrCat(UnknownNote().empty() ? "" : ">=", *sum);
+}
+
+bool GroupProgress::CountsCompactedOffsets() const {
+  return std::any_of(partitions_.begin(), partitions_.end(), [](const auto& entry) {
+    return entry.second.is_compacted && entry.second.lag() > 0;
+  });
 }
 
 std::string GroupProgress::Note() const {
+  const std::string note = UnknownNote();
+  if (!CountsCompactedOffsets()) return note;
+  return absl::StrCat(note, note.empty() ? "" : ", ",
+                      "includes records that compaction has removed");
+}
+
+std::string GroupProgress::UnknownNote() const {
   const int with_commit = committed();
   if (with_commit == 0) return "no committed offsets";
   const auto partitions = [](int count) {

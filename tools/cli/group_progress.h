@@ -21,6 +21,8 @@ struct PartitionProgress {
   // The bounds of the log, as the leader reported them; nullopt if it did not answer.
   std::optional<int64_t> log_start;
   std::optional<int64_t> high_watermark;
+  // True if the topic is compacted, so that lag() also counts records that were removed.
+  bool is_compacted = false;
 
   // The number of records that the group has not read yet. Deleted records do not count. Unknown
   // without a committed offset, because only the consumers know their reset policy.
@@ -51,12 +53,16 @@ class GroupProgress {
   // The sum over the partitions whose lag is known; nullopt if it is known for none.
   std::optional<int64_t> lag() const;
   // The lag as text. It begins with ">=" if the lag of some partitions is unknown, and is "-" if it
-  // is known for none.
+  // is known for none. It begins with "<=" if it counts offsets of compacted topics, and with "~"
+  // if both apply.
   std::string LagText() const;
   // Returns why LagText() is not exact; empty if it is.
   std::string Note() const;
 
  private:
+  std::string UnknownNote() const;
+  bool CountsCompactedOffsets() const;
+
   std::map<std::string, std::string> topic_ids_;
   std::map<std::pair<std::string, int32_t>, PartitionProgress> partitions_;
 };

@@ -5,6 +5,7 @@
 #include "common/process/version.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
+#include "tools/cli/option_checks.h"
 #include "tools/cli/stop_signal.h"
 #include "tools/cli/warnings.h"
 
@@ -26,13 +27,16 @@ int main(int argc, char** argv) {
   root.AddOption("--bootstrap", globals.bootstrap,
                  "Addresses of one or more brokers, as host:port, separated by commas (default: "
                  "$CONCLAVE_BOOTSTRAP, or the local cluster in ./.conclave). 'topic', 'broker' and "
-                 "'quorum' also accept controllers");
+                 "'quorum' also accept controllers")
+      ->Check(NotEmpty());
   root.AddOption("--output", globals.output, "Output format")
       ->Check(OneOf({"table", "json"}))
       ->ShowDefault();
   root.AddOption("--timeout", globals.timeout_seconds,
-                 "Time limit in seconds for each request, and for waiting until nodes of 'conclave "
+                 "Time limit, in seconds or with a unit such as 2m, for each request, and for "
+                 "waiting until nodes of 'conclave "
                  "cluster' have started. A stopping node may take longer while it uses the disk")
+      ->Transform(DurationToSeconds())
       ->Check(Range(1, 3600))
       ->ShowDefault();
   Run run;

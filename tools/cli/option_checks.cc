@@ -2,16 +2,36 @@
 
 #include <limits>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/clock/system_clock.h"
+#include "common/config/units.h"
 #include "common/text/utf8.h"
 #include "tools/cli/time_parser.h"
 
 namespace conclave::tools {
+
+namespace {
+
+// `wanted` describes the accepted texts with a unit.
+std::function<std::string(std::string& text)> ConvertUnit(
+    std::optional<int64_t> (*parse)(const std::string&), std::string wanted) {
+  return [parse, wanted = std::move(wanted)](std::string& text) -> std::string {
+    if (text.empty() || !absl::ascii_isalpha(static_cast<unsigned char>(text.back()))) return "";
+    const auto number = parse(text);
+    if (!number) return absl::StrCat("\"", ToValidUtf8(text), "\" is not ", wanted);
+    text = absl::StrCat(*number);
+    return "";
+  };
+}
+
+}  // namespace
 
 ValueCheck WholeNumber(int64_t least) {
   const std::string wanted =
@@ -50,6 +70,12 @@ ValueCheck Utf8Text() {
   }};
 }
 
+ValueCheck NotEmpty() {
+  return {[](const std::string& text) -> std::string {
+    return text.empty() ? "the value is empty; give a value, or leave the option out" : "";
+  }};
+}
+
 ValueCheck KeyValue() {
   auto seen = std::make_shared<std::set<std::string>>();
   return {[seen](const std::string& text) -> std::string {
@@ -79,6 +105,21 @@ std::function<std::string(std::string& text)> TimeToMilliseconds() {
     text = absl::StrCat(*time);
     return "";
   };
+}
+
+std::function<std::string(std::string& text)> DurationToSeconds() {
+  return ConvertUnit([](const std::string& text) { return ParseDuration(text, 1000); },
+                     absl::StrCat("a whole number of seconds; the units are ", kDurationUnits));
+}
+
+std::function<std::string(std::string& text)> DurationToMilliseconds() {
+  return ConvertUnit([](const std::string& text) { return ParseDuration(text); },
+                     absl::StrCat("a whole number with one of the units ", kDurationUnits));
+}
+
+std::function<std::string(std::string& text)> SizeToBytes() {
+  return ConvertUnit([](const std::string& text) { return ParseSize(text); },
+                     absl::StrCat("a whole number with one of the units ", kSizeUnits));
 }
 
 }  // namespace conclave::tools

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/process/process.h"
+#include "common/text/printable.h"
 #include "common/types/ids.h"
 #include "tools/cli/cli.h"
 
@@ -73,7 +74,11 @@ int FinishOutput(int exit_code) {
 }
 
 void PrintTable(const std::vector<std::string>& headings,
-                const std::vector<std::vector<std::string>>& rows) {
+                const std::vector<std::vector<std::string>>& cells) {
+  std::vector<std::vector<std::string>> rows = cells;
+  for (auto& row : rows) {
+    for (std::string& cell : row) cell = Printable(cell);
+  }
   std::vector<size_t> widths;
   for (const std::string& heading : headings) widths.push_back(heading.size());
   for (const auto& row : rows) {
@@ -94,7 +99,7 @@ void PrintTable(const std::vector<std::string>& headings,
   std::cout.flush();
 }
 
-void PrintJson(const Json& json) { std::cout << json.ToPrettyText() << std::endl; }
+void PrintJson(const Json& json) { std::cout << PrintableJson(json.ToPrettyText()) << std::endl; }
 
 int ExitCodeFor(const absl::Status& status) {
   if (status.ok()) return kDone;
@@ -120,7 +125,7 @@ int Report(const absl::Status& status) {
     // The user named a file or directory that does not exist.
     shown = MakeError(v1::INVALID_REQUEST, std::string(status.message()));
   }
-  std::cerr << "conclave: " << Describe(shown) << std::endl;
+  std::cerr << "conclave: " << PrintableLines(Describe(shown)) << std::endl;
   return ExitCodeFor(shown);
 }
 

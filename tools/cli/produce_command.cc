@@ -15,6 +15,7 @@ namespace {
 // Adds the options that say how the input becomes records. Returns a function that checks them.
 std::function<void()> AddInputOptions(Command& produce, ProduceArguments& arguments) {
   produce.AddOption("--file", arguments.file, "Read this file instead of stdin")
+      ->Check(NotEmpty())
       ->Suggest(Suggestion::kFiles);
   produce
       .AddOption("--format", arguments.format,

@@ -26,6 +26,11 @@ constexpr Duration kReportedPause = Duration::Seconds(2);
 // gave up after a signal; they fail after this time.
 constexpr Duration kCloseTimeout = Duration::Seconds(2);
 
+// Returns true for the times from 2001 to 2286 in seconds, which are in 1970 as milliseconds.
+bool LooksLikeSeconds(int64_t timestamp) {
+  return timestamp >= 1'000'000'000 && timestamp < 10'000'000'000;
+}
+
 // Counts the outcomes of all records. Thread-safe: the executor, the command's thread and the
 // thread of the progress line use it at the same time.
 class Tally {
@@ -185,6 +190,11 @@ class ProduceRun {
   void SendLine(uint64_t number, absl::StatusOr<std::string> line) {
     auto record = line.ok() ? ToRecord(*std::move(line)) : line.status();
     if (!record.ok()) return tally_.Delivered(number, record.status(), 0);
+    if (LooksLikeSeconds(record->timestamp_ms.value_or(0)) &&
+        !std::exchange(warned_of_seconds_, true)) {
+      std::cerr << "conclave: the timestamp of line " << number
+                << " is in 1970; timestamps are milliseconds, not seconds" << std::endl;
+    }
     record->topic = arguments_.topic;
     if (arguments_.key) record->key = arguments_.key;
     record->headers.insert(record->headers.end(), headers_.begin(), headers_.end());
@@ -222,6 +232,7 @@ class ProduceRun {
   Tally tally_;
   const StopSignal stop_;
   std::optional<MonotonicTime> give_up_at_;
+  bool warned_of_seconds_ = false;
 };
 
 }  // namespace

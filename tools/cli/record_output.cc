@@ -1,5 +1,7 @@
 #include "tools/cli/record_output.h"
 
+#include <poll.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -11,13 +13,15 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/offsets_topic.h"
 #include "common/error/error.h"
+#include "common/text/printable.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/group_record_text.h"
 #include "tools/cli/record_text.h"
 
 namespace conclave::tools {
 
-RecordOutput::RecordOutput(std::optional<RecordTemplate> text) : template_(std::move(text)) {
+RecordOutput::RecordOutput(std::optional<RecordTemplate> text)
+    : template_(std::move(text)), is_terminal_(isatty(STDOUT_FILENO) == 1) {
   std::signal(SIGPIPE, SIG_IGN);
   std::setvbuf(stdout, nullptr, _IOFBF, size_t{1} << 16);
   progress_.emplace(STDOUT_FILENO, [this] {
@@ -28,18 +32,32 @@ RecordOutput::RecordOutput(std::optional<RecordTemplate> text) : template_(std::
 void RecordOutput::Write(const TopicPartition& partition, const RecordView& record) {
   ++records_;
   if (!template_) {
-    Put(partition.topic == kConsumerOffsetsTopic ? GroupRecordToJson(partition, record)
-                                                 : RecordToJson(partition, record));
+    Put(PrintableJson(partition.topic == kConsumerOffsetsTopic
+                          ? GroupRecordToJson(partition, record)
+                          : RecordToJson(partition, record)));
     Put("\n");
     return;
   }
   text_.clear();
   template_->AppendTo(text_, partition, record);
+  if (is_terminal_) text_ = PrintableLines(text_);
   Put(text_);
 }
 
 void RecordOutput::Flush() {
   if (!failed_ && std::fflush(stdout) != 0) Fail();
+  // Without new records there is no write that could fail.
+  pollfd output = {STDOUT_FILENO, 0, 0};
+  if (!failed_ && poll(&output, 1, 0) > 0 && (output.revents & (POLLERR | POLLHUP)) != 0) {
+    failed_ = true;
+    error_ = EPIPE;
+  }
+}
+
+bool RecordOutput::HasLostRecords() const {
+  int unread = 0;
+  return has_failed_write_ ||
+         (failed_ && ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0);
 }
 
 int RecordOutput::ExitCode() const {
@@ -54,7 +72,7 @@ void RecordOutput::Put(std::string_view bytes) {
 }
 
 void RecordOutput::Fail() {
-  failed_ = true;
+  failed_ = has_failed_write_ = true;
   error_ = errno;
 }
 

@@ -6,6 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "common/clock/system_clock.h"
 #include "common/error/error.h"
 #include "tools/cli/admin_session.h"
 #include "tools/cli/data_session.h"
@@ -17,6 +18,8 @@ namespace {
 
 constexpr char kBeginning[] = "beginning";
 constexpr char kEnd[] = "end";
+// The clocks of two machines may differ by this much.
+constexpr int64_t kClockToleranceMs = 60'000;
 
 struct Arguments {
   std::string group;
@@ -205,6 +208,10 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
   command->OnParsed([&globals, &run, arguments, to, timestamp] {
     if (to->count() + timestamp->count() == 0) {
       throw WrongUsage("say where the group continues: use --to POSITION or --timestamp TIME");
+    }
+    if (arguments->timestamp > SystemClock().WallNow().unix_millis() + kClockToleranceMs) {
+      throw WrongUsage(
+          "--timestamp is in the future; check the time zone. To skip all records, use --to end");
     }
     run = [&globals, arguments] { return SetOffsets(globals, *arguments); };
   });

@@ -9,6 +9,7 @@
 #include "common/random/random.h"
 #include "tools/cli/cli.h"
 #include "tools/cli/command_line.h"
+#include "tools/cli/option_checks.h"
 #include "tools/storage/format.h"
 
 namespace conclave::tools {
@@ -91,6 +92,7 @@ void AddStorageCommands(Command& app, const Globals& globals, Run& run) {
   Command* format = storage->AddCommand(
       "format", "Prepare an empty directory as the data directory of a new node");
   format->AddOption("--data-dir", arguments->directory, "Directory to format")
+      ->Check(NotEmpty())
       ->Suggest(Suggestion::kFiles)
       ->Required();
   format->AddOption("--role", arguments->role, "Role of the node")

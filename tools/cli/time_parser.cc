@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "common/config/units.h"
 #include "common/error/error.h"
 #include "common/text/utf8.h"
 
@@ -15,8 +16,10 @@ namespace conclave::tools {
 namespace {
 
 constexpr int64_t kMillisPerSecond = 1000;
-// Longer ages would overflow when they are converted to milliseconds.
-constexpr int64_t kMostUnits = 1'000'000'000;
+// Smaller numbers are probably seconds, or dates such as 20261220.
+constexpr int64_t kLeastPlausibleMillis = 1'000'000'000'000;
+// By default, brokers accept timestamps that are this far ahead of their clock.
+constexpr int64_t kMostMillisAhead = 3'600'000;
 
 bool IsDigit(char c) { return absl::ascii_isdigit(static_cast<unsigned char>(c)); }
 
@@ -25,30 +28,6 @@ std::optional<int64_t> ParseNumber(std::string_view text) {
   if (text.empty() || !std::all_of(text.begin(), text.end(), IsDigit)) return std::nullopt;
   if (!absl::SimpleAtoi(absl::string_view(text.data(), text.size()), &number)) return std::nullopt;
   return number;
-}
-
-int64_t SecondsPerUnit(char unit) {
-  switch (unit) {
-    case 's':
-      return 1;
-    case 'm':
-      return 60;
-    case 'h':
-      return 60 * 60;
-    case 'd':
-      return 24 * 60 * 60;
-    default:
-      return 0;
-  }
-}
-
-// Returns an age such as "90m" in milliseconds.
-std::optional<int64_t> ParseAge(std::string_view text) {
-  if (text.empty()) return std::nullopt;
-  const int64_t seconds = SecondsPerUnit(text.back());
-  const auto units = ParseNumber(text.substr(0, text.size() - 1));
-  if (seconds == 0 || !units || *units > kMostUnits) return std::nullopt;
-  return *units * seconds * kMillisPerSecond;
 }
 
 // Reads an ISO 8601 text from left to right.
@@ -149,9 +128,25 @@ class IsoReader {
 }  // namespace
 
 absl::StatusOr<int64_t> TimeParser::Parse(std::string_view text) const {
-  if (const auto milliseconds = ParseNumber(text)) return *milliseconds;
-  if (const auto age = ParseAge(text)) return std::max<int64_t>(0, now_.unix_millis() - *age);
-  if (const auto time = IsoReader(text).Read()) return std::max<int64_t>(0, *time);
+  if (const auto age = ParseDuration(text)) return std::max<int64_t>(0, now_.unix_millis() - *age);
+  const int64_t latest = now_.unix_millis() + kMostMillisAhead;
+  if (const auto number = ParseNumber(text)) {
+    if (*number == 0 || (*number >= kLeastPlausibleMillis && *number <= latest)) return *number;
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat(
+            *number,
+            " is not a plausible time: a number means milliseconds since 1970, so this is ",
+            IsoTimeText(*number),
+            ". Append 000 to seconds, or use an age such as 1h, or a time such as "
+            "2026-12-20T10:00:00Z"));
+  }
+  if (const auto time = IsoReader(text).Read()) {
+    if (*time <= latest) return std::max<int64_t>(0, *time);
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat(IsoTimeText(*time), " is in the future; check the date and the time zone"));
+  }
   return MakeError(v1::INVALID_REQUEST,
                    absl::StrCat("\"", ToValidUtf8(text),
                                 "\" is not a time; use an age such as 90m, 1h or 7d, 2026-12-20, "

@@ -12,11 +12,11 @@ namespace conclave::tools {
 
 // Parses a point in time from the command line. The accepted forms are:
 //
-//   1h                          an age before now, with one of the units s, m, h and d
+//   1h                          an age before now, with one of the units ms, s, m, h, d and w
 //   2026-12-20T10:00:00Z        ISO 8601 with Z or an offset such as +02:00
 //   2026-12-20T10:00:00         the same in local time; seconds and their fraction are optional
 //   2026-12-20                  the start of the day in local time
-//   1797760800000               milliseconds since 1970
+//   1797760800000               milliseconds since 1970: 0, or a time since September 2001
 //
 // A space may replace the T.
 class TimeParser {
@@ -25,7 +25,8 @@ class TimeParser {
   explicit TimeParser(WallTime now) : now_(now) {}
 
   // Returns milliseconds since 1970, and 0 for earlier times. Returns INVALID_REQUEST if the text
-  // has another form; the message names the accepted forms.
+  // has another form; the message names the accepted forms. Also refuses times that are more than
+  // an hour ahead, and numbers that are probably not milliseconds.
   absl::StatusOr<int64_t> Parse(std::string_view text) const;
 
  private:

@@ -43,7 +43,14 @@ TEST_F(TimeParserTest, AgesCountBackFromNow) {
 TEST_F(TimeParserTest, AcceptsMillisecondsSince1970) {
   EXPECT_EQ(Parse("0"), 0);
   EXPECT_EQ(Parse("1797760800000"), kNow);
-  EXPECT_EQ(Parse("9223372036854775807"), INT64_MAX);
+}
+
+TEST_F(TimeParserTest, RefusesOtherUnitsAndTheFuture) {
+  for (const char* wrong : {"1797760800", "20261221", "202612200900", "20261220090000",
+                            "1797760800000000", "9223372036854775807", "60", "2062-12-20"}) {
+    const absl::Status status = TimeParser(WallTime::FromUnixMillis(kNow)).Parse(wrong).status();
+    EXPECT_EQ(ErrorCodeOf(status), v1::INVALID_REQUEST) << wrong;
+  }
 }
 
 TEST_F(TimeParserTest, AcceptsIsoTimesWithAnOffset) {
@@ -72,10 +79,10 @@ TEST_F(TimeParserTest, OtherTextsAreRefusedWithTheAcceptedForms) {
                             "+1",
                             "1.5",
                             "1 h",
-                            "1w",
+                            "1M",
                             "1h30m",
                             "9223372036854775808",
-                            "1000000001s",
+                            "9223372036854775807s",
                             "yesterday",
                             "2026-13-01",
                             "2026-02-29",

@@ -24,6 +24,7 @@ struct AlterArguments {
   // The new total number of partitions; 0 if it stays unchanged.
   int32_t partitions = 0;
   bool validate_only = false;
+  bool allow_deletion = false;
 
   // Returns true if the command line sets or resets this setting.
   bool Changes(const std::string& key) const {
@@ -41,6 +42,7 @@ v1::AlterConfigsRequest RequestFor(const std::string& topic, const Globals& glob
   request.set_resource(v1::CONFIG_RESOURCE_TOPIC);
   request.set_name(topic);
   request.set_validate_only(arguments.validate_only);
+  request.set_allow_deletion(arguments.allow_deletion);
   request.set_timeout_ms(globals.timeout_seconds * 1000);
   for (const std::string& key : arguments.unset) request.add_unset(key);
   AddSettings(arguments.set, *request.mutable_set());
@@ -96,6 +98,10 @@ int Alter(const Globals& globals, const AlterArguments& arguments) {
     for (const v1::TopicDescription& topic : response->topics()) {
       if (topic.error().code() == v1::NONE) {
         topics.push_back(topic);
+        // With --validate-only, the description still has the old policy.
+        if (!arguments.validate_only || !arguments.Changes("cleanup.policy")) {
+          PrintSettingWarnings(topic.name(), arguments.set, SettingOf(topic, "cleanup.policy"));
+        }
       } else {
         exit_code = Report(StatusFromError(topic.error()));
       }
@@ -124,10 +130,13 @@ void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run) {
       ->Required()
       ->Check(Utf8Text())
       ->Suggest(Suggestion::kTopics);
-  Option* set =
-      alter->AddOption("--set", arguments->set, "Setting to change, as key=value (repeatable)")
-          ->OneValuePerUse()
-          ->Check(KeyValue());
+  Option* set = alter
+                    ->AddOption("--set", arguments->set,
+                                "Setting to change, as key=value (repeatable). Durations and sizes "
+                                "may have a unit, such as retention.ms=7d or segment.bytes=1GiB")
+                    ->OneValuePerUse()
+                    ->Check(KeyValue())
+                    ->Check(PlausibleSetting());
   Option* unset = alter
                       ->AddOption("--unset", arguments->unset,
                                   "Name of a setting to reset to its default (repeatable)")
@@ -139,6 +148,9 @@ void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run) {
       ->Check(Range(1, INT32_MAX))
       ->Excludes(set)
       ->Excludes(unset);
+  alter->AddFlag("--allow-deletion", arguments->allow_deletion,
+                 "Allow a change that can delete records, such as a shorter retention or another "
+                 "cleanup.policy");
   alter->AddFlag("--validate-only", arguments->validate_only,
                  "Check the request without changing anything");
   alter->OnParsed([&globals, &run, arguments] {

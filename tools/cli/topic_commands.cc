@@ -1,9 +1,14 @@
+#include <algorithm>
 #include <cstdint>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <set>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/config/replication_factor.h"
+#include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "tools/cli/admin_session.h"
 #include "tools/cli/cli.h"
@@ -25,6 +30,7 @@ struct CreateArguments {
   bool replication_factor_given = false;
   std::vector<std::string> configs;
   bool validate_only = false;
+  bool if_not_exists = false;
 };
 
 v1::CreateTopicsRequest CreateRequest(const Globals& globals, const CreateArguments& arguments) {
@@ -43,16 +49,71 @@ v1::CreateTopicsRequest CreateRequest(const Globals& globals, const CreateArgume
   return request;
 }
 
+// Returns how an existing topic differs from the one that the command was to create.
+std::vector<std::string> DifferencesOf(const v1::TopicDescription& topic,
+                                       const v1::NewTopic& wanted) {
+  std::vector<std::string> differences;
+  if (wanted.has_partitions() && wanted.partitions() != topic.partitions_size()) {
+    differences.push_back(absl::StrCat("--partitions ", topic.partitions_size()));
+  }
+  const int replicas = topic.partitions().empty() ? 0 : topic.partitions(0).replicas_size();
+  if (wanted.has_replication_factor() && wanted.replication_factor() != replicas) {
+    differences.push_back(absl::StrCat("--replicas ", replicas));
+  }
+  for (const auto& [key, value] :
+       std::map<std::string, std::string>(wanted.configs().begin(), wanted.configs().end())) {
+    const std::string actual = SettingOf(topic, key);
+    if (TopicSettings().Check(key, value).value_or(value) == actual) continue;
+    differences.push_back(absl::StrCat("--config ", key, "=", actual));
+  }
+  return differences;
+}
+
+// Reports a topic that --if-not-exists has left unchanged, and returns the exit code.
+int ReportExisting(AdminSession& session, const Globals& globals, const std::string& name,
+                   const v1::NewTopic& wanted) {
+  const auto valid = CheckTopicConfigs({wanted.configs().begin(), wanted.configs().end()});
+  if (!valid.ok()) return Report(valid.status());
+  v1::DescribeTopicsRequest request;
+  request.add_names(name);
+  const auto response = session.Call(&AdminClient::DescribeTopics, std::move(request));
+  if (!response.ok()) return Report(response.status());
+  const v1::TopicDescription& topic = response->topics(0);
+  if (topic.error().code() != v1::NONE) return Report(StatusFromError(topic.error()));
+  if (!globals.json()) std::cout << "topic " << name << " exists already" << std::endl;
+  if (const auto differences = DifferencesOf(topic, wanted); !differences.empty()) {
+    std::cerr << "conclave: topic " << name
+              << " was not changed, and has other values: " << absl::StrJoin(differences, " ")
+              << std::endl;
+  }
+  return kDone;
+}
+
+void WarnOfNewTopic(const v1::CreateTopicResult& topic, const v1::NewTopic& wanted,
+                    const CreateArguments& arguments) {
+  const auto policy = wanted.configs().find("cleanup.policy");
+  PrintSettingWarnings(topic.name(), arguments.configs,
+                       policy == wanted.configs().end() ? "delete" : policy->second);
+}
+
 int Create(const Globals& globals, const CreateArguments& arguments) {
-  auto request = CreateRequest(globals, arguments);
+  const auto request = CreateRequest(globals, arguments);
+  // All topics of the request differ only in their names.
+  const v1::NewTopic& wanted = request.topics(0);
   return WithSession(globals, [&](AdminSession& session) -> int {
-    const auto response = session.Call(&AdminClient::CreateTopics, std::move(request));
+    const auto response = session.Call(&AdminClient::CreateTopics, request);
     if (!response.ok()) return Report(response.status());
     int exit_code = kDone;
     Json topics = Json::Array();
     std::vector<std::vector<std::string>> rows;
     std::vector<std::string> created;
+    Json existing = Json::Array();
     for (const v1::CreateTopicResult& topic : response->topics()) {
+      if (arguments.if_not_exists && topic.error().code() == v1::TOPIC_ALREADY_EXISTS) {
+        existing.Add(topic.name());
+        exit_code = std::max(exit_code, ReportExisting(session, globals, topic.name(), wanted));
+        continue;
+      }
       if (topic.error().code() != v1::NONE) {
         exit_code = Report(StatusFromError(topic.error()));
         continue;
@@ -66,6 +127,7 @@ int Create(const Globals& globals, const CreateArguments& arguments) {
                   << topic.name() << " --replicas " << kDefaultReplicationFactor << "'"
                   << std::endl;
       }
+      WarnOfNewTopic(topic, wanted, arguments);
       created.push_back(topic.name());
       topics.Add({{"name", topic.name()},
                   {"topic_id", IdText(topic.topic_id())},
@@ -79,7 +141,9 @@ int Create(const Globals& globals, const CreateArguments& arguments) {
       if (exit_code == kDone) exit_code = served;
     }
     if (globals.json()) {
-      PrintJson({{"topics", topics}});
+      Json result = {{"topics", topics}};
+      if (arguments.if_not_exists) result.Set("existing", existing);
+      PrintJson(result);
     } else if (!rows.empty()) {
       PrintTable({arguments.validate_only ? "WOULD CREATE" : "CREATED", "PARTITIONS", "REPLICAS",
                   "TOPIC ID"},
@@ -125,9 +189,15 @@ void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
       create->AddOption("--replication-factor,--replicas", arguments->replication_factor,
                         "Number of replicas per partition (default: 3, or the number of active "
                         "brokers if that is smaller)");
-  create->AddOption("--config", arguments->configs, "Topic setting, as key=value (repeatable)")
+  create
+      ->AddOption("--config", arguments->configs,
+                  "Topic setting, as key=value (repeatable). Durations and sizes may have a unit, "
+                  "such as retention.ms=7d or segment.bytes=1GiB")
       ->OneValuePerUse()
-      ->Check(KeyValue());
+      ->Check(KeyValue())
+      ->Check(PlausibleSetting());
+  create->AddFlag("--if-not-exists", arguments->if_not_exists,
+                  "Leave a topic unchanged if it exists, and do not count that as an error");
   create->AddFlag("--validate-only", arguments->validate_only,
                   "Check the request without changing anything");
   create->OnParsed([&globals, &run, arguments, partitions, replicas] {

@@ -70,7 +70,8 @@ void AddTopicListCommand(Command& topic, const Globals& globals, Run& run) {
   list->Footer(
       "HEALTH: the most severe problem of the topic, and how many partitions have it.\n"
       "SIZE: the size of the leaders' logs on disk, without the other replicas.\n"
-      "RECORDS: the high watermarks minus the log start offsets. Compacted topics have fewer.\n"
+      "RECORDS: the high watermarks minus the log start offsets.\n"
+      "'<=' means that the topic is compacted, and may have fewer records.\n"
       "'>=' means that some leaders did not answer.");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListTopics(globals); }; });
 }

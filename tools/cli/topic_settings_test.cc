@@ -23,5 +23,25 @@ TEST(TopicSettingsTest, JsonHasTheValueAndTheOrigin) {
   EXPECT_EQ(SettingsToJson(topic).text(), R"({"retention.ms":{"value":"5","origin":"topic"}})");
 }
 
+TEST(TopicSettingsTest, ATinyLimitNeedsAUnit) {
+  for (const char* wrong :
+       {"retention.ms=7", "retention.ms=0", "retention.bytes=100", "delete.retention.ms=1"}) {
+    EXPECT_NE(PlausibleSetting().check(wrong), "") << wrong;
+  }
+  for (const char* right :
+       {"retention.ms=7ms", "retention.ms=-1", "delete.retention.ms=0", "min.insync.replicas=2"}) {
+    EXPECT_EQ(PlausibleSetting().check(right), "") << right;
+  }
+}
+
+TEST(TopicSettingsTest, WarnsOfSettingsWithoutEffectAndOfSeconds) {
+  using Warnings = std::vector<std::string>;
+  const std::vector<std::string> given = {"retention.ms=86400", "max.compaction.lag.ms=1h"};
+  EXPECT_EQ(SettingWarnings(given, "compact"),
+            Warnings{"retention.ms has no effect with cleanup.policy=compact"});
+  EXPECT_EQ(SettingWarnings(given, "delete").size(), 2u);
+  EXPECT_EQ(SettingWarnings({"retention.ms=1m"}, "compact,delete"), Warnings());
+}
+
 }  // namespace
 }  // namespace conclave::tools

@@ -5,11 +5,12 @@
 #include "absl/strings/str_cat.h"
 #include "tools/cli/health_text.h"
 #include "tools/cli/size_text.h"
+#include "tools/cli/topic_settings.h"
 
 namespace conclave::tools {
 
 TopicSummary::TopicSummary(const v1::TopicDescription& topic, const DescribedLogs& logs)
-    : partitions_(topic.partitions_size()) {
+    : partitions_(topic.partitions_size()), is_compacted_(IsCompacted(topic)) {
   for (const v1::PartitionDescription& partition : topic.partitions()) {
     if (partition.problem() != v1::HEALTH_PROBLEM_UNSPECIFIED) ++problems_[partition.problem()];
     const v1::LogDescription* log = logs.FindLeaderLog(topic.topic_id(), partition);
@@ -41,7 +42,10 @@ std::string TopicSummary::Cell(const std::string& sum) const {
 
 std::string TopicSummary::SizeCell() const { return Cell(SizeText(size_bytes_)); }
 
-std::string TopicSummary::RecordsCell() const { return Cell(std::to_string(records_)); }
+std::string TopicSummary::RecordsCell() const {
+  if (!is_compacted_ || records_ == 0) return Cell(std::to_string(records_));
+  return absl::StrCat(unknown_ == 0 ? "<=" : "~", records_);
+}
 
 void TopicSummary::AddTo(Json& json) const {
   Json problems = Json::Object();
@@ -49,6 +53,7 @@ void TopicSummary::AddTo(Json& json) const {
   json.Set("problems", problems);
   json.Set("size_bytes", is_unknown() ? Json() : Json(size_bytes_));
   json.Set("records", is_unknown() ? Json() : Json(records_));
+  if (is_compacted_) json.Set("compacted", true);
   json.Set("partitions_without_size", unknown_);
 }
 

@@ -21,7 +21,8 @@ class TopicSummary {
   // offline".
   std::string HealthText() const;
   // Return the sums over the leaders' logs. The text begins with ">=" if some leaders did not
-  // describe their logs, and is "-" if none did.
+  // describe their logs, and is "-" if none did. RecordsCell() of a compacted topic begins with
+  // "<=", or with "~" if some leaders are missing, too.
   std::string SizeCell() const;
   std::string RecordsCell() const;
 
@@ -33,6 +34,7 @@ class TopicSummary {
   bool is_unknown() const { return partitions_ > 0 && unknown_ == partitions_; }
 
   int partitions_ = 0;
+  bool is_compacted_ = false;
   // The number of partitions with each problem.
   std::map<v1::HealthProblem, int> problems_;
   uint64_t size_bytes_ = 0;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "common/text/printable.h"
 
 namespace conclave::tools {
 namespace {
@@ -18,7 +19,7 @@ class MessageSink : public google::LogSink {
             const char* message, size_t message_len) override {
     if (severity == google::GLOG_FATAL) return;
     const std::string text =
-        absl::StrCat("conclave: ", absl::string_view(message, message_len), "\n");
+        absl::StrCat("conclave: ", PrintableLines({message, message_len}), "\n");
     // Uses a single call, so that messages of several threads do not mix. Errors are ignored,
     // because they cannot be reported.
     [[maybe_unused]] const ssize_t written = write(STDERR_FILENO, text.data(), text.size());

@@ -127,6 +127,7 @@ std::string Cluster::Alter(const std::string& topic,
   request.set_resource(v1::CONFIG_RESOURCE_TOPIC);
   request.set_name(topic);
   for (const auto& [key, value] : configs) (*request.mutable_set())[key] = value;
+  request.set_allow_deletion(true);
   std::optional<absl::Status> altered;
   admin_->AlterConfigs(request, [&altered](absl::StatusOr<v1::AlterConfigsResponse> response) {
     altered = response.status();
@@ -143,6 +144,7 @@ void Cluster::AlterLater(const std::string& topic,
   request.set_resource(v1::CONFIG_RESOURCE_TOPIC);
   request.set_name(topic);
   for (const auto& [key, value] : configs) (*request.mutable_set())[key] = value;
+  request.set_allow_deletion(true);
   admin_->AlterConfigs(request, [](const absl::StatusOr<v1::AlterConfigsResponse>&) {});
 }
 

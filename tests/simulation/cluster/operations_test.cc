@@ -279,6 +279,9 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   v1::DeleteGroupRequest no_group;
   no_group.set_group("nobody's");
   TryRefusal(group_methods::kDeleteGroup, no_group);
+  v1::DeleteOffsetsRequest no_offsets;
+  no_offsets.set_group("nobody's");
+  TryRefusal(group_methods::kDeleteOffsets, no_offsets);
   v1::UnregisterBrokerRequest alive;
   alive.set_broker_id(broker_);
   TryRefusal(admin_methods::kUnregisterBroker, alive);

@@ -1,0 +1,65 @@
+#ifndef CONCLAVE_CLIENT_ADMIN_CLUSTER_CALLER_H_
+#define CONCLAVE_CLIENT_ADMIN_CLUSTER_CALLER_H_
+
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "common/executor/executor.h"
+#include "common/rpc/failover_caller.h"
+#include "common/rpc/method.h"
+#include "common/transport/transport.h"
+#include "common/types/time.h"
+
+namespace conclave {
+
+// Sends requests that any node can answer, like FailoverCaller. It also learns the addresses of all
+// brokers, so that it can ask another one even if it was given only one address.
+//
+// Thread-safe. The transport and the executor must outlive the calls.
+class ClusterCaller {
+ public:
+  struct Options {
+    std::vector<std::string> bootstrap;
+    // The time limit of a request with all retries, and of one attempt.
+    Duration timeout;
+    Duration attempt_timeout;
+  };
+
+  ClusterCaller(const Options& options, Transport& transport, Executor& executor);
+
+  // OK, or the INVALID_CONFIG with which all calls fail because an option cannot work.
+  const absl::Status& options_error() const { return options_error_; }
+
+  // See FailoverCaller::Call().
+  template <class Request, class Response>
+  void Call(const Method<Request, Response>& method, Request request, Repeatable repeatable,
+            MonotonicTime deadline, FailoverCaller::Done<Response> done) {
+    if (!options_error_.ok()) {
+      return executor_.Post(
+          [done = std::move(done), error = options_error_]() mutable { done(error); });
+    }
+    LearnBrokers();
+    caller_.Call<Request, Response>(method, std::move(request), repeatable, deadline,
+                                    std::move(done));
+  }
+
+ private:
+  struct Brokers;
+
+  // Asks the current endpoint for the brokers in the background, unless they are known.
+  void LearnBrokers();
+
+  const absl::Status options_error_;
+  const Duration attempt_timeout_;
+  Transport& transport_;
+  Executor& executor_;
+  const std::shared_ptr<Brokers> brokers_;
+  FailoverCaller caller_;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_CLIENT_ADMIN_CLUSTER_CALLER_H_

@@ -1,0 +1,35 @@
+#ifndef CONCLAVE_CLIENT_BASE_OPTION_CHECK_H_
+#define CONCLAVE_CLIENT_BASE_OPTION_CHECK_H_
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "common/types/time.h"
+
+namespace conclave {
+
+// Checks the options of a client, and keeps the first error. `name` is the name of the option.
+class OptionCheck {
+ public:
+  // Requires at least one address, and one address in each element.
+  OptionCheck& Bootstrap(const std::vector<std::string>& addresses);
+  OptionCheck& Positive(const char* name, Duration value);
+  OptionCheck& NotNegative(const char* name, Duration value);
+  // Requires a duration that a request can carry: 1 to 2^31 - 1 milliseconds.
+  OptionCheck& Milliseconds(const char* name, Duration value);
+  OptionCheck& Range(const char* name, size_t value, size_t least, size_t greatest);
+  // `rule` continues the sentence "the option NAME must".
+  OptionCheck& Require(bool is_met, const char* name, const std::string& rule);
+
+  // OK, or INVALID_CONFIG with the first option that is wrong.
+  const absl::Status& status() const { return status_; }
+
+ private:
+  absl::Status status_;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_CLIENT_BASE_OPTION_CHECK_H_

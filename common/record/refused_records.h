@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
+#define CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
+
+#include "absl/status/status.h"
+#include "common/buffer/buffer.h"
+#include "common/record/batch_check.h"
+#include "conclave/v1/produce.pb.h"
+
+namespace conclave {
+
+// Adds the records of `batch` that violate `limits` to `result.refused_records` (KIP-467). `error`
+// is the result of CheckProduced() for the same arguments. Adds nothing if the error does not
+// concern single records, if the batch has only one record, or if it is malformed or very large.
+void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const absl::Status& error,
+                       v1::ProducePartitionResult& result);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
