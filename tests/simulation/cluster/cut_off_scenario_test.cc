@@ -139,6 +139,7 @@ TEST_P(CutOffScenario, ACoordinatorStopsWithItsLeadershipAndContinuesWithIt) {
   const int coordinator = FindCoordinator(leader_).value().broker_id();
   v1::CommitOffsetsRequest commit;
   commit.set_group("g");
+  commit.set_member_epoch(-1);
   commit.add_offsets()->set_topic("t");
   commit.mutable_offsets(0)->set_offset(1);
   ASSERT_TRUE(Ask(coordinator, group_methods::kCommitOffsets, commit).ok());
