@@ -50,6 +50,41 @@ groups:
             records. Run 'conclave topic describe' for your topics: a note at the partition says
             what happened. Producers may have to send the lost records again.
 
+      - alert: ConclaveRecordsSetAside
+        expr: conclave_set_aside_directories > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has records that their partitions have lost"
+          description: >-
+            A leader was elected that lacked these records, although they may have been acknowledged.
+            The broker has kept a copy. Run 'conclave cluster health' to see where, and see 'Records
+            were set aside' in docs/operations.md.
+
+      # --- Consumer groups
+      - alert: ConclaveGroupFallsBehind
+        # The second part does not depend on the timestamps that producers have set.
+        expr: >-
+          max by (job, group) (conclave_group_lag_seconds) > 300
+          or (max by (job, group) (conclave_group_lag_records) > 0
+          and time() - max by (job, group) (conclave_group_last_commit_timestamp_seconds) > 300)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} is more than 5 minutes behind, or has stopped reading"
+          description: >-
+            Its members are too slow, hang, or do not run. Run 'conclave group describe GROUP', and
+            see 'A consumer group falls behind' in docs/operations.md.
+
+      - alert: ConclaveGroupMissesRecords
+        expr: conclave_group_unread_deleted_records > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Group {{ $labels.group }} cannot read {{ $value }} records of {{ $labels.topic }}"
+          description: >-
+            These records were deleted before the group had read them. Give the topic a longer
+            retention, and see 'A consumer group falls behind' in docs/operations.md.
+
       # --- Controllers and brokers
       - alert: ConclaveNoActiveController
         # The second part covers the case that no controller can be scraped.
@@ -97,6 +132,16 @@ groups:
             not stay in sync. Run 'conclave cluster health' to see the addresses and the errors.
             Then check the network between the brokers, and their setting advertised.listener.
 
+      - alert: ConclaveUnconfirmedLeaders
+        expr: conclave_unconfirmed_leader_partitions > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions that {{ $labels.instance }} has stopped serving: {{ $value }}"
+          description: >-
+            Neither the active controller nor all other replicas confirm that this broker still leads
+            them. See 'A broker is cut off' in docs/operations.md.
+
       - alert: ConclaveNodeNotScraped
         expr: up{job=~"conclave.*"} == 0
         for: 5m
@@ -131,7 +176,7 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} may be full within a day"
           description: >-
-            A broker with a full disk refuses new records. The forecast assumes that the disk fills
+            A broker with a full disk refuses new records, and a controller ends. The forecast assumes that the disk fills
             as fast as in the last hours, so it is wrong while the broker copies partitions.
             Shorten the retention of large topics with 'conclave topic alter NAME --set
             retention.ms=...', or add space. To use other brokers, see 'Move replicas to other
@@ -146,6 +191,27 @@ groups:
             Other brokers lead the partitions of this broker until its disk has worked for a minute.
             Partitions without other replicas take no records. Check the disk and the kernel's log
             on that machine. See 'A disk is damaged' in docs/operations.md.
+
+      - alert: ConclaveWritesFail
+        expr: conclave_disk_writes_fail > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write records to its disk"
+          description: >-
+            Other replicas lead its partitions where possible. Run 'conclave cluster health' to see
+            the error, and see 'A disk is damaged' in docs/operations.md.
+
+      - alert: ConclaveControllerDisk
+        expr: >-
+          conclave_controller_disk_full > 0
+          or increase(conclave_metadata_snapshot_failures_total[2m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of controller {{ $labels.instance }} is full or fails"
+          description: >-
+            A controller ends when it cannot write its log. Run 'conclave cluster health' to see the
+            cause, and free some space. Delete nothing in the controller's data directory.
 
       - alert: ConclaveSlowSyncs
         expr: >-
@@ -205,11 +271,12 @@ groups:
             too. Run 'conclave cluster health' to see whether a broker is in trouble.
 
       - alert: ConclaveRequestErrors
-        # Errors that only send the client to another node are part of normal work.
+        # Errors that only send the client to another node are part of normal work. A few refused
+        # commands do not last for long enough, and do not reach the minimum rate.
         expr: >-
-          sum by (job, method) (rate(conclave_request_errors_total{
-          code!~"NOT_CONTROLLER|NOT_LEADER_OR_FOLLOWER|NOT_COORDINATOR"}[5m]))
-          / sum by (job, method) (rate(conclave_request_duration_seconds_count[5m])) > 0.01
+          (sum by (job, method) (rate(conclave_request_errors_total{
+          code!~"NOT_CONTROLLER|NOT_LEADER_OR_FOLLOWER|NOT_COORDINATOR"}[1m])) > 0.1)
+          / sum by (job, method) (rate(conclave_request_duration_seconds_count[1m])) > 0.01
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -229,6 +229,72 @@ tests:
       - {expr: *firing, eval_time: 10m15s, exp_samples: *slow_syncs}
       - {expr: *firing, eval_time: 15m, exp_samples: *slow_syncs}
 
+  - name: Records that were set aside at once, failing writes and unconfirmed leaders for 30 s
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_set_aside_directories{job="conclave", instance="b1"}', values: 0x3 1x60}
+      - {series: 'conclave_disk_writes_fail{job="conclave", instance="b1"}', values: 0x3 1x60}
+      - {series: 'conclave_unconfirmed_leader_partitions{job="conclave", instance="b1"}', values: 0x3 4x60}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="ConclaveRecordsSetAside", instance="b1"}', value: 1}
+      - expr: *firing
+        eval_time: 1m30s
+        exp_samples:
+          - {labels: '{alertname="ConclaveRecordsSetAside", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveWritesFail", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveUnconfirmedLeaders", instance="b1"}', value: 1}
+
+  - name: A controller with a full disk, and one that cannot write snapshots
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_controller_disk_full{job="conclave", instance="c1"}', values: 0x3 1x60}
+      - {series: 'conclave_metadata_snapshot_failures_total{job="conclave", instance="c2"}', values: 0x3 3+3x60}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="ConclaveControllerDisk", instance="c1"}', value: 1}
+          - {labels: '{alertname="ConclaveControllerDisk", instance="c2"}', value: 1}
+
+  # --- Consumer groups
+  - name: A slow group and one that stands still, but not one that works or has nothing to read
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_group_lag_seconds{job="conclave", instance="b1", group="slow", topic="t"}', values: 0+15x80}
+      - {series: 'conclave_group_lag_records{job="conclave", instance="b1", group="stopped", topic="t"}', values: 7x80}
+      - {series: 'conclave_group_last_commit_timestamp_seconds{job="conclave", instance="b1", group="stopped"}', values: 0x80}
+      - {series: 'conclave_group_lag_seconds{job="conclave", instance="b1", group="busy", topic="t"}', values: 2x80}
+      - {series: 'conclave_group_lag_records{job="conclave", instance="b1", group="busy", topic="t"}', values: 900x80}
+      - {series: 'conclave_group_last_commit_timestamp_seconds{job="conclave", instance="b1", group="busy"}', values: 0+15x80}
+      - {series: 'conclave_group_lag_records{job="conclave", instance="b1", group="idle", topic="t"}', values: 0x80}
+      - {series: 'conclave_group_last_commit_timestamp_seconds{job="conclave", instance="b1", group="idle"}', values: 0x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - expr: *firing
+        eval_time: 10m15s
+        exp_samples:
+          - {labels: '{alertname="ConclaveGroupFallsBehind"}', value: 2}
+
+  - name: Records that were deleted before a group had read them
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_group_unread_deleted_records{job="conclave", instance="b1", group="g", topic="t"}', values: 0x3 5x60}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="ConclaveGroupMissesRecords", instance="b1"}', value: 1}
+
   # --- Requests
   - name: Slow requests to produce for 5 minutes, but not fetches that wait for records
     interval: 15s
@@ -264,10 +330,23 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 5m, exp_samples: []}
       - expr: *firing
-        eval_time: 5m15s
+        eval_time: 6m
         exp_samples: &errors [{labels: '{alertname="ConclaveRequestErrors"}', value: 1}]
       - {expr: *firing, eval_time: 10m15s, exp_samples: *errors}
       - {expr: *firing, eval_time: 15m, exp_samples: *errors}
+
+  - name: Three refused commands, each with many attempts
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_request_duration_seconds_count{job="conclave", instance="c1", method="AlterConfigs"}', values: 0x3 20x7 40x7 60x60}
+      - {series: 'conclave_request_errors_total{job="conclave", instance="c1", method="AlterConfigs", code="INVALID_CONFIG"}', values: 0x3 20x7 40x7 60x60}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 6m, exp_samples: []}
+      - {expr: *firing, eval_time: 7m, exp_samples: []}
+      - {expr: *firing, eval_time: 8m, exp_samples: []}
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
 
   # --- Processes
   - name: A node with too many open files for 5 minutes

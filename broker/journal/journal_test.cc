@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/journal/journal_format.h"
 #include "broker/journal/journaled_records.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/fs/sim_file_system.h"
@@ -302,6 +303,45 @@ TEST_F(JournalTest, ALostKeyLosesNoRecords) {
   EXPECT_EQ(Found(0), Batches(0, 3));
   ASSERT_TRUE(fs_.RemoveFile("journal/key").ok());
   EXPECT_EQ(Found(0), Batches(0, 3));
+}
+
+TEST_F(JournalTest, AMissingOrShortFileIsDamage) {
+  ASSERT_TRUE(Write(0, 0, 3));
+  LosePower();
+  EXPECT_EQ(Read().damage(), "");
+  ASSERT_TRUE(
+      WriteFileAtomically(fs_, "journal/1", fs_.ReadDurable("journal/1", 0, 16 << 10)).ok());
+  EXPECT_EQ(Read().damage(), "journal/1 has 16384 bytes instead of 65536");
+  EXPECT_EQ(Found(0), Batches(0, 3));
+  ASSERT_TRUE(WriteFileAtomically(fs_, "journal/1", std::string(64 << 10, '\0')).ok());
+  EXPECT_EQ(Read().damage(), "journal/1 has other contents than the broker has written");
+  ASSERT_TRUE(fs_.RemoveFile("journal/1").ok());
+  EXPECT_EQ(Read().damage(), "journal/1 is missing or cannot be opened");
+  ASSERT_TRUE(fs_.RemoveFile("journal/key").ok());
+  EXPECT_EQ(Read().damage(), "journal is missing or has no valid file");
+}
+
+TEST_F(JournalTest, TwoDamagedGroupsInARowAndUnreadableBlocksAreDamage) {
+  for (int i = 0; i < 4; ++i) ASSERT_TRUE(Write(0, i, i + 1));
+  fs_.FlipBits("journal/1", 2 * kJournalBlockBytes + 20);
+  EXPECT_EQ(Read().damage(), "") << "the next group names the logs of this one";
+  fs_.FlipBits("journal/1", 3 * kJournalBlockBytes + 20);
+  EXPECT_EQ(Read().damage(), "several groups in journal are damaged, from number 2");
+  Restart();
+  ASSERT_TRUE(Write(0, 0, 1));
+  fs_.MakeUnreadable("journal/1", kJournalBlockBytes);
+  EXPECT_NE(Read().damage(), "");
+}
+
+TEST_F(JournalTest, APowerLossWhileAFileIsAddedIsNoDamage) {
+  for (uint64_t steps = 0; steps < 20; ++steps) {
+    Restart();
+    ASSERT_TRUE(Write(0, 0, 1));
+    fs_.StopAfter(steps);
+    journal_->AddFile().IgnoreError();
+    LosePower();
+    EXPECT_EQ(Read().damage(), "") << steps;
+  }
 }
 
 TEST_F(JournalTest, AfterAFailedSyncAllCallsFail) {

@@ -60,6 +60,31 @@ TEST_F(HealthTest, AClusterInWhichEverythingWorksHasNoFindings) {
   EXPECT_EQ(health.partitions(), 3);
 }
 
+TEST_F(HealthTest, TheAnswersOfControllersShowWhatRaftDoesNot) {
+  quorum_.set_quorum_id("new");
+  ControllerAnswers answers;
+  const auto answer = [&](int node, const char* quorum, const char* disk_problem) {
+    v1::DescribeControllerResponse response;
+    response.set_node_id(node);
+    response.set_quorum_id(quorum);
+    response.set_disk_problem(disk_problem);
+    answers.emplace("host" + std::to_string(node) + ":7300", response);
+  };
+  answer(1, "new", "");
+  answer(2, "new", "0 bytes free");
+  answers.emplace("host3:7300", MakeError(v1::NETWORK_EXCEPTION, "connection refused"));
+  answer(4, "old", "");
+  answers.emplace("host5:7300", MakeError(v1::NETWORK_EXCEPTION, "a former voter"));
+  const auto findings = FindQuorumProblems(quorum_, kSilence, answers);
+  ASSERT_EQ(findings.size(), 3u);
+  EXPECT_EQ(findings[0].problem(), v1::HEALTH_PROBLEM_CONTROLLER_DISK);
+  EXPECT_EQ(findings[0].controller_id(), 2);
+  EXPECT_EQ(findings[1].problem(), v1::HEALTH_PROBLEM_CONTROLLER_DOWN);
+  EXPECT_EQ(findings[1].cause(), "connection refused");
+  EXPECT_EQ(findings[2].problem(), v1::HEALTH_PROBLEM_OTHER_QUORUM);
+  EXPECT_EQ(findings[2].controller_id(), 4);
+}
+
 TEST_F(HealthTest, AStoppedBrokerExplainsThePartitionsThatLackIt) {
   Create("t", {{1, 2, 3}, {2, 3, 1}});
   Create("one", {{3}});

@@ -1,0 +1,37 @@
+#include "controller/server/disk_monitor.h"
+
+#include <gtest/gtest.h>
+
+#include "common/fs/sim_file_system.h"
+#include "common/sim/sim_clock.h"
+#include "common/sim/sim_executor.h"
+#include "common/sim/sim_scheduler.h"
+
+namespace conclave::controller {
+
+namespace {
+
+TEST(DiskMonitorTest, ReportsAFullDiskAndAFailedSnapshot) {
+  SimScheduler scheduler;
+  SimClock clock(scheduler);
+  SimExecutor executor(scheduler, clock);
+  SimFileSystem fs;
+  ASSERT_TRUE(fs.CreateDirectory("data").ok());
+  DiskMonitor monitor(fs, "data", executor, executor);
+  const auto problem_with = [&](uint64_t capacity) {
+    fs.SetCapacity(capacity);
+    monitor.Refresh();
+    scheduler.RunFor(Duration::Seconds(1));
+    return monitor.Problem(absl::OkStatus());
+  };
+  EXPECT_FALSE(monitor.IsFull());
+  EXPECT_EQ(problem_with(1000),
+            "the disk of data has 1000 bytes free, but a controller needs 67108864");
+  EXPECT_TRUE(monitor.IsFull());
+  EXPECT_EQ(problem_with(DiskMonitor::kMinFreeBytes), "");
+  EXPECT_EQ(monitor.Problem(absl::InternalError("EIO")), "it cannot write a snapshot: EIO");
+}
+
+}  // namespace
+
+}  // namespace conclave::controller
