@@ -3,6 +3,7 @@
 namespace conclave::controller {
 
 void FullDiskTimer::Update(bool is_full, MonotonicTime now) {
+  updated_at_ = now;
   if (is_full) {
     if (!full_since_) full_since_ = now;
     last_full_ = now;

@@ -21,12 +21,15 @@ class FullDiskTimer {
   bool IsFull() const { return full_since_.has_value(); }
   // Returns true if the disk has been full for at least kGrace without a break.
   bool StaysFull() const { return full_since_ && *last_full_ - *full_since_ >= kGrace; }
+  // Returns true if the disk is full, or was full within kGrace.
+  bool WasJustFull() const { return last_full_ && updated_at_ - *last_full_ < kGrace; }
   // Returns true if the disk is full, or was full within kProbation.
   bool WasRecentlyFull() const { return last_full_.has_value(); }
 
  private:
   std::optional<MonotonicTime> full_since_;
   std::optional<MonotonicTime> last_full_;
+  MonotonicTime updated_at_;
 };
 
 }  // namespace conclave::controller

@@ -119,11 +119,13 @@ bool LeadershipPlan::IsUnreachable(BrokerId broker, const Partition& partition) 
 
 LeadershipPlan::Condition LeadershipPlan::ConditionOf(BrokerId broker,
                                                       const Partition& partition) const {
-  if (reports_.HasHangingDisk(broker) || IsUnreachable(broker, partition)) {
+  if (reports_.DiskHangsNow(broker) || IsUnreachable(broker, partition)) {
     return Condition::kUnresponsive;
   }
-  return reports_.FullDiskOf(broker).WasRecentlyFull() ? Condition::kLowOnSpace
-                                                       : Condition::kHealthy;
+  const FullDiskTimer disk = reports_.FullDiskOf(broker);
+  if (disk.WasJustFull()) return Condition::kFull;
+  if (reports_.HasHangingDisk(broker)) return Condition::kRecentlyHung;
+  return disk.WasRecentlyFull() ? Condition::kRecentlyFull : Condition::kHealthy;
 }
 
 std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partition) const {
@@ -139,7 +141,7 @@ std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partitio
     }
     // A member of the ELR may lack records that were sent with acks=1. A full disk is no reason to
     // lose them.
-    if (best && ConditionOf(*best, partition) == Condition::kLowOnSpace) break;
+    if (best && !reports_.HasHangingDisk(*best) && !IsUnreachable(*best, partition)) break;
   }
   return best;
 }
@@ -493,7 +495,8 @@ void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
     const Partition& partition = Current(id);
     if (partition.leader != broker) continue;
     const Condition condition = ConditionOf(broker, partition);
-    if (condition != Condition::kUnresponsive && !stays_full) continue;
+    if (condition != Condition::kUnresponsive && !reports_.HasHangingDisk(broker) && !stays_full)
+      continue;
     const auto candidate = CleanCandidate(partition);
     if (!candidate || ConditionOf(*candidate, partition) >= condition) continue;
     Elect(id, "");

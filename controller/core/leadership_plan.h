@@ -122,8 +122,12 @@ class LeadershipPlan {
   // Describes how well a broker would serve as the leader of a partition, from best to worst.
   enum class Condition {
     kHealthy,
-    // The disk refuses records, or did so recently. The broker still serves consumers.
-    kLowOnSpace,
+    // The disk works, but has refused records within the last minute.
+    kRecentlyFull,
+    // The disk works, but has hung within the last minute.
+    kRecentlyHung,
+    // The disk refuses records, or did so seconds ago. The broker still serves consumers.
+    kFull,
     // The disk hangs, or no follower can reach the broker.
     kUnresponsive,
   };

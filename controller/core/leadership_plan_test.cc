@@ -72,6 +72,7 @@ class LeadershipPlanTest : public ::testing::Test {
   void ReportHangingDisk(int broker, bool hangs) {
     v1::BrokerHeartbeat heartbeat;
     heartbeat.set_disk_hangs(hangs);
+    heartbeat.set_disk_hangs_now(hangs);
     reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
   }
   void ReportDamaged(int broker, bool open) {
@@ -568,7 +569,7 @@ TEST_F(LeadershipPlanTest, ABrokerWhoseDiskHangsLeadsOnlyIfNobodyElseCan) {
   LeadershipPlan plan(image_, reports_);
   plan.MoveLeadersIfImpaired(BrokerId(1));
   EXPECT_EQ(After(plan, 0).leader, BrokerId(2));
-  EXPECT_EQ(After(plan, 0).isr, Ids({1, 2, 3}));
+  EXPECT_EQ(After(plan, 0).isr, Ids({2, 3}));
   EXPECT_EQ(After(plan, 1), Now(1));
 
   // If all disks hang, a change of the leader would not help.

@@ -96,7 +96,7 @@ bool ReplicaReports::HasHangingDisk(BrokerId broker) const { return Of(broker).d
 FullDiskTimer ReplicaReports::FullDiskOf(BrokerId broker) const { return Of(broker).full_disk; }
 
 bool ReplicaReports::CannotWrite(BrokerId broker) const {
-  return Of(broker).disk_hangs_now || Of(broker).full_disk.StaysFull();
+  return DiskHangsNow(broker) || Of(broker).full_disk.StaysFull();
 }
 
 bool ReplicaReports::CannotReach(BrokerId follower, BrokerId leader) const {

@@ -66,6 +66,7 @@ class ReplicaReports {
   bool IsDamaged(BrokerId broker, const PartitionId& id) const;
   // Returns true if the broker's disk hangs or has recently hung.
   bool HasHangingDisk(BrokerId broker) const;
+  bool DiskHangsNow(BrokerId broker) const { return Of(broker).disk_hangs_now; }
   FullDiskTimer FullDiskOf(BrokerId broker) const;
   // Returns true if the broker's disk hangs now, or has refused records for several seconds.
   bool CannotWrite(BrokerId broker) const;

@@ -113,6 +113,17 @@ TEST_P(ImpairedLeaderScenario, ALeaderWhoseWritesFailIsReplacedAndReported) {
   EXPECT_TRUE(Findings(v1::HEALTH_PROBLEM_BROKER_DISK).empty());
 }
 
+TEST_P(ImpairedLeaderScenario, BrokersThatHaveJustRecoveredReplaceALeaderThatCannotWrite) {
+  const int failing = cluster_.LeaderOf("t", 0);
+  SendAndWait(failing, "before");
+  for (const int other : Others(failing)) FillDisk(other);
+  cluster_.RunFor(Duration::Seconds(3));
+  for (const int other : Others(failing)) FreeDisk(other);
+  cluster_.RunFor(Duration::Seconds(2));
+  plane().DiskOf(failing).FailAppendsTo(".log");
+  ExpectQuickAcknowledgementsWithout(failing);
+}
+
 TEST_P(ImpairedLeaderScenario, OneFailedWriteMovesNoLeadership) {
   const int leader = cluster_.LeaderOf("t", 0);
   plane().DiskOf(leader).FailAppendsTo(".log");

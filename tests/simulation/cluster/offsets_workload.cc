@@ -48,6 +48,7 @@ void OffsetsWorkload::Call(const Method<Request, Response>& method, const Reques
 
 void OffsetsWorkload::Refused(const absl::Status& why) {
   ++counters_.refused;
+  last_failure_ = why;
   if (ErrorFromStatus(why).has_hint() && random_.Chance(0.7)) {
     return Found(ErrorFromStatus(why).hint().endpoint());
   }

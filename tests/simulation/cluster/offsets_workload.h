@@ -36,6 +36,8 @@ class OffsetsWorkload {
   void Stop() { running_ = false; }
   bool idle() const { return open_ == 0; }
   const Counters& counters() const { return counters_; }
+  // The error of the last request that failed.
+  const absl::Status& last_failure() const { return last_failure_; }
 
  private:
   // Sends a request to the broker that is known as the coordinator, if there is one.
@@ -58,6 +60,7 @@ class OffsetsWorkload {
   int64_t tried_ = 0;
   int64_t acknowledged_ = -1;
   Counters counters_;
+  absl::Status last_failure_;
 };
 
 }  // namespace conclave::cluster_sim

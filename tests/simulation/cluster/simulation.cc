@@ -214,10 +214,23 @@ class Run : private control_sim::ControlPlane::Observer {
            cluster_.plane().admin().idle();
   }
 
+  // Writes the last errors of the clients and the state of the topic to the trace. Returns false.
+  bool TraceFailures() {
+    for (const auto& producer : producers_) {
+      cluster_.plane().WriteTrace(producer->name() + ": " + Describe(producer->last_failure()));
+    }
+    if (offsets_) cluster_.plane().WriteTrace("offsets: " + Describe(offsets_->last_failure()));
+    for (int i = 0; i < swarm_.partitions; ++i) {
+      cluster_.plane().WriteTrace(cluster_.DescribeReplicas(kTopic, i));
+    }
+    return false;
+  }
+
   // Returns true if each partition of the topic can lose one replica and keep its minimum.
-  bool HasSpareReplicas() {
-    const Topic& topic =
-        *cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopic(std::string_view(kTopic));
+  bool HasSpareReplicas(std::string_view name) {
+    const Topic* found = cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopic(name);
+    if (found == nullptr) return false;
+    const Topic& topic = *found;
     return std::ranges::all_of(topic.partitions, [&](const Partition& partition) {
       return !partition.IsReassigned() &&
              partition.isr.size() >
@@ -232,7 +245,8 @@ class Run : private control_sim::ControlPlane::Observer {
                          [&] { return cluster_.IsEverythingWhole(); })) {
       return false;
     }
-    if (!HasSpareReplicas()) return true;
+    if (!HasSpareReplicas(kTopic)) return true;
+    const bool can_commit = offsets_ && HasSpareReplicas(kConsumerOffsetsTopic);
     const LastingFault fault(cluster_, random_.Fork("lasting fault"), kTopic, clients_);
     result_.coverage.Count("lasting faults");
     // Records and commits from before the leader's lease has ended prove little.
@@ -242,7 +256,8 @@ class Run : private control_sim::ControlPlane::Observer {
     const auto offsets = offsets_ ? offsets_->counters() : OffsetsWorkload::Counters();
     const auto await = [&](const std::string& what, const std::function<bool()>& done) {
       return AwaitNowAndThen(since + limit - cluster_.scheduler().now(),
-                             "no progress with " + fault.name() + ": " + what, done);
+                             "no progress with " + fault.name() + ": " + what, done) ||
+             TraceFailures();
     };
     if (!await("a producer got no acknowledgement", [&] {
           return std::ranges::all_of(
@@ -260,8 +275,8 @@ class Run : private control_sim::ControlPlane::Observer {
                    return true;
                  }) &&
            await("no offset was committed and read", [&] {
-             return !offsets_ || (offsets_->counters().committed > offsets.committed &&
-                                  offsets_->counters().read > offsets.read);
+             return !can_commit || (offsets_->counters().committed > offsets.committed &&
+                                    offsets_->counters().read > offsets.read);
            });
   }
 
@@ -277,9 +292,7 @@ class Run : private control_sim::ControlPlane::Observer {
     const auto offsets_before = offsets_ ? offsets_->counters() : OffsetsWorkload::Counters();
     if (!Await(Duration::Seconds(30), "a whole cluster acknowledged nothing",
                [&] { return Acknowledged() > acknowledged; })) {
-      for (const auto& producer : producers_) {
-        cluster_.plane().WriteTrace(producer->name() + ": " + Describe(producer->last_failure()));
-      }
+      TraceFailures();
       return;
     }
     const bool serves =
