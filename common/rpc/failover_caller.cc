@@ -21,11 +21,13 @@ bool FailoverCaller::IsNoResponse(const absl::Status& status) {
 absl::Status FailoverCaller::FinalError(const absl::Status& status, const absl::Status& answer,
                                         int attempts, const std::vector<std::string>& endpoints) {
   if (!IsNoResponse(status)) return status;
+  // A broker that forwards the request may have added the same answer already.
+  const bool is_new = !answer.ok() && status.message().find(answer.message()) == std::string::npos;
   return MakeError(
       ErrorCodeOf(status),
       absl::StrCat("no answer after ", attempts, attempts == 1 ? " try" : " tries", " (",
                    absl::StrJoin(endpoints, ", "), "); last error: ", std::string(status.message()),
-                   answer.ok() ? "" : absl::StrCat("; earlier answer: ", Describe(answer))));
+                   is_new ? absl::StrCat("; earlier answer: ", Describe(answer)) : ""));
 }
 
 absl::Status FailoverCaller::InDoubt(const absl::Status& status, int attempts) {

@@ -25,6 +25,7 @@ namespace {
 
 struct ProcStat {
   char state;
+  int threads;
   uint64_t start_time;
 };
 
@@ -40,8 +41,8 @@ std::optional<ProcStat> ReadProcStat(pid_t pid) {
   ProcStat stat{};
   fields >> stat.state;
   std::string skipped;
-  for (int field = 4; field < 22; ++field) fields >> skipped;
-  fields >> stat.start_time;
+  for (int field = 4; field < 20; ++field) fields >> skipped;
+  fields >> stat.threads >> skipped >> stat.start_time;
   if (!fields) return std::nullopt;
   return stat;
 }
@@ -129,7 +130,8 @@ ProcessState StateOf(const ProcessId& process) {
   waitpid(process.pid, nullptr, WNOHANG);
   const auto stat = ReadProcStat(process.pid);
   if (!stat || stat->start_time != process.start_time) return ProcessState::kGone;
-  if (stat->state == 'Z' || stat->state == 'X') return ProcessState::kGone;
+  // The main thread may end before the others, which keep the files and the ports open.
+  if ((stat->state == 'Z' || stat->state == 'X') && stat->threads <= 1) return ProcessState::kGone;
   return stat->state == 'T' ? ProcessState::kStopped : ProcessState::kRunning;
 }
 
