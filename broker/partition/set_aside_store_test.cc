@@ -13,7 +13,10 @@ namespace {
 
 class SetAsideStoreTest : public testing::Test {
  protected:
-  SetAsideStoreTest() { world_.AppendCommitted(replica_, 5); }
+  SetAsideStoreTest() {
+    world_.AppendCommitted(replica_, 5);
+    EXPECT_TRUE(world_.fs->SyncDirectory(".").ok());
+  }
 
   PartitionWorld world_;
   Replica& replica_ = world_.Create(0);

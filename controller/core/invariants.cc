@@ -131,7 +131,12 @@ absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
     if (partition.leader != kNoBroker) return absl::OkStatus();
     const ConfigMap& configs = image.FindTopic(id.topic)->configs;
     const auto unclean = configs.find("unclean.leader.election.enable");
-    const bool any = unclean != configs.end() && unclean->second == "true";
+    // An active replica that has lost power leads as soon as it has been compared with the others.
+    const bool awaits_comparison =
+        partition.flush_policy == v1::FLUSH_POLICY_FSYNC &&
+        std::ranges::any_of(partition.stopped_uncleanly,
+                            [&](BrokerId broker) { return IsUnfenced(image, broker); });
+    const bool any = unclean != configs.end() && unclean->second == "true" && !awaits_comparison;
     for (const PartitionReplica& replica : partition.replicas) {
       const Broker* broker = image.FindBroker(replica.broker);
       if (!broker->fenced && !broker->stopping &&

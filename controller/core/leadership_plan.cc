@@ -185,9 +185,11 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   // A topic's setting must not let the first broker that reconnects after a recovery win.
   if (!may_be_added && AwaitsFirstElection(image_, partition)) return std::nullopt;
   // A replica that has lost power will lead soon, and should have all records.
+  const auto will_lead = [&](BrokerId broker) {
+    return IsEligible(broker) && !reports_.IsDamaged(broker, id);
+  };
   if (!may_be_added && HasLostPower(partition) &&
-      std::ranges::any_of(partition.stopped_uncleanly,
-                          [this](BrokerId broker) { return IsEligible(broker); })) {
+      std::ranges::any_of(partition.stopped_uncleanly, will_lead)) {
     return std::nullopt;
   }
   // If the brokers have reported their log ends, the one with the most records is the best.
@@ -326,6 +328,8 @@ void LeadershipPlan::RemoveFromIsr(const PartitionId& id, BrokerId broker) {
 }
 
 void LeadershipPlan::FenceReplica(const PartitionId& id, const Fenced& fenced) {
+  // An unclean election may have waited for this replica.
+  if (Current(id).HasStoppedUncleanly(fenced.broker)) return ElectIfLeaderless(id);
   const Partition& current = Current(id);
   if (current.InIsr(fenced.broker) && current.isr.size() > 1) RemoveFromIsr(id, fenced.broker);
   if (Current(id).leader != fenced.broker) return;
@@ -353,6 +357,7 @@ void LeadershipPlan::Unfence(BrokerId broker) {
 void LeadershipPlan::MoveLeadersAwayFrom(BrokerId broker) {
   eligible_[broker] = false;
   for (const PartitionId& id : image_.PartitionsOn(broker)) {
+    if (Current(id).HasStoppedUncleanly(broker)) ElectIfLeaderless(id);
     if (Current(id).leader == broker && CleanCandidate(Current(id))) Elect(id, "");
     const Partition& partition = Current(id);
     if (partition.leader == broker || !partition.InIsr(broker)) continue;

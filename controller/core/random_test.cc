@@ -200,6 +200,8 @@ class World {
     request.add_directory_ids(
         metadata_testing::DirectoryOf(BrokerId(broker), process.disk).ToBytes());
     if (random_.Chance(0.3)) request.set_clean_stop_epoch(EpochOf(broker).value());
+    request.set_lost_power(request.clean_stop_epoch() == 0 && random_.Chance(0.3));
+    if (request.lost_power() && random_.Chance(0.1)) request.set_journal_damage("it is missing");
     return request;
   }
 

@@ -95,10 +95,12 @@ TEST_F(TopicsTest, DefaultsAreOnePartitionAndThreeReplicas) {
   EXPECT_EQ(P(id).partition_epoch, PartitionEpoch(0));
 }
 
-TEST_F(TopicsTest, TheDefaultIsLimitedByTheNumberOfActiveBrokers) {
+TEST_F(TopicsTest, TheDefaultIsLimitedByTheNumberOfRegisteredBrokers) {
   Break(3);
   Wait(200);
   Tick();
+  Do(core.UnregisterBroker(BrokerId(3), now));
+  Commit();
   EXPECT_EQ(Send({Named("t")}).topics(0).replication_factor(), 2);
 }
 
@@ -187,8 +189,7 @@ TEST_F(TopicsTest, InvalidRequestsForMorePartitionsAreRefused) {
   for (const int32_t count : {3, 0, -1, 4 + kMaxPartitionsPerRequest + 1, INT32_MAX}) {
     EXPECT_EQ(Grow("t", count), v1::INVALID_PARTITIONS) << count;
   }
-  Break(1);
-  Wait(1000);
+  Wait(10'000);
   Tick();
   const size_t fenced = log.size();
   EXPECT_GT(fenced, batches);

@@ -49,7 +49,8 @@ TEST_P(FlushScenario, R19WithFsyncTheLastReplicaLeadsAgainWithAllRecords) {
   plane().Crash(last);
   cluster_.RunFor(Duration::Seconds(8));
   plane().Start(last);
-  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == last; }));
+  // It first waits 30 s for the paused replica.
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return cluster_.LeaderOf("t", 0) == last; }));
   EXPECT_EQ(cluster_.ReadAll("t", 0).size(), static_cast<size_t>(kRecords));
   plane().Resume(paused);
   for (const int other : Others(last)) {

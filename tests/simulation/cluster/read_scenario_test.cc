@@ -199,7 +199,10 @@ TEST_P(CommittedReadScenario, R6ADeposedCoordinatorAloneInTheIsrReturnsNoCommitt
   ASSERT_GE(CommitAnywhere(2, coordinator), 0) << cluster_.violation();
   const auto read = Committed(coordinator);
   ASSERT_FALSE(read.ok()) << "it reads " << *read << " after 2 was committed";
-  EXPECT_EQ(ErrorCodeOf(read.status()), v1::NOT_ENOUGH_REPLICAS) << read.status();
+  // The second error follows after a session timeout.
+  EXPECT_TRUE(ErrorCodeOf(read.status()) == v1::NOT_ENOUGH_REPLICAS ||
+              ErrorCodeOf(read.status()) == v1::COORDINATOR_NOT_AVAILABLE)
+      << read.status();
   plane().wire().HealAll();
   ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return cluster_.IsWhole("t"); }));
   EXPECT_GE(CommitAnywhere(3), 0);
