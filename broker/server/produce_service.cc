@@ -148,10 +148,13 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
                                .requires_keys = config.compaction.has_value(),
                                .topic = replica.identity().topic};
     auto checked = CheckProduced(*batch, limits);
-    if (!checked.ok()) {
-      AddRefusedRecords(*batch, limits, checked.status(), *response_.mutable_partitions(index));
-    }
-    return checked;
+    if (checked.ok()) return checked;
+    v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+    AddRefusedRecords(*batch, limits, checked.status(), result);
+    if (request_.acks() != v1::ACKS_NONE) return checked;
+    // This producer waits for no answer, so it cannot send the other records again.
+    const auto rest = WithoutRefusedRecords(*batch, result);
+    return rest ? CheckProduced(*rest, limits) : checked;
   }
 
   static absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch,

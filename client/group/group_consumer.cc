@@ -55,8 +55,7 @@ GroupConsumer::GroupConsumer(GroupConsumerOptions options, Transport& transport,
                    .session_timeout = options_.session_timeout,
                    .rebalance_timeout = rebalance_timeout_},
                   caller_, transport, executor, random_, *this),
-      pacer_(options_.max_poll_interval,
-             std::min(options_.max_poll_interval, rebalance_timeout_ / 2) / 2) {}
+      pacer_(options_.max_poll_interval) {}
 
 GroupConsumer::~GroupConsumer() {
   executor_.Cancel(revoke_timer_);
@@ -157,9 +156,8 @@ void GroupConsumer::Polled(size_t max_records, MonotonicTime deadline,
   pacer_.Returned(count, returned_at);
   done(std::move(result));
   // Work in the callback delays the heartbeats, so it must fit into the session timeout, too.
-  if (executor_.clock().Now() - returned_at > options_.session_timeout / 2) {
-    pacer_.LowerBudget(options_.session_timeout / 3);
-  }
+  const Duration most = options_.session_timeout / 4 * 3;
+  if (executor_.clock().Now() - returned_at >= most) pacer_.SetWorkLimit(most);
 }
 
 void GroupConsumer::EndPoll(const absl::Status& why) {

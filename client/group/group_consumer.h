@@ -105,9 +105,9 @@ absl::Status CheckOptions(const GroupConsumerOptions& options);
 // If the coordinator takes a partition back, the member stops fetching it immediately. The member
 // revokes it when all returned records count as consumed, or after half of the rebalance timeout.
 //
-// Poll() returns fewer records than requested if the program would otherwise need more than half of
-// `max_poll_interval` for them. If a single record took longer than that interval, the member
-// extends it. A slow program therefore makes progress.
+// If the work for one Poll() has taken longer than `max_poll_interval`, later calls return only as
+// many records as fit into that time. If a single record took that long, the member extends the
+// interval. A slow program therefore makes progress.
 //
 // Call all methods on the executor. Callbacks run on it, too. Destroy the consumer either on the
 // executor, but not from one of its callbacks, or after the executor has stopped. The transport and

@@ -1,7 +1,6 @@
 #include "client/group/poll_pacer.h"
 
 #include <algorithm>
-#include <cstdint>
 
 namespace conclave {
 
@@ -15,16 +14,20 @@ void PollPacer::Finished(MonotonicTime now) {
   if (!returned_at_) return;
   const Duration work = now - *returned_at_;
   returned_at_.reset();
-  per_record_ = std::max(work / static_cast<int64_t>(records_), per_record_ / 2);
   if (records_ == 1 && work >= interval_) interval_ = work * 2;
+  const Duration limit = std::min(interval_, work_limit_);
+  const auto records = static_cast<double>(records_);
+  // The number of records that would take all the time.
+  const double fit = records * limit.seconds() / std::max(work.seconds(), 1e-6);
+  if (work >= limit) {
+    max_records_ = std::max<size_t>(1, static_cast<size_t>(fit / 2));
+  } else if (max_records_) {
+    max_records_ = std::max(*max_records_, static_cast<size_t>(std::min(fit * 0.75, records * 2)));
+  }
 }
 
-void PollPacer::LowerBudget(Duration budget) { budget_ = std::min(budget_, budget); }
-
 size_t PollPacer::Limit(size_t wanted) const {
-  if (per_record_ <= Duration()) return wanted;
-  const int64_t fit = budget_.nanoseconds() / per_record_.nanoseconds();
-  return std::min(wanted, static_cast<size_t>(std::max<int64_t>(1, fit)));
+  return std::min(wanted, max_records_.value_or(wanted));
 }
 
 }  // namespace conclave

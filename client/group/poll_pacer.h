@@ -13,14 +13,13 @@ namespace conclave {
 // forever. Not thread-safe.
 class PollPacer {
  public:
-  // The work for one Poll() should take at most `budget`.
-  PollPacer(Duration max_poll_interval, Duration budget)
-      : interval_(max_poll_interval), budget_(budget) {}
+  explicit PollPacer(Duration max_poll_interval) : interval_(max_poll_interval) {}
 
   // Reports that a Poll() has returned records, and that the program has finished its work on them.
   void Returned(size_t records, MonotonicTime now);
   void Finished(MonotonicTime now);
-  void LowerBudget(Duration budget);
+  // Reports that the member also loses its partitions if the work takes longer than this.
+  void SetWorkLimit(Duration limit) { work_limit_ = limit; }
 
   // Returns how many records the next Poll() may return; at least 1, unless `wanted` is 0.
   size_t Limit(size_t wanted) const;
@@ -30,11 +29,11 @@ class PollPacer {
 
  private:
   Duration interval_;
-  Duration budget_;
+  Duration work_limit_ = Duration::Infinite();
   size_t records_ = 0;
   std::optional<MonotonicTime> returned_at_;
-  // The estimated time for one record. It rises at once and falls slowly.
-  Duration per_record_;
+  // Absent until the work has taken too long once.
+  std::optional<size_t> max_records_;
 };
 
 }  // namespace conclave

@@ -12,7 +12,7 @@ class PollPacerTest : public testing::Test {
     pacer_.Finished(MonotonicTime() + Duration::Seconds(seconds));
   }
 
-  PollPacer pacer_{Duration::Seconds(300), Duration::Seconds(150)};
+  PollPacer pacer_{Duration::Seconds(300)};
 };
 
 TEST_F(PollPacerTest, LimitsASlowProgramAndRecovers) {
@@ -23,6 +23,14 @@ TEST_F(PollPacerTest, LimitsASlowProgramAndRecovers) {
   EXPECT_EQ(pacer_.Limit(500), 300u);
   Work(300, 0);
   EXPECT_EQ(pacer_.Limit(500), 500u);
+}
+
+TEST_F(PollPacerTest, DoesNotLimitAProgramThatIsInTime) {
+  Work(1, 299);
+  EXPECT_EQ(pacer_.Limit(500), 500u);
+  pacer_.SetWorkLimit(Duration::Seconds(10));
+  Work(500, 20);
+  EXPECT_EQ(pacer_.Limit(500), 125u);
 }
 
 TEST_F(PollPacerTest, ExtendsTheIntervalOnlyForASingleRecord) {

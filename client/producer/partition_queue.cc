@@ -147,6 +147,11 @@ void PartitionQueue::Succeeded(ProduceBatch& batch, Offset base_offset) {
     before->hole = false;
     if (before.get() == &batch) break;
   }
+  // If a gap follows, the log has never had its sequence numbers, and so none of the later batches.
+  const auto next = Find(batch) + 1;
+  if (next != window_.end() && (*next)->is_placeholder && (*next)->hole) {
+    for (auto later = next; later != window_.end(); ++later) (*later)->uncertain = false;
+  }
   PopCompleted();
 }
 
@@ -189,7 +194,10 @@ void PartitionQueue::Failed(ProduceBatch& batch, const absl::Status& status, boo
 
 bool PartitionQueue::RecordsRefused(ProduceBatch& batch, const v1::ProducePartitionResult& answer) {
   CHECK(batch.state == State::kInFlight);
-  if (batch.abandoned || batch.uncertain || !batch.Refuse(answer)) return false;
+  // An earlier attempt may have stored the whole batch. With sequence numbers, the leader then
+  // refuses the rest, so that all records fail with an unknown outcome.
+  if (batch.abandoned || (batch.uncertain && !options_.idempotent)) return false;
+  if (!batch.Refuse(answer)) return false;
   --in_flight_;
   const absl::StatusOr<std::shared_ptr<ProduceBatch>> rest =
       batch.count() > 0 ? batch.Rebuild() : StatusFromError(answer.error());
@@ -221,11 +229,16 @@ bool PartitionQueue::SplitInWindow(ProduceBatch& batch) {
   return true;
 }
 
-void PartitionQueue::Replace(ProduceBatch& batch, std::shared_ptr<ProduceBatch> first,
-                             std::shared_ptr<ProduceBatch> second) {
+PartitionQueue::Window::iterator PartitionQueue::Find(const ProduceBatch& batch) {
   const auto at = std::find_if(window_.begin(), window_.end(),
                                [&](const auto& b) { return b.get() == &batch; });
   CHECK(at != window_.end());
+  return at;
+}
+
+void PartitionQueue::Replace(ProduceBatch& batch, std::shared_ptr<ProduceBatch> first,
+                             std::shared_ptr<ProduceBatch> second) {
+  const auto at = Find(batch);
   batch.state = State::kDone;
   *at = std::move(first);
   if (second != nullptr) window_.insert(at + 1, std::move(second));

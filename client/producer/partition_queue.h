@@ -101,6 +101,7 @@ class PartitionQueue {
 
  private:
   using State = ProduceBatch::State;
+  using Window = std::deque<std::shared_ptr<ProduceBatch>>;
 
   std::shared_ptr<ProduceBatch> NextInWindow(bool& more);
   void Rebase(const ProducerIdentity& current);
@@ -109,6 +110,7 @@ class PartitionQueue {
   void Pause(MonotonicTime now);
   void FailBatch(ProduceBatch& batch, absl::Status status);
   bool SplitInWindow(ProduceBatch& batch);
+  Window::iterator Find(const ProduceBatch& batch);
   // Replaces `batch` by `first`, and by `second` unless that is null.
   void Replace(ProduceBatch& batch, std::shared_ptr<ProduceBatch> first,
                std::shared_ptr<ProduceBatch> second);
@@ -122,7 +124,7 @@ class PartitionQueue {
   const Options options_;
   Random random_;
   // Batches that were sent at least once. The first one is not completed.
-  std::deque<std::shared_ptr<ProduceBatch>> window_;
+  Window window_;
   std::vector<std::shared_ptr<ProduceBatch>> completed_;
   size_t in_flight_ = 0;
 

@@ -98,6 +98,7 @@ absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> ProduceBatch::Divide(
   int32_t sequence = base_sequence_;
   for (const auto& part : parts) {
     part->state = State::kWaiting;
+    part->uncertain = uncertain;
     part->last_error = last_error;
     part->generation = generation;
     if (absl::Status status = part->Number(identity_, sequence); !status.ok()) return status;
@@ -162,7 +163,8 @@ void ProduceBatch::Complete(const TopicPartition& partition, const absl::Status&
   std::vector<Waiting> waiting = std::move(waiting_);
   waiting_.clear();
   for (Waiting& one : waiting) {
-    if (!one.refusal.ok()) {
+    // If the outcome is unknown, an attempt before the refusal may have stored the record.
+    if (!one.refusal.ok() && !delivery.outcome_unknown()) {
       if (one.done) one.done({one.refusal, partition, Offset(-1), one.timestamp_ms, false});
       continue;
     }

@@ -78,8 +78,7 @@ absl::Status CheckOptions(const ProducerOptions& options);
 //
 // If a record cannot be sent, the producer retries until the delivery timeout, at the current
 // leader. If a record fails, its error says whether it may be stored nevertheless; see Delivery. A
-// record that the topic refuses fails alone, except with acks=none: then the broker drops its whole
-// batch.
+// record that the topic refuses fails alone.
 //
 // Send() and WhenRoom() may be called from any thread and from callbacks. Call all other methods on
 // the executor; callbacks run there, too. Destroy the producer on the executor or after the

@@ -34,6 +34,8 @@ class FaultyRun {
   explicit FaultyRun(uint64_t seed)
       : random_(Random(seed).Fork("faults")), cluster_(3, seed), seed_(seed) {
     cluster_.world().CreateTopic("t", kPartitions);
+    // One partition refuses the records without a key.
+    cluster_.world().At("t", 0).limits.requires_keys = true;
     cluster_.world().before_append = [this](const TopicPartition&, const BatchHeader&) {
       return Refusal(
           {v1::NOT_ENOUGH_REPLICAS, v1::INVALID_TIMESTAMP, v1::MESSAGE_TOO_LARGE, v1::OVERLOADED});
@@ -116,6 +118,7 @@ class FaultyRun {
     record.topic = "t";
     record.partition = PartitionIndex(i % kPartitions);
     record.value = std::to_string(i);
+    if (i >= kRecords || i % 7 != 0) record.key = "";
     ASSERT_TRUE(producer_
                     ->Send(record,
                            [this, i](const Delivery& delivery) {

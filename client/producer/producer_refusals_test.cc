@@ -51,6 +51,29 @@ TEST_F(ProducerRefusalsTest, RecordsWithoutAKeyFailAloneAndCostFewRequests) {
   EXPECT_LT(cluster_.world().produce_requests, 30);
 }
 
+TEST_F(ProducerRefusalsTest, RecordsFailAloneEvenIfTheirFirstRefusalsAreLost) {
+  log().limits.requires_keys = true;
+  cluster_.world().drop_answers = 3;
+  options_.batch_bytes = 4000;
+  Make();
+  ExpectOnlySpoiledRecordsFail(v1::INVALID_RECORD, [](ProducerRecord& r) { r.key.reset(); });
+}
+
+TEST_F(ProducerRefusalsTest, ABatchThatWasStoredBeforeItsRefusalIsNotStoredAgain) {
+  cluster_.world().drop_answers = 1;
+  Make();
+  ProducerRecord keyed = Record("keyed");
+  keyed.key = "k";
+  ASSERT_TRUE(SendRecord(keyed).ok());
+  ASSERT_TRUE(Send("keyless").ok());
+  ASSERT_TRUE(cluster_.RunUntil([&] { return log().end() == Offset(2); }));
+  log().limits.requires_keys = true;
+  ASSERT_TRUE(Done(2));
+  EXPECT_EQ(log().end(), Offset(2));
+  EXPECT_TRUE(deliveries_.at("keyed").outcome_unknown());
+  EXPECT_TRUE(deliveries_.at("keyless").outcome_unknown());
+}
+
 TEST_F(ProducerRefusalsTest, WrongTimestampsFailAloneWithoutIdempotence) {
   log().limits.now = WallTime::FromUnixMillis(5000);
   log().limits.timestamp_after_max = log().limits.timestamp_before_max = Duration::Seconds(1);

@@ -2,7 +2,9 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -89,6 +91,8 @@ void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const a
   if (batch.size() > kMaxInspectedBytes || !CheckBatch(batch).ok()) return;
   auto reader = BatchReader::Open(batch, kMaxInspectedBytes);
   if (!reader.ok() || reader->header().count < 2) return;
+  // Such a batch is refused as a whole.
+  if (reader->header().is_control() || reader->header().is_transactional()) return;
   std::map<Reason, std::vector<int32_t>> refused;
   RecordView record;
   for (int32_t index = 0; index < reader->header().count; ++index) {
@@ -102,6 +106,25 @@ void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const a
     *records.mutable_error() = ErrorFromStatus(ErrorOf(reason, limits));
     records.mutable_indexes()->Add(indexes.begin(), indexes.end());
   }
+}
+
+std::optional<Buffer> WithoutRefusedRecords(const Buffer& batch,
+                                            const v1::ProducePartitionResult& result) {
+  if (result.refused_records().empty()) return std::nullopt;
+  auto reader = BatchReader::Open(batch, kMaxInspectedBytes);
+  if (!reader.ok() || reader->header().has_producer()) return std::nullopt;
+  std::set<int32_t> refused;
+  for (const v1::RefusedRecords& records : result.refused_records()) {
+    refused.insert(records.indexes().begin(), records.indexes().end());
+  }
+  BatchBuilder builder(*reader->header().compression());
+  RecordView record;
+  for (int32_t index = 0; reader->Next(record).value_or(false); ++index) {
+    if (!refused.contains(index)) builder.Add(record);
+  }
+  if (builder.count() == 0) return std::nullopt;
+  auto rest = builder.Finish();
+  return rest.ok() ? std::optional(*std::move(rest)) : std::nullopt;
 }
 
 }  // namespace conclave

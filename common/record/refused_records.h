@@ -1,6 +1,8 @@
 #ifndef CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
 #define CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
 
+#include <optional>
+
 #include "absl/status/status.h"
 #include "common/buffer/buffer.h"
 #include "common/record/batch_check.h"
@@ -13,6 +15,11 @@ namespace conclave {
 // concern single records, if the batch has only one record, or if it is malformed or very large.
 void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const absl::Status& error,
                        v1::ProducePartitionResult& result);
+
+// Returns `batch` without the records that AddRefusedRecords() has added to `result`. Returns
+// nullopt if it has added none or all of them, or if the batch has sequence numbers.
+std::optional<Buffer> WithoutRefusedRecords(const Buffer& batch,
+                                            const v1::ProducePartitionResult& result);
 
 }  // namespace conclave
 

@@ -1,5 +1,6 @@
 """Checks that a slip on the command line, or a hostile name, does no harm."""
 
+import glob
 import json
 import os
 import subprocess
@@ -149,6 +150,13 @@ class SlipsTest(unittest.TestCase):
         self.assertEqual([int(key) for _, key, _ in consume(self.cluster, "keyed")],
                          [i for i in range(50_000) if i % 10])
 
+    def test_records_without_a_key_fail_alone_without_acknowledgements(self):
+        self.cluster.must("topic", "create", "silent", "--config", "cleanup.policy=compact")
+        lines = (json.dumps({"key": key, "value": "v"}) for key in ("a", None, "b"))
+        self.produce("silent", lines, "--format", "json", "--acks", 0)
+        wait_until(lambda: consume(self.cluster, "silent") == [(0, "a", "v"), (1, "b", "v")],
+                   "the records with a key are stored")
+
     def test_names_cannot_control_the_terminal(self):
         name = "a\x1b[2J\r\x9b\u202e\nforged"
         self.create("named")
@@ -171,7 +179,8 @@ class SlipsTest(unittest.TestCase):
         member.abandon()
 
         def logged():
-            with open(self.cluster.node("broker-1")["log"], encoding="utf-8", newline="") as file:
+            [path] = glob.glob(os.path.join(self.cluster.dir, "broker-1", "*log"))
+            with open(path, encoding="utf-8", newline="") as file:
                 return [line for line in file if "group a" in line]
         texts += wait_until(logged, "the broker logs the end of the member")
         self.assertIn("\\x0aforged", texts[-1])
