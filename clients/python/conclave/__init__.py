@@ -1,8 +1,11 @@
 """A client for Conclave, a distributed, partitioned and replicated commit log."""
 
-from conclave.admin import (Admin, BrokerDescription, ClusterDescription, GroupDescription,
-                            GroupListing, MemberDescription, PartitionDescription, TopicDescription)
+from conclave import aio
+from conclave.admin import Admin
 from conclave.consumer import Consumer
+from conclave.descriptions import (BrokerDescription, ClusterDescription, GroupDescription,
+                                   GroupListing, MemberDescription, PartitionDescription,
+                                   TopicDescription)
 from conclave.errors import ConclaveError, ErrorCode, UnreadableRecordsError
 from conclave.group_consumer import GroupConsumer
 from conclave.producer import Producer
@@ -12,5 +15,5 @@ __all__ = [
     "Admin", "BrokerDescription", "ClusterDescription", "ConclaveError", "Consumer",
     "ConsumerEvent", "ErrorCode", "GroupConsumer", "GroupDescription", "GroupEvent", "GroupListing",
     "MemberDescription", "PartitionDescription", "Producer", "Record", "RecordMetadata",
-    "TopicDescription", "TopicPartition", "UnreadableRecordsError",
+    "TopicDescription", "TopicPartition", "UnreadableRecordsError", "aio",
 ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import enum
+from typing import Any
 
 from conclave._base import messages
 
@@ -102,6 +103,10 @@ class ConclaveError(Exception):
         self.not_sent = not_sent
         """True if there was no connection, so the request did not leave this process."""
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        # multiprocessing.Pool waits for ever if it cannot unpickle the exception of a worker.
+        return _restore, (type(self), self.args), self.__dict__
+
     @property
     def retriable(self) -> bool:
         """True if the same request may succeed later or at another node."""
@@ -111,6 +116,10 @@ class ConclaveError(Exception):
     def no_effect(self) -> bool:
         """True if the request has certainly changed nothing. Otherwise the outcome is unknown."""
         return self.not_sent or self.code in _NO_EFFECT
+
+
+def _restore(kind: type[ConclaveError], arguments: tuple[Any, ...]) -> ConclaveError:
+    return kind.__new__(kind, *arguments)
 
 
 class UnreadableRecordsError(ConclaveError):

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Callable, Iterable, Literal
+from typing import Any, Callable, Iterable, Literal, Mapping
 
-from conclave._base.channels import Channels
+from conclave._base import arguments
+from conclave._base.call import Call, Step, blocking
 from conclave._base.event_loop import EventLoopThread
-from conclave._base.metadata import parse_bootstrap
-from conclave._group.member import GroupMember, MemberOptions
+from conclave._group.member import LEAVE_TIMEOUT, GroupMember, MemberOptions
 from conclave._group.membership import MembershipOptions
 from conclave._group.offsets import committed_offsets
 from conclave._read.record_source import RecordSource
-from conclave.records import ConsumerEvent, GroupEvent, ResetPolicy, TopicPartition
+from conclave.records import ConsumerEvent, GroupEvent, ResetPolicy, Start, TopicPartition
+
+# The limits of the coordinator (broker/group/group_coordinator.h).
+_SESSION_TIMEOUTS = (1, 1800)
+_MAX_REBALANCE_TIMEOUT = 3600
 
 
 class GroupConsumer(RecordSource):
@@ -20,21 +24,23 @@ class GroupConsumer(RecordSource):
     A partition is read from the group's committed offset. If there is none, the reset policy
     decides.
 
-    Records that one poll() returned count as consumed at the next poll() or commit(). Only offsets
-    of consumed records are committed. If the process crashes, the group reads the other records
-    again, so it skips no record.
+    Records that one poll() returned count as consumed at the next poll() or commit(). In an
+    iteration, a record counts as consumed when the program asks for the next one, or commits. Only
+    offsets of consumed records are committed. If the process crashes, the group reads the other
+    records again, so it skips no record.
 
     If the group's coordinator dies, the member keeps its partitions and continues with the next
     coordinator.
 
     Close the consumer at the end, or use it in a `with` statement, so that the other members get
-    its partitions at once. A consumer must be used by one thread at a time."""
+    its partitions at once. All methods may be called from any thread or signal handler, but only
+    one thread should read records."""
 
     def __init__(self, bootstrap: str | Iterable[str], group: str, topics: Iterable[str], *,
                  reset: ResetPolicy = "latest", auto_commit: bool = True,
                  auto_commit_interval: float = 5.0, client_id: str = "", instance_id: str = "",
                  assignor: Literal["uniform", "range", "sticky"] = "uniform",
-                 session_timeout: float = 10.0, rebalance_timeout: float = 60.0,
+                 session_timeout: float = 10.0, rebalance_timeout: float | None = None,
                  max_poll_interval: float = 300.0, commit_timeout: float = 30.0,
                  on_event: Callable[[GroupEvent], None] | None = None,
                  on_position: Callable[[ConsumerEvent], None] | None = None) -> None:
@@ -50,74 +56,99 @@ class GroupConsumer(RecordSource):
         assignor: the assignment strategy that this member requests.
         session_timeout: the coordinator removes a member that sends no heartbeat for this time.
         rebalance_timeout: the coordinator removes a member that does not give up a partition within
-          this time.
-        max_poll_interval: the member leaves the group if poll() is not called for this time.
-        commit_timeout: how long the member retries a commit.
-        on_event, on_position: receive changes of partitions and positions. They are called in the
-          consumer's own thread, and must not call the consumer."""
-        addresses = parse_bootstrap(bootstrap)
-        self._commit_timeout = commit_timeout
-        self._channels = Channels()
-        loop = EventLoopThread("conclave-group-consumer")
+          this time. The member waits half of it for its records to be consumed. The default is
+          twice `max_poll_interval`, but from 60 to 3600.
+        max_poll_interval: how long the program may work on the records of one poll(), or on one
+          record of an iteration. After this time the member leaves the group.
+        commit_timeout: the time limit of commit(), committed() and seek().
+        on_event, on_position: receive changes of partitions and positions. They run in a separate
+          thread, before the program gets further records, so they can call seek() or pause()."""
+        addresses, names = arguments.bootstrap(bootstrap), arguments.topics(topics)
+        max_poll_interval = arguments.seconds("max_poll_interval", max_poll_interval)
+        if rebalance_timeout is None:
+            rebalance_timeout = min(max(2 * max_poll_interval, 60), _MAX_REBALANCE_TIMEOUT)
+        self._timeout = arguments.seconds("commit_timeout", commit_timeout)
+        membership = MembershipOptions(
+            arguments.text("client_id", client_id), arguments.text("instance_id", instance_id),
+            arguments.choice("assignor", assignor, ("uniform", "range", "sticky")),
+            arguments.seconds("session_timeout", session_timeout, *_SESSION_TIMEOUTS),
+            arguments.seconds("rebalance_timeout", rebalance_timeout,
+                              maximum=_MAX_REBALANCE_TIMEOUT))
         options = MemberOptions(
-            group, MembershipOptions(client_id, instance_id, assignor, session_timeout,
-                                     rebalance_timeout),
-            reset, max_poll_interval, auto_commit, auto_commit_interval, commit_timeout, on_event,
-            on_position)
+            arguments.group(group), membership, arguments.reset(reset), max_poll_interval,
+            arguments.boolean("auto_commit", auto_commit),
+            arguments.seconds("auto_commit_interval", auto_commit_interval), self._timeout,
+            arguments.callback("on_event", on_event),
+            arguments.callback("on_position", on_position))
 
-        async def create() -> GroupMember:
-            return GroupMember(options, addresses, self._channels, loop)
+        def create(loop: EventLoopThread[Any]) -> GroupMember:
+            member = GroupMember(options, addresses, loop)
+            member.subscribe(names)
+            return member
 
-        self._member = loop.call(create())
-        super().__init__(loop, self._member)
-        self.subscribe(topics)
+        super().__init__(EventLoopThread("consumer", create), self._timeout + LEAVE_TIMEOUT + 1)
+        self._loop.start()
 
-    def subscribe(self, topics: Iterable[str]) -> None:
+    @blocking
+    def subscribe(self, topics: Iterable[str]) -> Step[None]:
         """Changes the topics that this member reads. If the coordinator has refused the member, for
         example because the group is full, the member tries to join again."""
-        if isinstance(topics, str):
-            raise TypeError("topics must be a list of names, not one text")
-        self._call(self._member.subscribe, list(topics))
+        names = arguments.topics(topics)
+        return Call(self._loop, lambda member: member.subscribe(names))
 
-    def commit(self) -> None:
-        """Commits the offsets of all records that the program has received."""
-        self._call(self._member.commit)
+    @blocking
+    def commit(self, offsets: Mapping[TopicPartition, int] | None = None) -> Step[None]:
+        """Commits the offsets of all records that the program has received. In a callback, it
+        commits only those of consumed records, because the program may still work on the others.
 
-    def assignment(self) -> list[TopicPartition]:
-        """Returns the partitions that this member reads now."""
-        owned: list[TopicPartition] = self._call(self._member.owned)
-        return owned
+        Raises ConclaveError unless all of them are committed. If the member has given up a
+        partition with uncommitted records, it commits the other partitions and raises the error
+        once; the group reads these records again.
 
-    def position(self, partition: TopicPartition) -> int | None:
+        offsets: commits exactly these offsets instead. Each is the offset of the next record to
+          read. The member must own their partitions. Its positions do not change, and an automatic
+          commit may replace the offsets, so use auto_commit=False."""
+        checked = None if offsets is None else arguments.offsets(offsets)
+        all_received = not self._loop.callbacks.is_current()
+        return Call(self._loop, lambda member: member.commit(checked, all_received), self._timeout)
+
+    @blocking
+    def seek(self, partition: TopicPartition, start: Start) -> Step[None]:
+        """Continues a partition that this member reads at "earliest", "latest", an offset, or a
+        datetime. The next commit contains this position. Raises OFFSET_OUT_OF_RANGE for an offset
+        beyond the end of the log."""
+        name, start = arguments.partition(partition), arguments.start(start)
+        return Call(self._loop, lambda member: member.seek(name, start), self._timeout)
+
+    @blocking
+    def position(self, partition: TopicPartition) -> Step[int | None]:
         """Returns the offset of the next record; None if the member does not read the partition."""
-        position: int | None = self._call(self._member.reader.position, partition)
-        return position
+        name = arguments.partition(partition)
+        return Call(self._loop, lambda member: member.reader.current_position(name))
 
-    def committed(self) -> dict[TopicPartition, int]:
+    @blocking
+    def committed(self) -> Step[dict[TopicPartition, int]]:
         """Returns all committed offsets of the group."""
-        committed: dict[TopicPartition, int] = self._call(
-            committed_offsets, self._member.caller, self._commit_timeout)
-        return committed
+        return Call(self._loop, lambda member: committed_offsets(member.caller, self._timeout),
+                    self._timeout)
 
     @property
     def member_id(self) -> str:
-        """The id of this member. It changes only if the member has lost its membership."""
-        return self._member.membership.member_id
+        """The id of this member; empty until it begins to join. It changes only if the member has
+        lost its membership."""
+        member: GroupMember | None = getattr(self._loop, "core", None)
+        return member.membership.member_id if member else ""
 
     @property
     def member_epoch(self) -> int:
         """The member's epoch; 0 until the coordinator has accepted the member."""
-        return self._member.membership.member_epoch
+        member: GroupMember | None = getattr(self._loop, "core", None)
+        return member.membership.member_epoch if member else 0
 
-    def close(self) -> None:
-        """Commits the offsets of consumed records if that is automatic, and leaves the group.
-        Records of the last poll() count as consumed only after commit(). Raises ConclaveError if
-        the commit failed; the consumer is closed nevertheless."""
-        if self._closed:
-            return
-        self._closed = True
-        try:
-            self._call(self._member.close)
-        finally:
-            self._loop.stop()
-            self._channels.close()
+    @blocking
+    def close(self) -> Step[None]:
+        """Commits the offsets of consumed records if that is automatic, leaves the group, and ends
+        a running iteration. The last records that the program has received count as consumed only
+        after commit(). Raises ConclaveError if the commit failed; the consumer is closed
+        nevertheless."""
+        return self._closing()

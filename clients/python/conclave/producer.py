@@ -2,25 +2,65 @@
 
 from __future__ import annotations
 
+import datetime
+import functools
 import time
 from concurrent.futures import Future
-from types import TracebackType
 from typing import Iterable, Literal
 
-from conclave._base import messages
-from conclave._base.channels import Channels
+from conclave._base import arguments, messages
+from conclave._base.call import Call, Closing, Ending, Step, blocking
+from conclave._base.client import Client
 from conclave._base.event_loop import EventLoopThread
-from conclave._base.metadata import parse_bootstrap
-from conclave._produce.accumulator import AccumulatorOptions, Lane, RecordAccumulator
-from conclave._produce.batch import PendingRecord
-from conclave._produce.sender import Sender, SenderOptions
+from conclave._base.process import EXIT_TIMEOUT, process
+from conclave._produce import compression as codecs
+from conclave._produce.accumulator import AccumulatorOptions
+from conclave._produce.core import ProducerCore
+from conclave._produce.encoding import NO_HEADERS, encode_content, encode_headers
+from conclave._produce.inbox import Inbox
+from conclave._produce.pending_record import PendingRecord
+from conclave._produce.sender import SenderOptions
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import Headers, RecordMetadata
 
 _ACKS = {"all": "ACKS_ALL", 1: "ACKS_LEADER", 0: "ACKS_NONE"}
+# The greatest value of max.message.bytes, and the most that a broker decompresses.
+_MAX_BATCH_BYTES = 32 << 20
+# A record fails at its delivery timeout, and its result is set a moment later.
+_RESULT_DELAY = 1.0
 
 
-class Producer:
+class _Flush:
+    """Waits for the results of all records. If the producer is closed meanwhile, they have their
+    results when its thread has ended."""
+
+    def __init__(self, loop: EventLoopThread[ProducerCore], timeout: float) -> None:
+        with_callbacks = not loop.callbacks.is_current()
+        self._loop = loop
+        self._call: Step[None] = Call(loop, lambda core: core.flush(timeout, with_callbacks),
+                                      timeout, no_effect=True)
+        self._ending = Ending(loop, timeout)
+
+    def wait(self) -> None:
+        try:
+            return self._call.wait()
+        except ConclaveError as error:
+            self._raise_unless_closed(error)
+        self._ending.wait()
+
+    async def wait_async(self) -> None:
+        try:
+            return await self._call.wait_async()
+        except ConclaveError as error:
+            self._raise_unless_closed(error)
+        await self._ending.wait_async()
+
+    def _raise_unless_closed(self, error: ConclaveError) -> None:
+        if error.code is not ErrorCode.INVALID_REQUEST or not self._loop.is_closed():
+            raise error
+
+
+class Producer(Client):
     """Sends records to topics.
 
     Records of a partition are stored in the order of the send() calls, also after failures. A
@@ -28,89 +68,121 @@ class Producer:
     go to one partition for about a batch of bytes, and then to another one.
 
     If a record cannot be sent, the producer tries again until the delivery timeout, at the current
-    leader. All methods may be called from any thread. Close the producer at the end, or use it in a
-    `with` statement; otherwise the last records may be lost."""
+    leader. A record that the broker refuses fails alone. Every failure is also logged.
+
+    All methods may be called from any thread, callback or signal handler. Close the producer at the
+    end, or use it in a `with` statement. Otherwise the exit of the program waits up to 10 seconds
+    for the last records."""
 
     def __init__(self, bootstrap: str | Iterable[str], *, acks: Literal["all", 1, 0] = "all",
-                 idempotent: bool = True, linger: float = 0.0, batch_bytes: int = 512 << 10,
-                 buffer_bytes: int = 32 << 20, delivery_timeout: float = 120.0,
-                 request_timeout: float = 30.0) -> None:
-        """Creates a producer. All times are in seconds.
+                 idempotent: bool = True,
+                 compression: Literal["none", "gzip", "snappy", "lz4", "zstd"] = "none",
+                 linger: float = 0.0, batch_bytes: int = 512 << 10, buffer_bytes: int = 32 << 20,
+                 delivery_timeout: float = 120.0, request_timeout: float = 30.0) -> None:
+        """Creates a producer, which connects at its first use. All times are in seconds.
 
         bootstrap: addresses of one or more brokers, as host:port. The producer finds the others.
         acks: when a record counts as stored. "all": all in-sync replicas have it. 1: the leader has
           it. 0: it was sent.
         idempotent: retries never store a record twice. Has no effect with acks=0.
+        compression: the codec of the batches. snappy, lz4 and zstd need a package each.
         linger: how long a batch waits for more records.
-        batch_bytes: the maximum size of a batch. A larger record gets its own batch.
+        batch_bytes: the maximum size of a batch before compression. A larger record gets its own
+          batch.
         buffer_bytes: the maximum size of all records that have no result yet.
         delivery_timeout: the time limit from send() to the result of a record.
         request_timeout: how long a broker may take to replicate a batch."""
-        if acks not in _ACKS:
-            raise ValueError('acks must be "all", 1 or 0')
-        addresses = parse_bootstrap(bootstrap)
-        self._loop = EventLoopThread("conclave-producer")
-        self._accumulator = RecordAccumulator(
-            AccumulatorOptions(batch_bytes, buffer_bytes, linger, delivery_timeout), self._notify)
-        self._channels = Channels()
-        options = SenderOptions(messages.values("Acks")[_ACKS[acks]], idempotent and acks != 0,
-                                delivery_timeout, request_timeout)
-
-        async def create() -> Sender:
-            return Sender(options, addresses, self._accumulator, self._channels, self._loop)
-
-        self._sender = self._loop.call(create())
-
-    def _notify(self, news: Lane | str) -> None:
-        self._loop.post(self._sender.notify, news)
+        addresses = arguments.bootstrap(bootstrap)
+        delivery_timeout = arguments.seconds("delivery_timeout", delivery_timeout)
+        linger = arguments.seconds("linger", linger, 0)
+        if linger >= delivery_timeout:
+            raise ValueError(f"linger ({linger:g} s) must be shorter than delivery_timeout "
+                             f"({delivery_timeout:g} s); both are in seconds")
+        batching = AccumulatorOptions(
+            arguments.integer("batch_bytes", batch_bytes, 1, _MAX_BATCH_BYTES), linger,
+            delivery_timeout)
+        sending = SenderOptions(
+            messages.values("Acks")[_ACKS[arguments.choice("acks", acks, _ACKS)]],
+            arguments.boolean("idempotent", idempotent) and acks != 0, delivery_timeout,
+            arguments.seconds("request_timeout", request_timeout),
+            codecs.load_codec(arguments.choice("compression", compression, codecs.NAMES)))
+        buffer_bytes = arguments.integer("buffer_bytes", buffer_bytes, 1, arguments.MAX_INT64)
+        self._max_record_bytes = min(buffer_bytes, _MAX_BATCH_BYTES)
+        self._valid_topics: set[str] = set()
+        self._inbox = Inbox(buffer_bytes, delivery_timeout)
+        self._inbox.loop = EventLoopThread(
+            "producer", functools.partial(ProducerCore, self._inbox, batching, sending, addresses))
+        super().__init__(self._inbox.loop, delivery_timeout + _RESULT_DELAY)
 
     def send(self, topic: str, value: bytes | None, *, key: bytes | None = None,
              headers: Headers = (), partition: int | None = None,
-             timestamp: int | None = None) -> Future[RecordMetadata]:
-        """Sends a record, and returns a future for its result. The future raises ConclaveError if
-        the record failed; `no_effect` of the error is true if the record is certainly not stored.
+             timestamp: int | datetime.datetime | None = None) -> Future[RecordMetadata]:
+        """Sends a copy of a record, and returns a future for its result. The future raises
+        ConclaveError if the record failed; `no_effect` of the error is true if the record is
+        certainly not stored. Callbacks of futures run one after the other in a separate thread.
 
-        Waits while the producer's buffer is full. Callbacks of futures run in the producer's own
-        thread, where send() raises OVERLOADED instead.
+        Waits while the producer's buffer is full, and raises OVERLOADED after the delivery timeout.
+        If KeyboardInterrupt ends the call, the record may be sent.
 
-        timestamp: milliseconds since 1970, or -1 for none. The default is the present time."""
-        if not topic:
-            raise ConclaveError(ErrorCode.INVALID_TOPIC, "the record has no topic")
-        if partition is not None and partition < 0:
-            raise ConclaveError(ErrorCode.INVALID_PARTITIONS, "partitions are numbered from 0")
-        if timestamp is not None and timestamp < -1:
-            raise ConclaveError(ErrorCode.INVALID_TIMESTAMP, "a timestamp must be at least -1")
-        for data in (key, value):
-            if data is not None and not isinstance(data, (bytes, bytearray, memoryview)):
-                raise TypeError(f"keys and values are bytes, not {type(data).__name__}")
-        record = PendingRecord(
-            partition, None if key is None else bytes(key), None if value is None else bytes(value),
-            tuple(headers), int(time.time() * 1000) if timestamp is None else timestamp,
-            time.monotonic())
-        self._accumulator.append(topic, record, may_wait=not self._loop.is_current())
-        return record.future
+        timestamp: a datetime, milliseconds since 1970, or -1 for none. The default is the present
+          time."""
+        record = self._record(topic, value, key, headers, partition, timestamp)
+        if not self._inbox.add(record):
+            deadline = record.sent_at + self._inbox.delivery_timeout
+            while not self._add_late(record):
+                self._room_for(record, deadline).wait()
+        if process.exiting:
+            record.wait(EXIT_TIMEOUT)  # Nothing else will wait for this producer.
+        return record
 
-    def flush(self) -> None:
-        """Sends all records without further waiting, and returns when each has its result. A failed
-        record raises its error only from its future."""
-        if self._loop.is_current():
-            raise RuntimeError("a callback of the producer must not call flush()")
-        self._accumulator.flush()
+    @blocking
+    def flush(self, timeout: float | None = None) -> Step[None]:
+        """Sends all records without further waiting, and returns when each has its result and its
+        callbacks have run. A failed record raises its error only from its future.
 
-    def close(self, timeout: float | None = None) -> None:
+        Raises REQUEST_TIMED_OUT after `timeout` seconds; the producer continues to send the
+        records. Without a timeout, the delivery timeout limits the time."""
+        return _Flush(self._loop, self._limit(timeout))
+
+    @blocking
+    def close(self, timeout: float | None = None) -> Step[None]:
         """Accepts no more records, and returns when each has its result. Records without a result
         after `timeout` seconds fail. Without a timeout, the delivery timeout limits the time."""
-        self._accumulator.close()
-        try:
-            self._accumulator.flush(timeout)
-        finally:
-            self._loop.stop()
-            self._channels.close()
-            self._sender.abort()
+        return Closing(self._loop, self._limit(timeout))
 
-    def __enter__(self) -> Producer:
-        return self
+    def _limit(self, timeout: float | None) -> float:
+        return self._close_timeout if timeout is None else arguments.seconds("timeout", timeout, 0)
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
-                 trace: TracebackType | None) -> None:
-        self.close()
+    def _record(self, topic: str, value: bytes | None, key: bytes | None, headers: Headers,
+                partition: int | None, timestamp: int | datetime.datetime | None) -> PendingRecord:
+        """Checks and encodes a record. The usual arguments need no function call."""
+        if type(topic) is not str or topic not in self._valid_topics:
+            topic = arguments.topic(topic)
+            self._valid_topics.add(topic)
+        if type(value) is not bytes:
+            value = arguments.data("value", value)
+        if key is not None and type(key) is not bytes:
+            key = arguments.data("key", key)
+        if partition is not None:
+            partition = arguments.integer("partition", partition, 0)
+        encoded = (NO_HEADERS if headers is None or type(headers) is tuple and not headers
+                   else encode_headers(headers))
+        record = PendingRecord(
+            self._inbox, topic, partition, key, encode_content(key, value, encoded),
+            time.time_ns() // 1_000_000 if timestamp is None else arguments.timestamp(timestamp),
+            time.monotonic())
+        if record.size > self._max_record_bytes:
+            raise ConclaveError(
+                ErrorCode.MESSAGE_TOO_LARGE,
+                f"the record needs {record.size} bytes, but buffer_bytes is "
+                f"{self._inbox.buffer_bytes}, and no topic accepts more than {_MAX_BATCH_BYTES}")
+        return record
+
+    def _room_for(self, record: PendingRecord, deadline: float) -> Step[None]:
+        return Call(self._loop, lambda core: core.wait_for_room(record.size, deadline),
+                     self._inbox.delivery_timeout, no_effect=True)
+
+    def _add_late(self, record: PendingRecord) -> bool:
+        """Adds a record that has waited for room. Its delivery timeout begins now."""
+        record.sent_at = time.monotonic()
+        return self._inbox.add(record)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import datetime
 from dataclasses import dataclass
-from typing import Literal, NamedTuple, Sequence, Union
+from typing import Literal, Mapping, NamedTuple, Sequence, Union
 
 from conclave.errors import ConclaveError
 
-Headers = Sequence[tuple[str, Union[bytes, None]]]
+Headers = Union[Sequence[tuple[str, Union[bytes, None]]], Mapping[str, Union[bytes, None]], None]
 """The headers of a record: names and values. A name may occur more than once."""
 
 

@@ -7,17 +7,15 @@ import signal
 import socket
 import subprocess
 import threading
-import unittest
 
 import installed_package
 import test_main
-from conclave_cluster import Cluster
+from cluster_case import TIMEOUT_S, ClusterCase
 from waiting import wait_until
 
 from conclave import (Admin, ConclaveError, Consumer, ErrorCode, GroupConsumer, Producer,
                       TopicPartition)
 
-TIMEOUT_S = 60
 # Longer than any test. A member that joined its group anew would stop the group for this time.
 SESSION_TIMEOUT_S = 300
 
@@ -59,21 +57,7 @@ class Member:
         self.consumer.close()
 
 
-class ClusterTest(unittest.TestCase):
-
-    @classmethod
-    def setUpClass(cls):
-        cls.cluster = Cluster()
-        cls.addClassCleanup(cls.cluster.close)
-        cls.cluster.wait_until_active()
-        cls.bootstrap = cls.cluster.bootstrap
-        cls.admin = Admin(cls.bootstrap)
-        cls.addClassCleanup(cls.admin.close)
-
-    def create(self, partitions):
-        topic = self._testMethodName
-        self.admin.create_topic(topic, partitions=partitions, replication_factor=3)
-        return topic
+class ClusterTest(ClusterCase):
 
     def test_records_are_read_in_order(self):
         topic = self.create(4)
@@ -242,6 +226,8 @@ class ClusterTest(unittest.TestCase):
             self.assertEqual(raised.exception.code, ErrorCode.INVALID_PARTITIONS)
         self.assertEqual(self.admin.list_offsets(partitions), dict(zip(partitions, (0, 1))))
         self.admin.set_offsets("administered", {partitions[1]: 1})
+        with self.assertCode(ErrorCode.OFFSET_OUT_OF_RANGE):
+            self.admin.set_offsets("administered", {partitions[0]: 0, partitions[1]: 2})
         self.assertEqual(self.admin.describe_group("administered").offsets, {partitions[1]: 1})
         self.assertIn("administered", [found.group for found in self.admin.list_groups()])
         with Consumer(self.bootstrap, partitions) as consumer:
@@ -259,7 +245,7 @@ class ClusterTest(unittest.TestCase):
         with open(os.path.join(installed_package.ROOT, "clients/python/README.md"),
                   encoding="utf-8") as file:
             examples = re.findall(r"```python\n(.*?)```", file.read(), re.DOTALL)
-        self.assertEqual(len(examples), 3)
+        self.assertEqual(len(examples), 4)
         self.admin.create_topic("greetings")
         for example in examples:
             with self.subTest(example=example):

@@ -1,30 +1,37 @@
 """Tests the parts of the Python client that need no cluster."""
 
-import threading
+import pickle
 import time
 import unittest
 
 import installed_package  # noqa: F401  (makes the following modules importable)
 import kafka_format
 import test_main
-from waiting import wait_until
 
-from conclave import ConclaveError, ErrorCode
+from conclave import ConclaveError, ErrorCode, UnreadableRecordsError
 from conclave._base import messages
 from conclave._base.backoff import Backoff
+from conclave._base.broker_choice import BrokerChoice
 from conclave._base.channels import error_from_message
-from conclave._base.metadata import Topic, _updated, parse_bootstrap
+from conclave._base.metadata import Topic, _updated
 from conclave._produce.accumulator import AccumulatorOptions, Lane, RecordAccumulator
-from conclave._produce.batch import Batch, PendingRecord, ProducerIdentity
-from conclave._produce.crc32c import crc32c
+from conclave._produce.batch import Batch, ProducerIdentity, size_alone
+from conclave._produce.encoding import encode_content, encode_headers
 from conclave._produce.numbering import PartitionNumbering
 from conclave._produce.partitioner import StickyPartitioner, murmur2, partition_for_key
+from conclave._produce.pending_record import PendingRecord
+from conclave._produce.refusal import sort_out
+from conclave._read.offer import Offer
 from conclave._read.partition import ReadPartition
 from conclave.records import TopicPartition
 
 
 def pending(value=b"v", key=None, partition=None, timestamp=0, headers=()):
-    return PendingRecord(partition, key, value, headers, timestamp, time.monotonic())
+    record = PendingRecord(None, "t", partition, key,
+                           encode_content(key, value, encode_headers(headers)), timestamp,
+                           time.monotonic())
+    record.value = value
+    return record
 
 
 class PartitionerTest(unittest.TestCase):
@@ -57,12 +64,6 @@ class PartitionerTest(unittest.TestCase):
 
 class BatchTest(unittest.TestCase):
 
-    def test_checksums_of_short_and_long_data(self):
-        self.assertEqual(crc32c(b"123456789"), 0xE3069283)
-        for size in (0, 1, 1694, 1695, 5000, 20001, 100000):
-            data = bytes(i * i % 251 for i in range(size))
-            self.assertEqual(crc32c(data), kafka_format.crc32c(data), size)
-
     def test_the_encoding_is_kafkas(self):
         batch = Batch(0, 0)
         batch.add(pending(b"one", b"key", timestamp=1000, headers=(("h", b"x"), ("n", None))))
@@ -75,15 +76,21 @@ class BatchTest(unittest.TestCase):
             kafka_format.Record(900, b"", None),
             kafka_format.Record(10**12, None, b"x" * 5000)], producer=(77, 3, 12)))
 
-    def test_halves_keep_the_order(self):
+    def test_the_size_of_a_single_record_is_exact(self):
+        for size in (0, 57, 58, 59, 9000):
+            batch = Batch(0, 0)
+            batch.add(pending(b"x" * size, timestamp=10**12))
+            self.assertEqual(size_alone(batch.records[0]), len(batch.encode()))
+
+    def test_after_an_unknown_refusal_parts_keep_the_order(self):
         batch = Batch(1, 2)
-        for number in range(5):
+        for number in range(4):
             batch.add(pending(b"%d" % number))
-        first, second = batch.split()
-        self.assertEqual([r.value for r in first.records + second.records],
-                         [b"0", b"1", b"2", b"3", b"4"])
-        self.assertEqual(first.size + second.size, batch.size)
-        self.assertEqual((first.deadline, len(first.records)), (2, 2))
+        remainder = sort_out(batch, ConclaveError(ErrorCode.INVALID_RECORD, "a new rule"), False)
+        self.assertEqual([[r.value for r in part.records] for part in remainder.batches],
+                         [[b"0", b"1"], [b"2", b"3"]])
+        self.assertEqual({part.deadline for part in remainder.batches}, {2})
+        self.assertEqual(remainder.refused, [])
 
 
 class NumberingTest(unittest.TestCase):
@@ -144,10 +151,9 @@ class NumberingTest(unittest.TestCase):
 
 class AccumulatorTest(unittest.TestCase):
 
-    def accumulator(self, linger=0.0, buffer_bytes=1 << 20):
+    def accumulator(self, linger=0.0):
         self.news = []
-        return RecordAccumulator(AccumulatorOptions(1000, buffer_bytes, linger, 60.0),
-                                 self.news.append)
+        return RecordAccumulator(AccumulatorOptions(1000, linger, 60.0), self.news.append)
 
     def lanes(self):
         return [news for news in self.news if isinstance(news, Lane)]
@@ -155,7 +161,7 @@ class AccumulatorTest(unittest.TestCase):
     def test_records_wait_for_the_partitions_in_order(self):
         records = self.accumulator()
         for number in range(3):
-            records.append("t", pending(b"%d" % number, b"k"), True)
+            records.append(pending(b"%d" % number, b"k"))
         self.assertEqual(self.news, ["t"])
         self.assertEqual(records.set_partitions("t", 4, [0, 1, 2, 3], float("inf")), [])
         lane, = self.lanes()
@@ -167,52 +173,30 @@ class AccumulatorTest(unittest.TestCase):
     def test_records_for_missing_partitions_are_returned(self):
         records = self.accumulator()
         wrong = pending(partition=7)
-        records.append("t", wrong, True)
+        records.append(wrong)
         self.assertEqual(records.set_partitions("t", 2, [0, 1], wrong.sent_at), [])
         self.assertEqual(records.set_partitions("t", 2, [0, 1], float("inf")), [wrong])
 
     def test_batches_are_limited_and_linger(self):
         records = self.accumulator(linger=30.0)
         records.set_partitions("t", 1, [0], 0)
-        records.append("t", pending(b"x" * 500), True)
+        records.append(pending(b"x" * 500))
         lane, = self.lanes()
         self.assertGreater(records.take(lane, time.monotonic()), 25)
-        records.append("t", pending(b"x" * 500), True)  # Does not fit into the first batch.
+        records.append(pending(b"x" * 500))  # Does not fit into the first batch.
         self.assertEqual(len(records.take(lane, time.monotonic()).records), 1)
         self.assertGreater(records.take(lane, time.monotonic()), 25)
         self.assertIsInstance(records.take(lane, time.monotonic() + 31), Batch)
 
-    def test_a_full_buffer_is_an_error_or_a_pause(self):
-        records = self.accumulator(buffer_bytes=300)
-        first = pending(b"x" * 150)
-        records.append("t", first, True)
-        with self.assertRaises(ConclaveError) as raised:
-            records.append("t", pending(b"x" * 150), False)
-        self.assertEqual(raised.exception.code, ErrorCode.OVERLOADED)
-        with self.assertRaises(ConclaveError) as raised:
-            records.append("t", pending(b"x" * 300), True)
-        self.assertEqual(raised.exception.code, ErrorCode.MESSAGE_TOO_LARGE)
-        waiting = threading.Thread(target=records.append,
-                                   args=("t", pending(b"x" * 150), True))
-        waiting.start()
-        records.release([first])
-        waiting.join()
-
-    def test_flush_waits_only_for_earlier_records(self):
+    def test_batches_do_not_linger_during_a_flush(self):
         records = self.accumulator(linger=30.0)
         records.set_partitions("t", 1, [0], 0)
-        first = pending()
-        records.append("t", first, True)
-        self.assertFalse(records.flush(0.001))
-        self.news.clear()
-        flushing = threading.Thread(target=records.flush)
-        flushing.start()
-        wait_until(lambda: self.news, "the flush has begun")
-        # The batch does not linger now.
+        records.append(pending())
+        records.begin_hurry()
         self.assertIsInstance(records.take(self.lanes()[0], time.monotonic()), Batch)
-        records.append("t", pending(), True)
-        records.completed([first])
-        flushing.join()
+        records.end_hurry()
+        records.append(pending())
+        self.assertGreater(records.take(self.lanes()[0], time.monotonic()), 25)
 
 
 class MetadataTest(unittest.TestCase):
@@ -230,10 +214,17 @@ class MetadataTest(unittest.TestCase):
         known = _updated(known, self.answer(b"b", 1))
         self.assertEqual([p.leader for p in known.partitions], [1])
 
-    def test_addresses(self):
-        self.assertEqual(parse_bootstrap("a:1, b:2"), ["a:1", "b:2"])
-        self.assertEqual(parse_bootstrap(["a:1"]), ["a:1"])
-        self.assertRaises(ValueError, parse_bootstrap, " ")
+    def test_brokers_take_turns_and_silent_ones_come_last(self):
+        choice = BrokerChoice(["a:1"])
+        choice.failed("a:1")
+        self.assertEqual(choice.current, "a:1")
+        choice.update({1: "a:1", 2: "b:1", 3: "c:1"})
+        choice.update({1: "a:1"})  # The answer of a broker that is cut off.
+        asked = []
+        for _ in range(4):
+            choice.leave(choice.current)
+            asked.append(choice.current)
+        self.assertEqual((set(asked), asked[:2]), ({"b:1", "c:1"}, asked[2:]))
 
 
 class ReadPartitionTest(unittest.TestCase):
@@ -247,22 +238,22 @@ class ReadPartitionTest(unittest.TestCase):
 
     def test_records_below_the_position_are_dropped(self):
         partition = self.partition()
-        self.assertEqual([r.offset for r in partition.take(2)], [10, 11])
+        self.assertEqual([r.offset for r in partition.peek(9)], [10, 11, 12, 13, 14])
+        partition.advance(2)
         self.assertEqual(partition.position, 12)
-        self.assertEqual([r.offset for r in partition.take(9)], [12, 13, 14])
+        partition.advance(3)
         self.assertEqual((partition.position, partition.bytes), (20, 0))
 
-    def test_records_can_be_given_back(self):
-        partition = self.partition()
-        taken = partition.take(4)
-        partition.put_back(taken[1:])
-        self.assertEqual(partition.position, 11)
-        taken = partition.take(9)
-        self.assertEqual([r.offset for r in taken], [11, 12, 13, 14])
-        # Records from before a change of the position are not given back.
-        partition.set_position(2, 1)
-        partition.put_back(taken)
-        self.assertEqual((partition.position, len(partition.records)), (2, 0))
+    def test_only_received_records_of_an_offer_count_as_read(self):
+        first, second, offer = self.partition(), self.partition(), Offer()
+        offer.add(first, 8)
+        offer.add(second, 8)
+        self.assertEqual((list(offer.settle()), first.position), ([], 10))
+        offer.received = 6
+        self.assertEqual([(a.offset, b.offset) for a, b in offer.settle()], [(10, 14), (10, 10)])
+        offer.withdraw()
+        self.assertEqual((offer.take_all(), list(offer.settle())), ([], []))
+        self.assertEqual((first.position, second.position), (20, 11))
 
 
 class ErrorTest(unittest.TestCase):
@@ -286,6 +277,12 @@ class ErrorTest(unittest.TestCase):
         self.assertEqual(str(error), "NOT_LEADER_OR_FOLLOWER: moved")
         self.assertEqual(error_from_message(messages.Error(code=9999)).code,
                          ErrorCode.UNKNOWN_SERVER_ERROR)
+
+    def test_errors_can_be_sent_to_another_process(self):
+        error = UnreadableRecordsError(ConclaveError(ErrorCode.INVALID_RECORD, "m"), "t", 1, 5, 9)
+        copy = pickle.loads(pickle.dumps(error))
+        self.assertIsInstance(copy, UnreadableRecordsError)
+        self.assertEqual((str(copy), vars(copy)), (str(error), vars(error)))
 
     def test_pauses_grow_up_to_the_limit(self):
         backoff = Backoff(1.0, 4.0)

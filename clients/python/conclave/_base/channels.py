@@ -10,6 +10,7 @@ from typing import Any
 import grpc
 
 from conclave._base import messages
+from conclave._base.latch import post_to
 from conclave._base.messages import Method
 from conclave.errors import ConclaveError, ErrorCode
 
@@ -31,6 +32,12 @@ _OPTIONS = (
     # Connects to the nodes directly, even if http_proxy is set.
     ("grpc.enable_http_proxy", 0),
 )
+
+NO_RESPONSE = (ErrorCode.NETWORK_EXCEPTION, ErrorCode.REQUEST_TIMED_OUT)
+"""The errors of requests that a node may not have answered."""
+
+# The longest request that may block the client's thread while the interpreter exits.
+_BLOCKING_TIMEOUT = 2.0
 
 _DETAILS = "grpc-status-details-bin"
 
@@ -78,12 +85,20 @@ def error_from_call(call: Any, endpoint: str) -> ConclaveError:
     return ConclaveError(code, f"{endpoint}: {text}", not_sent=not_sent)
 
 
+def _call_blocking(method: Any, endpoint: str, request: Any, timeout: float) -> Any:
+    try:
+        return method(request, timeout=min(timeout, _BLOCKING_TIMEOUT))
+    except grpc.RpcError as error:
+        raise error_from_call(error, endpoint) from None
+
+
 class Channels:
     """The connections of one client, by address. Belongs to the thread of the client's loop."""
 
     def __init__(self) -> None:
         self._channels: dict[str, grpc.Channel] = {}
         self._callables: dict[tuple[str, str], Any] = {}
+        self._without_threads = False
 
     def _channel(self, endpoint: str) -> grpc.Channel:
         if endpoint not in self._channels:
@@ -96,17 +111,20 @@ class Channels:
         if key not in self._callables:
             self._callables[key] = self._channel(endpoint).unary_unary(
                 method.path, method.request.SerializeToString, method.response.FromString)
-        call = self._callables[key].future(request, timeout=max(timeout, 0.001))
+        timeout = max(timeout, 0.001)
+        if self._without_threads:
+            return _call_blocking(self._callables[key], endpoint, request, timeout)
+        try:
+            call = self._callables[key].future(request, timeout=timeout)
+        except RuntimeError as error:
+            # gRPC needs a new thread, and Python 3.12 starts none while the interpreter exits.
+            if "interpreter shutdown" not in str(error):
+                raise
+            self._without_threads = True
+            raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, f"{endpoint}: {error}") from error
         loop = asyncio.get_running_loop()
         done = asyncio.Event()
-
-        def wake(_: Any) -> None:
-            try:
-                loop.call_soon_threadsafe(done.set)
-            except RuntimeError:
-                pass  # The client was closed, and its loop with it.
-
-        call.add_done_callback(wake)
+        call.add_done_callback(lambda _: post_to(loop, done.set))
         try:
             await done.wait()
         except asyncio.CancelledError:
@@ -122,6 +140,8 @@ class Channels:
             method.path, method.request.SerializeToString, method.response.FromString), endpoint)
 
     def close(self) -> None:
+        if self._without_threads:
+            return  # gRPC would wait for the thread that it could not start.
         for channel in self._channels.values():
             channel.close()
         self._channels.clear()
@@ -144,15 +164,10 @@ class Stream:
         ended: ConclaveError | None = None
         try:
             for message in self._call:
-                self._loop.call_soon_threadsafe(self._incoming.put_nowait, message)
+                post_to(self._loop, self._incoming.put_nowait, message)
         except grpc.RpcError:
             ended = error_from_call(self._call, self.endpoint)
-        except RuntimeError:
-            return  # The client was closed, and its loop with it.
-        try:
-            self._loop.call_soon_threadsafe(self._incoming.put_nowait, ended)
-        except RuntimeError:
-            pass
+        post_to(self._loop, self._incoming.put_nowait, ended)
 
     def send(self, message: Any) -> None:
         self._outgoing.put(message)

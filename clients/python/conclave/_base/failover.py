@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import time
-from typing import Any
+from typing import Any, Callable
 
-from conclave._base.channels import Channels
+from conclave._base.channels import NO_RESPONSE, Channels
 from conclave._base.messages import Method
 from conclave.errors import ConclaveError, ErrorCode
 
 _ATTEMPT_TIMEOUT = 5.0
-_NO_RESPONSE = (ErrorCode.NETWORK_EXCEPTION, ErrorCode.REQUEST_TIMED_OUT)
 
 
 def is_retriable_elsewhere(error: ConclaveError) -> bool:
@@ -26,10 +25,14 @@ class FailoverCaller:
     """Sends a request to one of several addresses, and retries at the others until the timeout. It
     retries only temporary errors of the node or the connection, and only if the request is
     repeatable or the failed attempt certainly had no effect. Belongs to the thread of the client's
-    loop."""
+    loop.
 
-    def __init__(self, endpoints: list[str], channels: Channels) -> None:
-        self._endpoints = endpoints
+    `learned` returns further addresses, which the client has found in the metadata."""
+
+    def __init__(self, endpoints: list[str], channels: Channels,
+                 learned: Callable[[], list[str]]) -> None:
+        self._endpoints = list(dict.fromkeys(endpoints))
+        self._learned = learned
         self._channels = channels
         self._next = 0
         self._current = endpoints[0]
@@ -51,7 +54,7 @@ class FailoverCaller:
                 elsewhere = is_retriable_elsewhere(error)
                 if elsewhere:
                     self._failed(endpoint, error)
-                if error.code not in _NO_RESPONSE:
+                if error.code not in NO_RESPONSE:
                     answer = error
                 may_repeat = elsewhere and (repeatable or error.no_effect)
                 if not may_repeat or time.monotonic() + pause >= deadline:
@@ -67,12 +70,15 @@ class FailoverCaller:
         if error.leader_endpoint and error.leader_endpoint != endpoint:
             self._current = error.leader_endpoint
             return
+        self._endpoints = list(dict.fromkeys(self._endpoints + self._learned()))
         self._next = (self._next + 1) % len(self._endpoints)
+        if self._endpoints[self._next] == endpoint:  # A hint had led to this address.
+            self._next = (self._next + 1) % len(self._endpoints)
         self._current = self._endpoints[self._next]
 
     def _final_error(self, error: ConclaveError, answer: ConclaveError | None, attempts: int,
                      in_doubt: bool) -> ConclaveError:
-        if error.code in _NO_RESPONSE:
+        if error.code in NO_RESPONSE:
             earlier = f"; earlier answer: {answer}" if answer else ""
             return ConclaveError(
                 error.code, f"no answer after {attempts} {'try' if attempts == 1 else 'tries'} "

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import asyncio
-import random
 import time
 from dataclasses import dataclass, field
-from typing import Any, Callable, Iterable
+from typing import Any, Callable
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
-from conclave._base.channels import Channels, error_from_message
-from conclave._base.event_loop import EventLoopThread, Signal, log
+from conclave._base.broker_choice import BrokerChoice
+from conclave._base.channels import NO_RESPONSE, error_from_message
+from conclave._base.event_loop import EventLoopThread
+from conclave._base.log import log
+from conclave._base.signal import Signal
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
@@ -44,25 +46,18 @@ class Leader:
     endpoint: str
 
 
-def parse_bootstrap(bootstrap: str | Iterable[str]) -> list[str]:
-    """Returns the addresses in a list, or in a text in which commas separate them."""
-    addresses = bootstrap.split(",") if isinstance(bootstrap, str) else list(bootstrap)
-    addresses = [address.strip() for address in addresses if address.strip()]
-    if not addresses:
-        raise ValueError("the client needs the address of at least one broker, as host:port")
-    return addresses
-
-
 class MetadataCache:
     """The brokers, and the leaders of the partitions of all watched topics.
 
-    Any broker can answer a refresh. The cache never replaces a partition's leader by one with an
-    older leader epoch, unless the topic was created again. Refreshes that are requested while
-    another one is running, or during the pause after it, are combined into one.
+    Any broker can answer a refresh. After an answer that does not help, a different broker gets the
+    next one. The cache refuses metadata that is older than its own, and never replaces a
+    partition's leader by one with an older leader epoch, unless the topic was created again.
+    Refreshes that are requested while another one is running, or during the pause after it, are
+    combined into one.
 
     Belongs to the thread of the client's loop."""
 
-    def __init__(self, bootstrap: list[str], channels: Channels, loop: EventLoopThread,
+    def __init__(self, bootstrap: list[str], loop: EventLoopThread[Any],
                  on_change: Callable[[], None] = lambda: None) -> None:
         self.changed = Signal()
         """Notified after every answer, every failed refresh, and every hint with a new leader."""
@@ -72,12 +67,12 @@ class MetadataCache:
         """When the last successful refresh began."""
         self.cluster_id = b""
         self._bootstrap = bootstrap
-        self._channels = channels
+        self._channels = loop.channels
         self._on_change = on_change
         self._index = 0
-        self._brokers: dict[int, str] = {}
+        self._choice = BrokerChoice(bootstrap)
+        self._brokers = self._choice.addresses
         self._topics: dict[str, Topic | None] = {}
-        self._endpoint = random.choice(bootstrap)
         self._failed: dict[str, ConclaveError] = {}
         self._warned = False
         self._wanted = asyncio.Event()
@@ -119,7 +114,11 @@ class MetadataCache:
     @property
     def endpoint(self) -> str:
         """The broker for requests that any broker can answer."""
-        return self._endpoint
+        return self._choice.current
+
+    def known_endpoints(self) -> list[str]:
+        """Returns the addresses of all brokers that any metadata has named."""
+        return list(self._brokers.values())
 
     def no_endpoint_serves_metadata(self) -> bool:
         """Returns true if no broker has ever answered, and every address refused the request. The
@@ -140,11 +139,19 @@ class MetadataCache:
 
     def failed(self, endpoint: str) -> None:
         """Reports that a request to `endpoint` failed. The cache then chooses another broker."""
-        if endpoint != self._endpoint:
-            return
-        others = sorted({*self._bootstrap, *self._brokers.values()} - {endpoint})
-        if others:
-            self._endpoint = random.choice(others)
+        self._choice.failed(endpoint)
+
+    def ask_another(self, endpoint: str) -> None:
+        """Reports that an answer of `endpoint` may be outdated."""
+        self._choice.leave(endpoint)
+
+    def request_failed(self, endpoint: str, error: ConclaveError) -> None:
+        """Reports the error of a leader or coordinator. If that broker is silent, or has lost its
+        role, a different one is asked who has the role now."""
+        if error.code in NO_RESPONSE:
+            self.failed(endpoint)
+        elif error.retriable:
+            self.ask_another(endpoint)
 
     def learn(self, partition: TopicPartition, error: ConclaveError) -> bool:
         """Applies the leader that a broker named in an error. Returns true if it is new."""
@@ -172,15 +179,16 @@ class MetadataCache:
         self.refresh()
         while True:
             try:
-                await asyncio.wait_for(self._wanted.wait(), _MAX_AGE)
-            except asyncio.TimeoutError:
+                async with asyncio.timeout(_MAX_AGE):
+                    await self._wanted.wait()
+            except TimeoutError:
                 pass
             self._wanted.clear()
             await asyncio.sleep(await self._ask())
 
     async def _ask(self) -> float:
         """Refreshes the metadata once. Returns the pause before the next refresh."""
-        endpoint, began = self._endpoint, time.monotonic()
+        endpoint, began = self.endpoint, time.monotonic()
         try:
             response = await self._channels.call(
                 endpoint, _GET_METADATA, messages.GetMetadataRequest(topics=list(self._topics)),
@@ -200,8 +208,13 @@ class MetadataCache:
         self.last_error = None
         self.refreshed_at = began
         self._failed_pause.reset()
-        if self.apply(response):
+        changed = self.apply(response)
+        if changed:
             self._unchanged_pause.reset()
+        if not changed or any(partition.leader < 0 for topic in response.topics
+                              for partition in topic.partitions):
+            # This answer has not solved the problem. The broker may be cut off from the others.
+            self.ask_another(endpoint)
         if None in self._topics.values():
             self.refresh()  # These topics were added while the request was running.
         self._notify()
@@ -220,10 +233,11 @@ class MetadataCache:
     def apply(self, response: Any) -> bool:
         """Applies an answer. Returns true if it changed the cache."""
         brokers = {broker.broker_id: broker.endpoint for broker in response.brokers}
-        changed = response.metadata_index != self._index or brokers != self._brokers
+        changed = (response.metadata_index != self._index
+                   or not brokers.items() <= self._brokers.items())
         self.cluster_id = response.cluster_id
         self._index = response.metadata_index
-        self._brokers = brokers
+        self._choice.update(brokers)
         for metadata in response.topics:
             if metadata.name in self._topics:
                 before = self._topics[metadata.name]

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Mapping
 
 from conclave._base import messages
 from conclave._base.channels import error_from_message
@@ -22,9 +23,16 @@ class HeldPartition:
     """A partition that the member owns."""
     id: bytes
     """The id of the topic."""
-    committed: int | None = None
+    start: int | None = None
+    """The offset at which the member starts to read; None if the reset policy decides."""
     epoch: int = -1
-    """The leader epoch that was committed with the offset; -1 if it is unknown."""
+    """The leader epoch that belongs to `start`; -1 if it is unknown."""
+    committed: int | None = None
+    """The group's committed offset; None if it has none, or if the outcome of a commit is
+    unknown."""
+    received: int | None = None
+    """The offset after the last record that the program has received; None if it has received none
+    since the position was set."""
     consumed: int | None = None
     """The offset that the member may commit: after the last consumed record, or the start position
     if no record was consumed yet."""
@@ -42,6 +50,10 @@ class HeldPartition:
         offset = self.consumed if consumed and self.consumed is not None else self.chosen
         return None if offset == self.committed else offset
 
+    def has_committed(self, offset: int | None) -> bool:
+        """Returns true if the records before `offset` are committed, or if there are none."""
+        return offset is None or self.committed is not None and self.committed >= offset
+
 
 class Committer:
     """Commits the offsets of the partitions that the member owns. One commit runs at a time: of two
@@ -52,66 +64,113 @@ class Committer:
         self.lock = asyncio.Lock()
         self._caller = caller
         self._reader = reader
-        self._loss: ConclaveError | None = None
         self._generation = 0
+        # Partitions that were taken away with received records that were not committed.
+        self._uncommitted: dict[TopicPartition, HeldPartition] = {}
+        self._loss: ConclaveError | None = None
+
+    def release(self, name: TopicPartition) -> None:
+        """Forgets a partition, which another member may own from now on."""
+        held = self.held.pop(name)
+        if not held.has_committed(held.received):
+            self._uncommitted[name] = held
 
     def drop(self, why: ConclaveError) -> None:
         """Forgets all partitions, because the member has lost them."""
-        self.held = {}
-        self._loss = why
+        for name in list(self.held):
+            self.release(name)
+        self._loss = why if self._uncommitted else None
         self._generation += 1
 
-    async def commit(self, membership: Membership, timeout: float, consumed: bool) -> None:
-        """Commits the offsets of consumed records, or only the positions that the reset policy
-        chose. Raises the first error."""
+    def raise_if_uncommitted(self) -> None:
+        """Raises an error, once, if received records can no longer be committed."""
+        before, self._uncommitted = self._uncommitted, {}
+        loss, self._loss = self._loss, None
+        names = [str(name) for name, old in before.items()
+                 if not old.has_committed(old.received)
+                 and not (name in self.held and self.held[name].has_committed(old.received))]
+        if names:
+            raise ConclaveError(
+                loss.code if loss else ErrorCode.STALE_MEMBER_EPOCH,
+                f"the offsets of {', '.join(names)} were not committed, and the group reads their "
+                "last records again: " + (loss.message if loss else "a rebalance took these "
+                                          "partitions from the member before the commit"))
+
+    async def commit(self, membership: Membership, timeout: float, consumed: bool,
+                     offsets: Mapping[TopicPartition, int] | None = None) -> None:
+        """Commits `offsets` if there are any. Otherwise commits the offsets of consumed records, or
+        only the positions that the reset policy chose. Raises the first error."""
+        deadline = time.monotonic() + timeout
+        try:
+            async with asyncio.timeout(timeout):
+                await self.lock.acquire()
+        except TimeoutError:
+            raise ConclaveError(
+                ErrorCode.REQUEST_TIMED_OUT, f"the coordinator of group {self._caller.group} has "
+                f"not answered an earlier commit for {timeout:g} s; commit again",
+                not_sent=True) from None
+        try:
+            if offsets is None:
+                offsets = {name: offset for name, held in self.held.items()
+                           if (offset := held.to_commit(consumed)) is not None}
+            if offsets:
+                await self._send(membership, offsets, deadline - time.monotonic())
+        finally:
+            self.lock.release()
+
+    def require(self, offsets: Mapping[TopicPartition, int]) -> None:
+        """Raises an error unless the member owns all these partitions."""
+        names = [str(name) for name in offsets if name not in self.held]
+        if names:
+            raise ConclaveError(ErrorCode.STALE_MEMBER_EPOCH,
+                                f"this member does not own {', '.join(names)}, so no offset was "
+                                "committed; see assignment()")
+
+    async def _send(self, membership: Membership, offsets: Mapping[TopicPartition, int],
+                    timeout: float) -> None:
+        self.require(offsets)
         generation = self._generation
-        async with self.lock:
-            if generation != self._generation and self._loss is not None:
-                raise self._loss
-            # The coordinator refuses the commit if the member's epoch is outdated, because the
-            # partitions may belong to another member.
-            request = messages.CommitOffsetsRequest(group=self._caller.group,
-                                                    member_id=membership.member_id,
-                                                    member_epoch=membership.member_epoch)
-            sent: dict[TopicPartition, int] = {}
-            for name, held in self.held.items():
-                offset = held.to_commit(consumed)
-                if offset is None:
-                    continue
-                sent[name] = offset
-                request.offsets.add(topic=name.topic, topic_id=held.id, partition=name.partition,
-                                    offset=offset, leader_epoch=self._epoch_of(name))
-            if not sent:
-                return
-            try:
-                response = await self._caller.call(_COMMIT_OFFSETS, request, timeout)
-            except ConclaveError as error:
-                if error.code in LOSS_OF_MEMBERSHIP and generation == self._generation:
-                    membership.lost(error)
-                raise
-            self._apply(response, sent if generation == self._generation else {}, len(sent))
+        # The coordinator refuses the commit if the member's epoch is outdated, because the
+        # partitions may belong to another member.
+        request = messages.CommitOffsetsRequest(group=self._caller.group,
+                                                member_id=membership.member_id,
+                                                member_epoch=membership.member_epoch)
+        sent = {name: (self.held[name], offset) for name, offset in offsets.items()}
+        for name, (held, offset) in sent.items():
+            request.offsets.add(topic=name.topic, topic_id=held.id, partition=name.partition,
+                                offset=offset, leader_epoch=self._epoch_of(name, offset))
+        try:
+            response = await self._caller.call(_COMMIT_OFFSETS, request, timeout)
+        except ConclaveError as error:
+            if error.code in LOSS_OF_MEMBERSHIP and generation == self._generation:
+                membership.lost(error)
+            for held, _ in sent.values():
+                held.committed = None  # One of the attempts may have been applied.
+            raise
+        _apply(response, sent)
 
-    def _epoch_of(self, name: TopicPartition) -> int:
-        """Returns the leader epoch of the current position, which is at or after the committed
-        offset in the same log. Other clients use 0 for an unknown epoch."""
+    def _epoch_of(self, name: TopicPartition, offset: int) -> int:
+        """Returns the leader epoch of the current position, if that is at or after the offset in
+        the same log. Other clients use 0 for an unknown epoch."""
         partition = self._reader.find(name)
-        return partition.epoch if partition is not None and partition.epoch > 0 else -1
+        if partition is None or partition.epoch <= 0 or offset > partition.position:
+            return -1
+        return partition.epoch
 
-    def _apply(self, response: Any, sent: dict[TopicPartition, int], expected: int) -> None:
-        first: ConclaveError | None = None
-        for result in response.offsets:
-            name = TopicPartition(result.topic, result.partition)
-            if result.error.code != ErrorCode.NONE:
-                first = first or error_from_message(result.error)
-            elif name in sent and name in self.held:
-                held = self.held[name]
-                held.committed = sent[name]
-                held.chosen = None
-                if held.consumed is None:
-                    held.consumed = sent[name]
-        if first is not None:
-            raise first
-        if len(response.offsets) < expected:
-            raise ConclaveError(ErrorCode.UNKNOWN_SERVER_ERROR,
-                                f"the coordinator returned results for {len(response.offsets)} of "
-                                f"{expected} offsets; commit again")
+
+def _apply(response: Any, sent: dict[TopicPartition, tuple[HeldPartition, int]]) -> None:
+    first: ConclaveError | None = None
+    for result in response.offsets:
+        name = TopicPartition(result.topic, result.partition)
+        if result.error.code != ErrorCode.NONE:
+            first = first or error_from_message(result.error)
+        elif name in sent:
+            held, offset = sent.pop(name)
+            held.committed = offset
+            held.chosen = None
+    if first is not None:
+        raise first
+    if sent:
+        raise ConclaveError(ErrorCode.UNKNOWN_SERVER_ERROR,
+                            "the coordinator returned no result for "
+                            f"{', '.join(map(str, sent))}; commit again")

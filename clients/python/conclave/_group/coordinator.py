@@ -9,7 +9,7 @@ from typing import Any, Callable
 from conclave._base import messages
 from conclave._base.backoff import Backoff
 from conclave._base.channels import Channels
-from conclave._base.event_loop import log
+from conclave._base.log import log
 from conclave._base.messages import Method
 from conclave._base.metadata import MetadataCache
 from conclave.errors import ConclaveError, ErrorCode
@@ -35,34 +35,33 @@ class CoordinatorCaller:
         self._metadata = metadata
         self._channels = channels
         self._coordinator = ""
-        self._finding = asyncio.Lock()
+        self._named_by = ""
 
     async def find(self, deadline: float = float("inf")) -> str:
         """Returns the coordinator's address. Raises an error that is not retriable at once, and any
         other error at the deadline."""
         pause = Backoff(0.02, 0.5)
-        async with self._finding:
-            while not self._coordinator:
-                asked = self._metadata.endpoint
-                try:
-                    response = await self._channels.call(
-                        asked, _FIND_COORDINATOR, messages.FindCoordinatorRequest(
-                            group=self.group, cluster_id=self._metadata.cluster_id),
-                        min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
-                    self._coordinator = response.endpoint
-                except ConclaveError as error:
-                    log.debug("the coordinator of group %s, asked of %s: %s", self.group, asked,
-                              error)
-                    # Another broker may have newer metadata.
-                    self._metadata.failed(asked)
-                    self._metadata.refresh()
-                    wait = pause.next()
-                    if self._metadata.no_endpoint_serves_metadata():
-                        raise self._metadata.last_error or error
-                    if not _may_ask_another(error) or time.monotonic() + wait >= deadline:
-                        raise
-                    await asyncio.sleep(wait)
-            return self._coordinator
+        while not self._coordinator:
+            asked = self._metadata.endpoint
+            try:
+                response = await self._channels.call(
+                    asked, _FIND_COORDINATOR, messages.FindCoordinatorRequest(
+                        group=self.group, cluster_id=self._metadata.cluster_id),
+                    min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
+                if not self._coordinator:  # A later request may have been answered first.
+                    self._coordinator, self._named_by = response.endpoint, asked
+            except ConclaveError as error:
+                log.debug("the coordinator of group %s, asked of %s: %s", self.group, asked, error)
+                # Another broker may have newer metadata.
+                self._metadata.failed(asked)
+                self._metadata.refresh()
+                wait = pause.next()
+                if self._metadata.no_endpoint_serves_metadata():
+                    raise self._metadata.last_error or error
+                if not _may_ask_another(error) or time.monotonic() + wait >= deadline:
+                    raise
+                await asyncio.sleep(wait)
+        return self._coordinator
 
     def failed(self, endpoint: str, error: ConclaveError) -> None:
         """Reports that a request to the coordinator at `endpoint` failed. Depending on the error
@@ -71,10 +70,15 @@ class CoordinatorCaller:
             return
         if error.code in (ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, ErrorCode.OVERLOADED):
             return  # This broker is the coordinator.
-        if error.code is ErrorCode.NOT_COORDINATOR:
-            self._coordinator = error.leader_endpoint
-        elif error.retriable or not error.no_effect:
-            self._coordinator = ""
+        if not error.retriable and error.no_effect:
+            return
+        # The broker that has named this coordinator may be cut off from the others.
+        self._metadata.ask_another(self._named_by)
+        self._metadata.request_failed(endpoint, error)
+        # Two brokers with outdated metadata may name each other, so a hint counts only once.
+        follows = error.code is ErrorCode.NOT_COORDINATOR and self._named_by
+        self._coordinator = error.leader_endpoint if follows else ""
+        self._named_by = ""
 
     async def call(self, method: Method, request: Any, timeout: float,
                    check: Callable[[Any], None] = lambda response: None) -> Any:

@@ -6,20 +6,22 @@ import asyncio
 import enum
 import time
 from dataclasses import dataclass
-from typing import Callable, Iterable
+from typing import Any, Callable
 
-from conclave._base.channels import Channels
-from conclave._base.event_loop import EventLoopThread, log, run_callback
+from conclave._base.event_loop import EventLoopThread
+from conclave._base.log import log
 from conclave._group.commits import Committer, HeldPartition
 from conclave._group.coordinator import CoordinatorCaller
-from conclave._group.membership import GroupPartitions, Membership, MembershipOptions
+from conclave._group.membership import (LOSS_OF_MEMBERSHIP, GroupPartitions, Membership,
+                                        MembershipOptions)
 from conclave._group.rebalance import RebalanceOptions, Rebalancer
+from conclave._read.offer import Offer
 from conclave._read.reader import Reader
 from conclave.errors import ConclaveError, ErrorCode
-from conclave.records import ConsumerEvent, GroupEvent, Record, ResetPolicy, TopicPartition
+from conclave.records import ConsumerEvent, GroupEvent, Record, ResetPolicy, Start, TopicPartition
 
-# How long the member tries to notify the coordinator that it leaves.
-_LEAVE_TIMEOUT = 5.0
+LEAVE_TIMEOUT = 5.0
+"""How long the member tries to notify the coordinator that it leaves."""
 
 
 @dataclass(frozen=True)
@@ -47,16 +49,16 @@ class GroupMember:
     """Reads the partitions that the group's coordinator assigns. The rules are those of the C++
     class GroupConsumer (client/group/group_consumer.h).
 
-    Records that one poll() returned count as consumed at the next poll() or commit(). Only offsets
-    of consumed records are committed. Belongs to the thread of the client's loop."""
+    Received records count as consumed when the program asks for more records, or commits. Only
+    offsets of consumed records are committed. Belongs to the thread of the client's loop."""
 
-    def __init__(self, options: MemberOptions, bootstrap: list[str], channels: Channels,
-                 loop: EventLoopThread) -> None:
+    def __init__(self, options: MemberOptions, bootstrap: list[str],
+                 loop: EventLoopThread[Any]) -> None:
         self._options = options
         self._loop = loop
-        self.reader = Reader(options.reset, self._position_changed, bootstrap, channels, loop)
-        self.caller = CoordinatorCaller(options.group, self.reader.metadata, channels)
-        self.membership = Membership(options.membership, self.caller, channels, loop, self)
+        self.reader = Reader(options.reset, bootstrap, loop, self._position_changed, self._received)
+        self.caller = CoordinatorCaller(options.group, self.reader.metadata, loop.channels)
+        self.membership = Membership(options.membership, self.caller, loop, self)
         self._committer = Committer(self.caller, self.reader)
         self._rebalancer = Rebalancer(
             RebalanceOptions(options.auto_commit, options.commit_timeout,
@@ -64,13 +66,14 @@ class GroupMember:
             self.reader, self._committer, self.membership, self.caller, loop, self._report)
         self._state = _State.IDLE
         self._topics: list[str] = []
-        self._polling = False
+        self._polls = 0
         self._polled_at = time.monotonic()
         # True while the member leaves the group because poll() was not called.
         self._leaving = False
+        self._closed_cleanly = False
         self._refusal: ConclaveError | None = None
-        # The reason why returned records could not be committed; the next commit() raises it.
-        self._lost_error: ConclaveError | None = None
+        # The partitions of the last loss, until the program asks for more records or commits.
+        self._lost: dict[TopicPartition, HeldPartition] = {}
         loop.spawn(self._watch_time())
         if options.auto_commit:
             loop.spawn(self._auto_commit())
@@ -83,6 +86,8 @@ class GroupMember:
 
     def subscribe(self, topics: list[str]) -> None:
         """Joins the group, or changes the topics that this member reads."""
+        if self._state is _State.CLOSED:
+            return
         self._topics = topics
         self._refusal = None
         self._state = _State.MEMBER
@@ -90,80 +95,137 @@ class GroupMember:
         if not self._leaving:
             self.membership.subscribe(topics)
 
-    async def poll(self, max_records: int, timeout: float) -> list[Record]:
+    async def poll(self, max_records: int, timeout: float, one_by_one: bool) -> Offer:
         deadline = time.monotonic() + timeout
         if self._refusal is not None:
             raise self._refusal
-        self._lost_error = None
+        self.reader.withdraw()
         self._count_as_consumed()
+        if self._lost and self._options.auto_commit:
+            for held in self._lost.values():
+                held.consumed = held.received
+            self._rebalancer.resume_after(self._lost)
+        self._lost = {}
         if self._state is _State.LEFT:
             self.subscribe(self._topics)
         self._rebalancer.reconcile()
-        self._polling = True
+        self._polls += 1
         try:
             while True:
-                try:
-                    records = await self.reader.poll(max_records, deadline - time.monotonic())
-                    break
-                except ConclaveError as error:
-                    if error.code is not ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
-                        raise
-                    # The group continues without a deleted topic.
-                    self._report(GroupEvent("trouble", error=error))
+                offer = await self.reader.poll(max_records, deadline - time.monotonic(), one_by_one)
+                if not offer.error or offer.error.code is not ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+                    return offer
+                # The group continues without a deleted topic.
+                offer.error_received = True
+                self._report(GroupEvent("trouble", error=offer.error))
         finally:
-            self._polling = False
+            self._polls -= 1
             self._polled_at = time.monotonic()
-        for record in records:
-            held = self._held.get(TopicPartition(record.topic, record.partition))
-            if held is not None:
-                held.outstanding = True
-                # The member must commit the position at which the reset policy started, even if
-                # these records are never consumed. Otherwise the policy could choose another
-                # position for the next owner.
-                if held.consumed is None:
-                    held.consumed = record.offset
-        return records
 
-    def put_back(self, records: Iterable[Record]) -> None:
-        """Undoes poll() for the last records that it has returned."""
-        records = list(records)
-        self.reader.put_back(records)
-        for record in reversed(records):
-            held = self._held.get(TopicPartition(record.topic, record.partition))
-            if held is not None and held.revoked and held.outstanding:
-                held.last = record.offset
+    async def commit(self, offsets: dict[TopicPartition, int] | None, all_received: bool) -> None:
+        """Commits the given offsets, or those of the consumed records. With `all_received`, all
+        records that the program has received count as consumed."""
+        deadline = time.monotonic() + self._options.commit_timeout
+        self.reader.settle()
+        if offsets is not None:
+            self._committer.require(offsets)
+            await self._check_in_log(offsets, deadline)
+        elif all_received:
+            self._count_as_consumed()
+        # A cancelled commit must keep the lock, or the coordinator could apply it after the next.
+        errors: list[ConclaveError] = []
+        await asyncio.shield(self._loop.spawn(self._commit_for_program(offsets, deadline, errors)))
+        if offsets is None and (not errors or errors[0].code in LOSS_OF_MEMBERSHIP):
+            if all_received:
+                self._lost = {}  # The error tells the program that the records come again.
+            self._committer.raise_if_uncommitted()
+        if errors:
+            raise errors[0]
 
-    async def commit(self) -> None:
-        """Commits the offsets of all records that poll() has returned."""
-        self._count_as_consumed()
-        if self._lost_error is not None:
-            why, self._lost_error = self._lost_error, None
-            raise why
+    async def _commit_for_program(self, offsets: dict[TopicPartition, int] | None, deadline: float,
+                                  errors: list[ConclaveError]) -> None:
         try:
-            await self._commit(self._options.commit_timeout, consumed=True)
-        finally:
-            self._rebalancer.reconcile()
+            await self._committer.commit(self.membership, deadline - time.monotonic(), True,
+                                         offsets)
+        except ConclaveError as error:
+            errors.append(error)
+        self._rebalancer.reconcile()
+
+    async def seek(self, name: TopicPartition, start: Start) -> None:
+        """Looks the position up at once, so that the next commit contains it."""
+        deadline = time.monotonic() + self._options.commit_timeout
+        self.reader.require(name)
+        if isinstance(start, int):
+            await self._check_in_log({name: start}, deadline)
+            self.reader.seek(name, start)
+        else:
+            answer = await self.reader.lookup.ask(name, start, deadline)
+            self.reader.seek(name, answer.position, answer.leader_epoch)
+        held = self._held[name]
+        held.received = held.chosen = None
+        held.consumed = self.reader.position(name)
+
+    async def _check_in_log(self, offsets: dict[TopicPartition, int], deadline: float) -> None:
+        """Asks the leaders only about offsets that the member does not know to exist."""
+        def known_end(name: TopicPartition) -> int:
+            partition, held = self.reader.find(name), self._held[name]
+            return max(partition and partition.high_watermark or 0, held.received or 0,
+                       held.committed or 0, held.last or 0)
+
+        await self.reader.lookup.check_in_log(
+            {name: offset for name, offset in offsets.items() if offset > known_end(name)},
+            deadline)
 
     async def close(self) -> None:
         """Commits the offsets of consumed records if that is automatic, and leaves the group.
         Raises the first error."""
-        if self._state is _State.CLOSED:
-            return
         self._state = _State.CLOSED
         self._rebalancer.close()
         self.reader.assign({})
         try:
             # In both cases, the position that the reset policy chose is committed.
             await self._commit(self._options.commit_timeout, consumed=self._options.auto_commit)
-        finally:
-            await self.membership.leave(_LEAVE_TIMEOUT)
+        except ConclaveError:
+            await self._leave()
+            raise
+        self._closed_cleanly = True
+        await self._leave()
 
-    def owned(self) -> list[TopicPartition]:
-        return [name for name, held in self._held.items() if not held.revoked]
+    def abort(self, why: str) -> ConclaveError | None:
+        if self._closed_cleanly:
+            return None
+        return ConclaveError(ErrorCode.REQUEST_TIMED_OUT, "the last offsets of group "
+                             f"{self._options.group} may not be committed, because {why}")
+
+    async def _leave(self) -> None:
+        try:
+            await self.membership.leave(LEAVE_TIMEOUT)
+        except ConclaveError as error:
+            log.warning("%s", error)
 
     # --- Consumed records
 
+    def _received(self, runs: list[tuple[Record, Record]], one_by_one: bool) -> None:
+        if one_by_one:
+            # The program asks for a record when it has finished all earlier ones.
+            self._polled_at = time.monotonic()
+            self._count_as_consumed()
+        for first, last in runs:
+            held = self._held[TopicPartition(last.topic, last.partition)]
+            held.received = last.offset + 1
+            if not one_by_one:
+                held.outstanding = True
+                # The member must commit the position at which the reset policy started, even if
+                # these records are never consumed. Otherwise the policy could choose another
+                # position for the next owner.
+                if held.consumed is None:
+                    held.consumed = first.offset
+            elif last is runs[-1][1]:
+                held.outstanding = True
+                held.consumed = last.offset
+
     def _count_as_consumed(self) -> None:
+        """Counts all settled records as consumed."""
         for name, held in self._held.items():
             # A position that the reset policy chose counts as consumed before any record was read.
             position = held.last if held.revoked else self.reader.position(name)
@@ -172,6 +234,7 @@ class GroupMember:
             held.outstanding = False
 
     async def _commit(self, timeout: float, consumed: bool) -> None:
+        self.reader.settle()
         await self._committer.commit(self.membership, timeout, consumed)
 
     async def _auto_commit(self) -> None:
@@ -190,9 +253,9 @@ class GroupMember:
         held = self._held.get(event.partition)
         if event.kind == "reset" and held is not None:
             held.chosen = event.to_offset
-            held.consumed = None
+            held.consumed = held.received = None
             self._loop.spawn(self._commit_or_report(consumed=False))
-        run_callback(self._options.on_position, event)
+        self._loop.callbacks.add(self._options.on_position, event)
 
     # --- Membership
 
@@ -208,14 +271,17 @@ class GroupMember:
         self._state = _State.IDLE
         if self._held:
             self._drop(why)
-        if self._polling:
+        if self._polls:
             self.reader.interrupt(why)
 
     def _drop(self, why: ConclaveError) -> None:
         """Forgets all partitions. Their offsets cannot be committed any more."""
+        self.reader.withdraw()
         partitions = tuple(self._held)
-        if any(held.outstanding or held.consumed != held.committed for held in self._held.values()):
-            self._lost_error = why
+        self._lost = {name: held for name, held in self._held.items() if held.received is not None}
+        for name, held in self._lost.items():
+            partition = self.reader.find(name)
+            held.epoch = partition.epoch if partition is not None else -1
         self._committer.drop(why)
         self._rebalancer.drop()
         self._report(GroupEvent("lost", partitions, error=why))
@@ -225,9 +291,10 @@ class GroupMember:
         consumed in time."""
         while True:
             await asyncio.sleep(min(0.5, self._options.max_poll_interval / 4))
+            self.reader.settle()
             now = time.monotonic()
             idle = now - self._polled_at >= self._options.max_poll_interval
-            if self._state is _State.MEMBER and idle and not self._polling:
+            if self._state is _State.MEMBER and idle and not self._polls:
                 await self._leave_for_idleness()
             if self._rebalancer.is_overdue():
                 self._rebalancer.reconcile()
@@ -237,13 +304,11 @@ class GroupMember:
         self._leaving = True
         self._drop(ConclaveError(
             ErrorCode.UNKNOWN_MEMBER_ID,
-            f"poll() was not called for {self._options.max_poll_interval:g} s (max_poll_interval), "
-            f"so the member left group {self._options.group}; the next poll() joins the group "
-            "again; process fewer records per poll(), or increase the interval"))
-        try:
-            await self.membership.leave(_LEAVE_TIMEOUT)
-        except ConclaveError as error:
-            log.warning("%s", error)
+            f"the program has asked for no records for {self._options.max_poll_interval:g} s "
+            f"(max_poll_interval), so the member left group {self._options.group}; it joins again "
+            "at the next request for records; process fewer records per poll(), or increase the "
+            "interval"))
+        await self._leave()
         self._leaving = False
         if self._state is _State.MEMBER:  # poll() was called meanwhile.
             self.membership.subscribe(self._topics)
@@ -252,4 +317,4 @@ class GroupMember:
         level = log.info if event.kind in ("assigned", "revoked") else log.warning
         level("group %s, member %s: %s %s %s %s", self._options.group, self.membership.member_id,
               event.kind, " ".join(map(str, event.partitions)), event.reason, event.error or "")
-        run_callback(self._options.on_event, event)
+        self._loop.callbacks.add(self._options.on_event, event)

@@ -12,8 +12,10 @@ from typing import Any, Iterable, Mapping, Protocol
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
-from conclave._base.channels import Channels, Stream
-from conclave._base.event_loop import EventLoopThread, Signal, log
+from conclave._base.channels import Stream
+from conclave._base.event_loop import EventLoopThread
+from conclave._base.log import log
+from conclave._base.signal import Signal
 from conclave._group.coordinator import CoordinatorCaller
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import TopicPartition
@@ -21,6 +23,7 @@ from conclave.records import TopicPartition
 _MEMBER = messages.method("GroupService", "Member")
 _LEAVES = -1
 _LEAVES_TEMPORARILY = -2
+_LONGEST_SILENCE = 5.0
 
 LOSS_OF_MEMBERSHIP = frozenset((ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH))
 
@@ -79,11 +82,11 @@ class Membership:
     The member chooses its id itself, so a retry of a join whose answer was lost does not add a
     second member. Belongs to the thread of the client's loop."""
 
-    def __init__(self, options: MembershipOptions, caller: CoordinatorCaller, channels: Channels,
-                 loop: EventLoopThread, owner: Owner) -> None:
+    def __init__(self, options: MembershipOptions, caller: CoordinatorCaller,
+                 loop: EventLoopThread[Any], owner: Owner) -> None:
         self._options = options
         self._caller = caller
-        self._channels = channels
+        self._channels = loop.channels
         self._loop = loop
         self._owner = owner
         self._state = _State.OUT
@@ -201,9 +204,9 @@ class Membership:
             heartbeat_at = heard_at + self._heartbeat_interval
             while self._stream is stream:
                 try:
-                    message = await asyncio.wait_for(
-                        stream.receive(), max(heartbeat_at - time.monotonic(), 0))
-                except asyncio.TimeoutError:
+                    async with asyncio.timeout(heartbeat_at - time.monotonic()):
+                        message = await stream.receive()
+                except TimeoutError:
                     self._check_silence(endpoint, time.monotonic() - heard_at)
                     if self._accepted and self._state is _State.MEMBER:
                         stream.send(messages.MemberMessage(member_epoch=self.member_epoch))
@@ -245,7 +248,8 @@ class Membership:
     def _check_silence(self, endpoint: str, silence: float) -> None:
         """The coordinator answers every heartbeat. If it does not, the member looks for the
         coordinator again."""
-        if silence >= max(self._options.session_timeout / 2, self._heartbeat_interval * 3):
+        patience = min(self._options.session_timeout / 2, _LONGEST_SILENCE)
+        if silence >= max(patience, self._heartbeat_interval * 3):
             raise ConclaveError(ErrorCode.NETWORK_EXCEPTION,
                                 f"{endpoint} has sent nothing for {silence:.1f} s")
 

@@ -34,7 +34,7 @@ class Rebalancer:
     thread of the client's loop."""
 
     def __init__(self, options: RebalanceOptions, reader: Reader, committer: Committer,
-                 membership: Membership, caller: CoordinatorCaller, loop: EventLoopThread,
+                 membership: Membership, caller: CoordinatorCaller, loop: EventLoopThread[Any],
                  report: Callable[[GroupEvent], None]) -> None:
         self._options = options
         self._reader = reader
@@ -50,6 +50,7 @@ class Rebalancer:
         # and the number of the request.
         self._starting: dict[TopicPartition, tuple[bytes, int]] = {}
         self._last_request = 0
+        self._processed: dict[TopicPartition, HeldPartition] = {}
         self._start_pause = Backoff(0.05, 1.0)
         self._revoking = False
         self._revoke_by: float | None = None
@@ -65,10 +66,17 @@ class Rebalancer:
     def drop(self) -> None:
         """Forgets all partitions, because the member has lost them."""
         self._starting = {}
+        self._processed = {}
         self._target = {}
         self._revoking = False
         self._revoke_by = None
         self._reader.assign({})
+
+    def resume_after(self, processed: dict[TopicPartition, HeldPartition]) -> None:
+        """Sets the lost partitions whose records the program has finished after the loss. If the
+        member gets one again and nobody has committed it since, it continues after these records.
+        Otherwise work that always takes too long would be repeated for ever."""
+        self._processed = processed
 
     def close(self) -> None:
         """Changes no partitions from now on."""
@@ -87,6 +95,7 @@ class Rebalancer:
         stops = False
         for name, held in self._committer.held.items():
             if not held.revoked and self._target.get(name) != held.id:
+                self._reader.withdraw()
                 held.last = self._reader.position(name)
                 held.revoked = stops = True
         if stops:
@@ -129,7 +138,7 @@ class Rebalancer:
             return  # The member has lost its partitions meanwhile.
         self._revoking = False
         for name in revoked:
-            del self._committer.held[name]
+            self._committer.release(name)
         self._revoke_by = None
         self._membership.report_owned(self._owned())
         self._report(GroupEvent("revoked", tuple(revoked), self._reason, error))
@@ -174,7 +183,7 @@ class Rebalancer:
         others."""
         error: ConclaveError | None = None
         taken: list[TopicPartition] = []
-        for answer in response.offsets:
+        for answer in response.offsets if self._active else ():
             name = TopicPartition(answer.topic, answer.partition)
             if self._starting.get(name) != (answer.topic_id, number):
                 continue
@@ -183,9 +192,10 @@ class Rebalancer:
                 continue
             held = self._committer.held[name] = HeldPartition(answer.topic_id)
             if answer.HasField("offset"):
-                held.committed = held.consumed = answer.offset
+                held.start = held.committed = held.consumed = answer.offset
                 # Other clients send 0 if they do not know the leader epoch.
                 held.epoch = answer.leader_epoch if answer.leader_epoch > 0 else -1
+            self._resume(name, held)
             del self._starting[name]
             taken.append(name)
         if taken:
@@ -195,8 +205,14 @@ class Rebalancer:
             self._report(GroupEvent("assigned", tuple(taken), self._reason))
         return error
 
+    def _resume(self, name: TopicPartition, held: HeldPartition) -> None:
+        before = self._processed.pop(name, None)
+        if before is not None and (before.id, before.committed) == (held.id, held.committed):
+            held.start = held.consumed = before.consumed
+            held.epoch = before.epoch
+
     def _assign_reader(self) -> None:
-        self._reader.assign({name: (held.committed, held.epoch)
+        self._reader.assign({name: (held.start, held.epoch)
                             for name, held in self._committer.held.items() if not held.revoked})
 
     def _owned(self) -> GroupPartitions:

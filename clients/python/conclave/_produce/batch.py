@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import struct
-from concurrent.futures import Future
 from dataclasses import dataclass, field
+from typing import Iterable
 
-from conclave._produce.crc32c import crc32c
+from crc32c import crc32c
+
+from conclave._produce.compression import NO_COMPRESSION, Codec
+from conclave._produce.encoding import VARINT
+from conclave._produce.pending_record import PendingRecord
 from conclave.errors import ConclaveError
-from conclave.records import RecordMetadata, TopicPartition
 
 # The header of a record batch in Kafka's v2 format; common/record/batch_header.h describes it.
-_BEFORE_CRC = struct.Struct(">qiib")
+_UP_TO_CRC = struct.Struct(">qiibI")
 _AFTER_CRC = struct.Struct(">hiqqqhii")
 # `length` does not include the base offset and itself.
 _OVERHEAD = 12
@@ -30,27 +33,10 @@ class ProducerIdentity:
 NO_IDENTITY = ProducerIdentity(-1, -1)
 
 
-class PendingRecord:
-    """A record that the producer has accepted, and the future for its result."""
-    __slots__ = ("partition", "key", "value", "headers", "timestamp", "sent_at", "generation",
-                 "size", "future")
-
-    def __init__(self, partition: int | None, key: bytes | None, value: bytes | None,
-                 headers: tuple[tuple[str, bytes | None], ...], timestamp: int,
-                 sent_at: float) -> None:
-        self.partition = partition
-        self.key = key
-        self.value = value
-        self.headers = headers
-        self.timestamp = timestamp
-        self.sent_at = sent_at
-        self.generation = 0
-        # The size in the producer's buffer, with the overhead of this object.
-        self.size = 96 + len(key or b"") + len(value or b"") + sum(
-            len(name) + len(text or b"") + 16 for name, text in headers)
-        self.future: Future[RecordMetadata] = Future()
-        # The program cannot take the record back, so Future.cancel() must return False.
-        self.future.set_running_or_notify_cancel()
+def size_alone(record: PendingRecord) -> int:
+    """Returns the size of an uncompressed batch that has only this record."""
+    length = 3 + len(record.content)  # The attributes and two deltas need one byte each.
+    return _UP_TO_CRC.size + _AFTER_CRC.size + len(VARINT[length]) + length
 
 
 @dataclass(eq=False)
@@ -60,6 +46,10 @@ class Batch:
     deadline: float
     records: list[PendingRecord] = field(default_factory=list)
     size: int = 0
+    sealed: bool = False
+    """True if the batch takes no more records."""
+    encoded_size: int = 0
+    """The bytes that the last encode() returned."""
     identity: ProducerIdentity | None = None
     """The identity with which the batch is sent; None before the first attempt."""
     base_sequence: int = -1
@@ -75,72 +65,37 @@ class Batch:
         self.records.append(record)
         self.size += record.size
 
-    def split(self) -> tuple[Batch, Batch]:
-        """Returns two batches with half of the records each."""
-        halves = Batch(self.created, self.deadline), Batch(self.created, self.deadline)
-        middle = len(self.records) // 2
-        for index, record in enumerate(self.records):
-            halves[index >= middle].add(record)
-        return halves
+    def repack(self, records: Iterable[PendingRecord], limit: float) -> list[Batch]:
+        """Returns new batches with these records and the deadline of this batch. Only a batch with
+        a single record is larger than `limit`."""
+        batches: list[Batch] = []
+        for record in records:
+            if not batches or batches[-1].size + record.size > limit:
+                batches.append(Batch(self.created, self.deadline))
+            batches[-1].add(record)
+        return batches
 
     def next_sequence(self) -> int:
         """Returns the sequence number after the last record. 0 follows the greatest number."""
         return (self.base_sequence + len(self.records)) % _SEQUENCES
 
-    def encode(self) -> bytes:
+    def encode(self, codec: Codec = NO_COMPRESSION) -> bytes:
         """Returns the batch in Kafka's v2 format."""
+        first = greatest = last = self.records[0].timestamp
+        front = b"\0\0"  # The attributes and the timestamp delta of a record.
+        parts: list[bytes] = []
+        for index, record in enumerate(self.records):
+            if record.timestamp != last:
+                last = record.timestamp
+                greatest = max(greatest, last)
+                front = b"\0" + VARINT[last - first]
+            head = front + VARINT[index]
+            parts += VARINT[len(head) + len(record.content)], head, record.content
+        body = codec.compress(b"".join(parts))
         identity = self.identity or NO_IDENTITY
-        first = self.records[0].timestamp
         count = len(self.records)
-        body = bytearray(_AFTER_CRC.pack(
-            0, count - 1, first, max(record.timestamp for record in self.records), identity.id,
-            identity.epoch, self.base_sequence, count))
-        for index, record in enumerate(self.records):
-            encoded = _encode_record(record, index, record.timestamp - first)
-            body += _varint(len(encoded))
-            body += encoded
-        length = _BEFORE_CRC.size + 4 + len(body) - _OVERHEAD
-        return b"".join((_BEFORE_CRC.pack(0, length, -1, _MAGIC),
-                         crc32c(body).to_bytes(4, "big"), body))
-
-    def succeed(self, partition: TopicPartition, base_offset: int, duplicate: bool,
-                log_append_time: int = 0) -> None:
-        """Sets the results of all records, in their order. `log_append_time` is 0 unless the leader
-        has replaced their timestamps."""
-        for index, record in enumerate(self.records):
-            offset = base_offset + index if base_offset >= 0 else -1
-            record.future.set_result(
-                RecordMetadata(*partition, offset, log_append_time or record.timestamp, duplicate))
-
-    def fail(self, error: ConclaveError) -> None:
-        for record in self.records:
-            record.future.set_exception(error)
-
-
-def _varint(value: int) -> bytes:
-    """Encodes a signed integer like protobuf's sint64."""
-    value = value << 1 if value >= 0 else (-value << 1) - 1
-    if value < 0x80:
-        return _ONE_BYTE[value]
-    encoded = bytearray()
-    while value >= 0x80:
-        encoded.append(value & 0x7F | 0x80)
-        value >>= 7
-    encoded.append(value)
-    return bytes(encoded)
-
-
-_ONE_BYTE = [bytes((value,)) for value in range(0x80)]
-_NULL = _varint(-1)
-
-
-def _encode_bytes(data: bytes | None) -> bytes:
-    return _NULL if data is None else _varint(len(data)) + data
-
-
-def _encode_record(record: PendingRecord, index: int, timestamp_delta: int) -> bytes:
-    parts = [b"\0", _varint(timestamp_delta), _varint(index), _encode_bytes(record.key),
-             _encode_bytes(record.value), _varint(len(record.headers))]
-    for name, value in record.headers:
-        parts += _encode_bytes(name.encode()), _encode_bytes(value)
-    return b"".join(parts)
+        header = _AFTER_CRC.pack(codec.number, count - 1, first, greatest, identity.id,
+                                 identity.epoch, self.base_sequence, count)
+        self.encoded_size = _UP_TO_CRC.size + len(header) + len(body)
+        return b"".join((_UP_TO_CRC.pack(0, self.encoded_size - _OVERHEAD, -1, _MAGIC,
+                                         crc32c(body, crc32c(header))), header, body))

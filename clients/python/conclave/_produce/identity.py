@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import time
+from typing import Any
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
-from conclave._base.channels import Channels
-from conclave._base.event_loop import EventLoopThread, Signal, log
+from conclave._base.event_loop import EventLoopThread
+from conclave._base.log import log
 from conclave._base.metadata import MetadataCache
+from conclave._base.signal import Signal
 from conclave._produce.batch import ProducerIdentity
 from conclave._produce.numbering import PartitionNumbering
 from conclave.errors import ConclaveError
@@ -22,10 +24,10 @@ class IdentitySource:
     """Requests a producer id, and new epochs, from any broker. All partitions share the identity.
     Belongs to the thread of the client's loop."""
 
-    def __init__(self, metadata: MetadataCache, channels: Channels, loop: EventLoopThread) -> None:
+    def __init__(self, metadata: MetadataCache, loop: EventLoopThread[Any]) -> None:
         self.last_error: ConclaveError | None = None
         self._metadata = metadata
-        self._channels = channels
+        self._channels = loop.channels
         self._loop = loop
         self._current: ProducerIdentity | None = None
         self._asking = False

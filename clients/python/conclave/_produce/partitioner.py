@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import struct
 from typing import Sequence
 
 _SEED = 0x9747B28C
@@ -15,10 +16,9 @@ def murmur2(data: bytes) -> int:
     same bits as a signed integer."""
     value = _SEED ^ len(data)
     whole = len(data) & ~3
-    for at in range(0, whole, 4):
-        word = int.from_bytes(data[at:at + 4], "little") * _MULTIPLIER & _MASK
-        word = (word ^ word >> 24) * _MULTIPLIER & _MASK
-        value = value * _MULTIPLIER & _MASK ^ word
+    for word in struct.unpack_from(f"<{whole >> 2}I", data):
+        word = word * _MULTIPLIER & _MASK
+        value = (value * _MULTIPLIER ^ (word ^ word >> 24) * _MULTIPLIER) & _MASK
     if whole < len(data):
         value = (value ^ int.from_bytes(data[whole:], "little")) * _MULTIPLIER & _MASK
     value = (value ^ value >> 13) * _MULTIPLIER & _MASK
@@ -28,6 +28,8 @@ def murmur2(data: bytes) -> int:
 def partition_for_key(key: bytes, partitions: int) -> int:
     """Returns the partition for a key, like Kafka's Java client. Partitions without a leader count,
     too."""
+    if partitions == 1:
+        return 0
     return (murmur2(key) & 0x7FFFFFFF) % partitions
 
 

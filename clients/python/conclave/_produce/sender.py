@@ -5,16 +5,19 @@ from __future__ import annotations
 import asyncio
 import time
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Callable
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
-from conclave._base.channels import Channels, raise_if_error
+from conclave._base.channels import raise_if_error
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.metadata import Leader, MetadataCache
 from conclave._produce.accumulator import Lane, RecordAccumulator
-from conclave._produce.batch import Batch, PendingRecord
+from conclave._produce.batch import Batch
+from conclave._produce.compression import NO_COMPRESSION, Codec
 from conclave._produce.identity import IdentitySource
+from conclave._produce.pending_record import PendingRecord, Stored
+from conclave._produce.refusal import MAY_CONCERN_ONE_RECORD, sort_out
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
@@ -31,10 +34,6 @@ _UNKNOWN_TOPIC_TIMEOUT = 5.0
 
 _SEQUENCE_ERRORS = frozenset((ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, ErrorCode.UNKNOWN_PRODUCER_ID,
                               ErrorCode.INVALID_PRODUCER_EPOCH))
-# The broker refused the batch for its size or for a single record. If the batch is split, the other
-# records can be stored.
-_MAY_CONCERN_ONE_RECORD = frozenset((ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_TIMESTAMP,
-                                     ErrorCode.INVALID_RECORD))
 
 
 @dataclass(frozen=True)
@@ -43,21 +42,25 @@ class SenderOptions:
     idempotent: bool
     delivery_timeout: float
     request_timeout: float
+    codec: Codec
 
 
 class Sender:
     """Sends the batches of the accumulator. Each partition has one batch in flight, which keeps the
-    order of its records. Belongs to the thread of the client's loop."""
+    order of its records. Belongs to the thread of the client's loop.
+
+    `complete` is called once for each record, with the result."""
 
     def __init__(self, options: SenderOptions, bootstrap: list[str], accumulator: RecordAccumulator,
-                 channels: Channels, loop: EventLoopThread) -> None:
+                 loop: EventLoopThread[Any],
+                 complete: Callable[[list[PendingRecord], Stored | ConclaveError], None]) -> None:
         self._options = options
         self._accumulator = accumulator
-        self._channels = channels
+        self._channels = loop.channels
         self._loop = loop
-        self._metadata = MetadataCache(bootstrap, channels, loop, self._route_all)
-        self._identities = IdentitySource(self._metadata, channels, loop)
-        self._in_flight: dict[Lane, Batch] = {}
+        self._complete = complete
+        self._metadata = MetadataCache(bootstrap, loop, self._route_all)
+        self._identities = IdentitySource(self._metadata, loop)
 
     def notify(self, news: Lane | str) -> None:
         """Handles the news of the accumulator."""
@@ -84,7 +87,7 @@ class Sender:
                      if self._metadata.leader_of(TopicPartition(name, index))]
         for record in self._accumulator.set_partitions(name, count, available,
                                                        self._metadata.refreshed_at):
-            self._fail_records([record], ConclaveError(
+            self._complete([record], ConclaveError(
                 ErrorCode.INVALID_PARTITIONS,
                 f'topic "{name}" has {count} partitions, numbered from 0; there is no partition '
                 f"{record.partition}"))
@@ -100,12 +103,12 @@ class Sender:
                 # Answers from before the oldest record do not show whether the topic exists now.
                 since = max(oldest, topic.unknown_since or now)
                 if not topic.error.retriable or now >= since + _UNKNOWN_TOPIC_TIMEOUT:
-                    self._fail_records(self._accumulator.take_waiting(name, now), topic.error)
+                    self._complete(self._accumulator.take_waiting(name, now), topic.error)
                     continue
             expired = self._accumulator.take_waiting(name, now - self._options.delivery_timeout)
             if expired:
                 last = self._metadata.last_error
-                self._fail_records(expired, ConclaveError(
+                self._complete(expired, ConclaveError(
                     ErrorCode.LEADER_NOT_AVAILABLE,
                     f'no broker returned the metadata of topic "{name}" within '
                     f"{self._options.delivery_timeout:g} s (delivery_timeout): "
@@ -115,12 +118,6 @@ class Sender:
             await self._metadata.changed.wait(
                 min(oldest + self._options.delivery_timeout - now, _UNKNOWN_TOPIC_TIMEOUT))
 
-    def _fail_records(self, records: list[PendingRecord], error: ConclaveError) -> None:
-        self._accumulator.release(records)
-        for record in records:
-            record.future.set_exception(error)
-        self._accumulator.completed(records)
-
     # --- Batches
 
     async def _send_all(self, lane: Lane) -> None:
@@ -128,6 +125,7 @@ class Sender:
         while True:
             taken = self._accumulator.take(lane, time.monotonic())
             if taken is None:
+                lane.active = False
                 return
             if isinstance(taken, Batch):
                 await self._deliver(lane, taken)
@@ -136,34 +134,28 @@ class Sender:
 
     async def _deliver(self, lane: Lane, batch: Batch) -> None:
         """Sends a batch until it is stored or fails, and sets the results of its records."""
-        self._in_flight[lane] = batch
+        lane.in_flight = batch
         pause = Backoff(0.05, 1.0)
         while True:
             try:
                 result = await self._attempt(lane, batch)
             except ConclaveError as error:
-                if self._splits(batch, error):
-                    self._accumulator.limit_batches(lane.partition.topic, batch.size // 2)
-                    self._in_flight.pop(lane)
-                    return self._accumulator.put_first(lane, batch.split())
+                if (error.code in MAY_CONCERN_ONE_RECORD and not batch.uncertain
+                        and len(batch.records) > 1):
+                    return self._sort_out(lane, batch, error)
                 if not self._may_retry(batch, error) or time.monotonic() >= batch.deadline:
                     lane.numbering.gave_up(batch)
                     return self._finish(lane, batch, self._final_error(lane, batch, error))
                 await self._wait_for_retry(lane.partition, batch, error, pause)
             else:
                 lane.numbering.stored(batch)
-                return self._finish(lane, batch, None, result)
+                return self._finish(lane, batch, Stored(
+                    lane.partition.partition, result.base_offset, result.duplicate,
+                    result.log_append_time_ms))
 
-    def _finish(self, lane: Lane, batch: Batch, error: ConclaveError | None,
-                result: Any = None) -> None:
-        self._in_flight.pop(lane, None)
-        self._accumulator.release(batch.records)
-        if error is not None:
-            batch.fail(error)
-        else:
-            batch.succeed(lane.partition, result.base_offset, result.duplicate,
-                          result.log_append_time_ms)
-        self._accumulator.completed(batch.records)
+    def _finish(self, lane: Lane, batch: Batch, outcome: Stored | ConclaveError) -> None:
+        lane.in_flight = None
+        self._complete(batch.records, outcome)
 
     async def _attempt(self, lane: Lane, batch: Batch) -> Any:
         """Sends a batch once, after the leader and the producer's identity are known. Returns the
@@ -178,20 +170,26 @@ class Sender:
                                     "no broker assigned a producer id, which an idempotent "
                                     "producer needs" + (f": {last.message}" if last else ""))
             lane.numbering.number(batch, identity)
+        if time.monotonic() >= batch.deadline:
+            # An attempt without time for an answer would only make the outcome unknown.
+            raise batch.last_error or ConclaveError(
+                ErrorCode.REQUEST_TIMED_OUT, "earlier records of the partition took all the time",
+                not_sent=True)
         try:
             result = await self._request(lane.partition, leader, batch)
             if result.error.code != ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
                 raise_if_error(result.error)
             return result
-        except asyncio.CancelledError:
-            batch.uncertain = True
-            raise
         except ConclaveError as error:
+            self._metadata.request_failed(leader.endpoint, error)
             if not error.no_effect or not batch.uncertain:
                 batch.last_error = error
             batch.uncertain = batch.uncertain or not error.no_effect
             if error.code in _SEQUENCE_ERRORS:
                 lane.numbering.refused()
+            raise
+        except BaseException:
+            batch.uncertain = True
             raise
 
     async def _find_leader(self, partition: TopicPartition, deadline: float) -> Leader:
@@ -216,7 +214,7 @@ class Sender:
             strict_first_sequence=True,
             partitions=[messages.ProducePartition(
                 topic=partition.topic, topic_id=topic.id if topic else b"",
-                partition=partition.partition, batch=batch.encode())])
+                partition=partition.partition, batch=batch.encode(self._options.codec))])
         timeout = min(self._options.request_timeout + _ANSWER_GRACE,
                       batch.deadline - time.monotonic())
         call = asyncio.ensure_future(
@@ -244,9 +242,12 @@ class Sender:
 
     # --- Failed attempts
 
-    def _splits(self, batch: Batch, error: ConclaveError) -> bool:
-        return (error.code in _MAY_CONCERN_ONE_RECORD and not batch.uncertain
-                and len(batch.records) > 1)
+    def _sort_out(self, lane: Lane, batch: Batch, error: ConclaveError) -> None:
+        """Fails the records that the broker refuses, and queues the others again."""
+        remainder = sort_out(batch, error, self._options.codec is not NO_COMPRESSION)
+        lane.in_flight = None
+        self._accumulator.put_first(lane, remainder.batches)
+        self._complete(remainder.refused, remainder.error or error)
 
     def _may_retry(self, batch: Batch, error: ConclaveError) -> bool:
         if self._options.idempotent and error.code in _SEQUENCE_ERRORS:
@@ -286,19 +287,14 @@ class Sender:
 
     # --- End
 
-    def abort(self) -> None:
-        """Fails all records that have no result yet. The tasks of the loop must have ended."""
-        why = ConclaveError(ErrorCode.NOT_READY,
-                            "the producer was closed before the records were completed"
-                            + (f"; the last failure: {self._metadata.last_error.message}"
-                               if self._metadata.last_error else ""))
-        for lane, batch in list(self._in_flight.items()):
-            unknown = ConclaveError(
-                ErrorCode.REQUEST_TIMED_OUT,
-                f"whether these records are stored in {lane.partition} is unknown: {why.message}")
-            self._finish(lane, batch, unknown if batch.uncertain else why)
+    def abort(self, why: str) -> ConclaveError:
+        """Fails the records that may have reached a broker, and returns the error for all others.
+        The tasks of the loop must have ended."""
+        if self._metadata.last_error is not None:
+            why += f"; the last failure: {self._metadata.last_error.message}"
         for lane in self._accumulator.lanes():
-            while isinstance(unsent := self._accumulator.take(lane, float("inf")), Batch):
-                self._finish(lane, unsent, why)
-        for name in self._accumulator.topics():
-            self._fail_records(self._accumulator.take_waiting(name, float("inf")), why)
+            if lane.in_flight is not None and lane.in_flight.uncertain:
+                self._finish(lane, lane.in_flight, ConclaveError(
+                    ErrorCode.REQUEST_TIMED_OUT, f"whether these records are stored in "
+                    f"{lane.partition} is unknown, because {why}"))
+        return ConclaveError(ErrorCode.NOT_READY, f"the producer gave up, because {why}")

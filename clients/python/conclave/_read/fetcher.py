@@ -10,8 +10,8 @@ from typing import Any, Callable, Mapping, NamedTuple
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
-from conclave._base.channels import Channels
-from conclave._base.event_loop import EventLoopThread, log
+from conclave._base.event_loop import EventLoopThread
+from conclave._base.log import log
 from conclave._base.metadata import MetadataCache
 from conclave._read.partition import ReadPartition
 from conclave.errors import ConclaveError
@@ -53,9 +53,9 @@ class Fetcher:
     `handle` is called with each result, and returns true if the result is an error. `answered` is
     called after each request."""
 
-    def __init__(self, channels: Channels, metadata: MetadataCache, loop: EventLoopThread,
+    def __init__(self, metadata: MetadataCache, loop: EventLoopThread[Any],
                  handle: Callable[[Wanted, Any], bool], answered: Callable[[], None]) -> None:
-        self._channels = channels
+        self._channels = loop.channels
         self._metadata = metadata
         self._loop = loop
         self._handle = handle
@@ -95,6 +95,8 @@ class Fetcher:
                 # The position may have changed since the request.
                 if wanted is not None and wanted.partition.generation == wanted.generation:
                     failed = self._handle(wanted, result) or failed
+            if failed:
+                self._metadata.ask_another(endpoint)
         except ConclaveError as error:
             log.debug("fetch from %s: %s", endpoint, error)
             failed = True

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 import datetime
 import time
 from dataclasses import dataclass
+from typing import Iterable, Mapping
 
-from conclave._base import messages
+from conclave._base import arguments, messages
 from conclave._base.backoff import Backoff
 from conclave._base.channels import Channels, raise_if_error
 from conclave._base.metadata import MetadataCache
@@ -18,6 +20,7 @@ _SPECS = messages.values("OffsetSpec")
 _ATTEMPT_TIMEOUT = 5.0
 # How long the lookup waits for another replica to become leader if the leader's disk fails.
 _STORAGE_PATIENCE = 30.0
+_UNKNOWN_PATIENCE = 5.0
 
 
 @dataclass(frozen=True)
@@ -34,11 +37,6 @@ class OffsetAnswer:
         return self.offset if self.offset >= 0 else self.high_watermark
 
 
-def milliseconds(time_of_record: datetime.datetime) -> int:
-    """Returns the time in milliseconds since 1970."""
-    return max(0, int(time_of_record.timestamp() * 1000))
-
-
 class OffsetLookup:
     """Asks the leader of a partition for offsets. Belongs to the thread of the client's loop."""
 
@@ -52,8 +50,10 @@ class OffsetLookup:
         unless an error is not retriable or a storage error lasts for 30 seconds."""
         pause = Backoff(0.05, 1.0)
         damaged_since: float | None = None
-        self._metadata.watch(partition.topic)
+        # A lookup with a deadline does not wait long for a partition to be created.
+        exists_by = time.monotonic() + _UNKNOWN_PATIENCE if deadline < float("inf") else deadline
         while True:
+            self._metadata.watch(partition.topic)
             try:
                 return await self._ask_once(partition, start, deadline)
             except ConclaveError as error:
@@ -63,12 +63,34 @@ class OffsetLookup:
                 elif damaged_since is None:
                     damaged_since = now
                 damaged = damaged_since is not None and now >= damaged_since + _STORAGE_PATIENCE
-                if not error.retriable or damaged or now >= deadline:
+                unknown = error.code is ErrorCode.UNKNOWN_TOPIC_OR_PARTITION and now >= exists_by
+                if not error.retriable or damaged or unknown or now >= deadline:
                     raise
                 if self._metadata.learn(partition, error):
                     continue
                 self._metadata.refresh()
                 await self._metadata.changed.wait(min(pause.next(), deadline - now))
+
+    async def ask_all(self, partitions: Iterable[TopicPartition], start: Start,
+                      deadline: float) -> dict[TopicPartition, OffsetAnswer]:
+        """Works like ask() for several partitions. Raises the first error."""
+        tasks = {name: asyncio.ensure_future(self.ask(name, start, deadline))
+                 for name in dict.fromkeys(partitions)}
+        try:
+            return dict(zip(tasks, await asyncio.gather(*tasks.values())))
+        finally:
+            for task in tasks.values():
+                task.cancel()
+
+    async def check_in_log(self, offsets: Mapping[TopicPartition, int], deadline: float) -> None:
+        """Raises OFFSET_OUT_OF_RANGE if an offset is beyond the end of its log. The reset policy
+        would replace such a committed offset, and the group would skip or repeat records."""
+        for name, answer in (await self.ask_all(offsets, "earliest", deadline)).items():
+            if offsets[name] > answer.log_end:
+                raise ConclaveError(
+                    ErrorCode.OFFSET_OUT_OF_RANGE,
+                    f"offset {offsets[name]} is beyond the end of {name}, which is "
+                    f"{answer.log_end}; nothing was changed")
 
     async def _ask_once(self, partition: TopicPartition, start: Start,
                         deadline: float) -> OffsetAnswer:
@@ -78,6 +100,11 @@ class OffsetLookup:
             last = self._metadata.last_error
             if last is not None and self._metadata.no_endpoint_serves_metadata():
                 raise last
+            if topic is not None and 0 < len(topic.partitions) <= partition.partition:
+                raise ConclaveError(
+                    ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                    f'topic "{partition.topic}" has {len(topic.partitions)} partitions, numbered '
+                    f"from 0; there is no partition {partition.partition}")
             raise (topic.error if topic else None) or ConclaveError(
                 ErrorCode.LEADER_NOT_AVAILABLE, f"the leader of {partition} is not known"
                 + (f": {last.message}" if last else ""))
@@ -86,13 +113,17 @@ class OffsetLookup:
             leader_epoch=leader.epoch)
         if isinstance(start, datetime.datetime):
             wanted.spec = _SPECS["OFFSET_SPEC_TIMESTAMP"]
-            wanted.timestamp_ms = milliseconds(start)
+            wanted.timestamp_ms = max(arguments.milliseconds(start), 0)
         else:
             wanted.spec = _SPECS["OFFSET_SPEC_LATEST" if start == "latest"
                                  else "OFFSET_SPEC_EARLIEST"]
-        response = await self._channels.call(
-            leader.endpoint, _LIST_OFFSETS, messages.ListOffsetsRequest(partitions=[wanted]),
-            min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
+        try:
+            response = await self._channels.call(
+                leader.endpoint, _LIST_OFFSETS, messages.ListOffsetsRequest(partitions=[wanted]),
+                min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
+        except ConclaveError as error:
+            self._metadata.request_failed(leader.endpoint, error)
+            raise
         if len(response.partitions) != 1:
             raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, "the leader's answer lacks this "
                                                              "partition")

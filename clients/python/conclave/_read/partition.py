@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import enum
+import itertools
+import time
 from collections import deque
 from dataclasses import dataclass, field
 from typing import Any
@@ -63,13 +65,12 @@ class ReadPartition:
     """The error that poll() raises after it has returned all fetched records."""
     records: deque[Record] = field(default_factory=deque)
     bytes: int = 0
-    last_taken: Record | None = None
-    """The record before the position; None if the position was set since take()."""
+    assigned_at: float = field(default_factory=time.monotonic)
+    reported_missing: bool = False
+    """True if the consumer has reported that the topic has no such partition."""
 
     def set_position(self, position: int, epoch: int) -> None:
         """Continues at `position`, and drops the fetched records."""
-        if position != self.position:
-            self.last_taken = None
         self.state = State.READING
         self.position = self.fetch_offset = position
         self.epoch = epoch
@@ -119,21 +120,12 @@ class ReadPartition:
         if not self.records:
             self.position = self.fetch_offset
 
-    def take(self, count: int) -> list[Record]:
-        """Removes and returns the next records, and moves the position behind them."""
-        taken = [self.records.popleft() for _ in range(min(count, len(self.records)))]
-        self.bytes -= sum(map(_size, taken))
-        if taken:
-            self.last_taken = taken[-1]
-            self.position = taken[-1].offset + 1 if self.records else self.fetch_offset
-        return taken
+    def peek(self, count: int) -> list[Record]:
+        """Returns the next records, up to `count`."""
+        return list(itertools.islice(self.records, count))
 
-    def put_back(self, records: list[Record]) -> None:
-        """Undoes take() for the last records that it has returned. Ignores records from before the
-        position was set, because the consumer continues elsewhere."""
-        if records[-1] is not self.last_taken:
-            return
-        self.last_taken = None
-        self.records.extendleft(reversed(records))
-        self.bytes += sum(map(_size, records))
-        self.position = records[0].offset
+    def advance(self, count: int) -> None:
+        """Removes the next `count` records, and moves the position behind them."""
+        taken = [self.records.popleft() for _ in range(count)]
+        self.bytes -= sum(map(_size, taken))
+        self.position = taken[-1].offset + 1 if self.records else self.fetch_offset

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from collections import defaultdict
-from typing import Any, Callable, Iterable, Mapping
+from typing import Any, Callable, Mapping
 
-from conclave._base.channels import Channels, error_from_message
-from conclave._base.event_loop import EventLoopThread, Signal, log, run_callback
+from conclave._base.channels import error_from_message
+from conclave._base.event_loop import EventLoopThread
+from conclave._base.log import log
 from conclave._base.metadata import Leader, MetadataCache, Topic
+from conclave._base.signal import Signal
 from conclave._read.fetcher import PARTITION_BYTES, Fetcher, Wanted
+from conclave._read.offer import Offer
 from conclave._read.offsets import OffsetLookup
 from conclave._read.partition import ReadPartition, State
 from conclave._read.positions import PositionFinder
@@ -28,20 +30,29 @@ _PREFETCH_BYTES = 8 << 20
 
 class Reader:
     """Reads the partitions that its owner assigns. The positions follow the same rules as in the
-    C++ class Consumer (client/consumer/consumer.h). Belongs to the thread of the client's loop."""
+    C++ class Consumer (client/consumer/consumer.h). Belongs to the thread of the client's loop.
 
-    def __init__(self, reset: ResetPolicy, on_event: Callable[[ConsumerEvent], None] | None,
-                 bootstrap: list[str], channels: Channels, loop: EventLoopThread) -> None:
+    `on_received` is called when the reader notices that the program has received records: with
+    the first and the last of them in each partition, and with true if they came one by one."""
+
+    def __init__(self, reset: ResetPolicy, bootstrap: list[str], loop: EventLoopThread[Any],
+                 on_event: Callable[[ConsumerEvent], None],
+                 on_received: Callable[[list[tuple[Record, Record]], bool], None] | None = None
+                 ) -> None:
         self._on_event = on_event
+        self._on_received = on_received
         self._loop = loop
-        self.metadata = MetadataCache(bootstrap, channels, loop, self._wake)
-        self._fetcher = Fetcher(channels, self.metadata, loop, self._handle_result, self._wake)
-        self._finder = PositionFinder(reset, OffsetLookup(self.metadata, channels), self._report)
-        self._truncation = TruncationCheck(reset, channels, self._report)
+        self.metadata = MetadataCache(bootstrap, loop, self._wake)
+        self.lookup = OffsetLookup(self.metadata, loop.channels)
+        self._fetcher = Fetcher(self.metadata, loop, self._handle_result, self._wake)
+        self._finder = PositionFinder(reset, self.lookup, self._report)
+        self._truncation = TruncationCheck(reset, loop.channels, self._report)
         self._partitions: dict[TopicPartition, ReadPartition] = {}
-        self._woken = asyncio.Event()
+        self._offer = Offer()
+        self._woken = False
+        self._work = Signal()
         self._readable = Signal()
-        self._first_to_take = 0
+        self._first_to_offer = 0
         self._interruption: ConclaveError | None = None
         self._followed: dict[str, int] = {}
         loop.spawn(self._run())
@@ -52,6 +63,8 @@ class Reader:
         """Sets the partitions to read, each with its start and the leader epoch of the start. A
         partition that was assigned before keeps its position."""
         before = self._partitions
+        if before.keys() - partitions.keys():
+            self.withdraw()
         self._partitions = {}
         for name, (start, epoch) in partitions.items():
             self._partitions[name] = before.get(name) or ReadPartition(name, start, epoch)
@@ -90,30 +103,49 @@ class Reader:
         readable = partition.state is State.READING or partition.failure is not None
         return partition.position if readable else None
 
-    def seek(self, name: TopicPartition, start: Start) -> None:
-        before = self._partitions[name]
+    def current_position(self, name: TopicPartition) -> int | None:
+        """Works like position(), and includes the records that the program has just received."""
+        self.settle()
+        return self.position(name)
+
+    def require(self, name: TopicPartition) -> ReadPartition:
+        """Returns a partition. Raises ConclaveError if it is not assigned."""
+        if name not in self._partitions:
+            raise ConclaveError(ErrorCode.INVALID_REQUEST,
+                                f"{name} is not assigned to this consumer; see assignment()")
+        return self._partitions[name]
+
+    def seek(self, name: TopicPartition, start: Start, epoch: int = -1) -> None:
+        before = self.require(name)
+        self.withdraw()
         before.generation += 1
-        self._partitions[name] = ReadPartition(name, start, paused=before.paused)
+        after = self._partitions[name] = ReadPartition(name, start, epoch, paused=before.paused)
+        if isinstance(start, int):
+            after.set_position(start, epoch)
         self._wake()
 
     def pause(self, name: TopicPartition, paused: bool) -> None:
-        self._partitions[name].paused = paused
+        partition = self.require(name)
+        if paused and not partition.paused:
+            self.withdraw()
+        partition.paused = paused
         self._wake()
 
-    async def poll(self, max_records: int, timeout: float) -> list[Record]:
-        """Returns records as soon as there are any, or none after the timeout. Raises the error of
-        a partition that needs a decision of the user once."""
+    async def poll(self, max_records: int, timeout: float, one_by_one: bool) -> Offer:
+        """Offers records as soon as there are any, or none after the timeout. Offers the error of a
+        partition that needs a decision of the program until the program has received it."""
         deadline = time.monotonic() + timeout
         self._interruption = None
         while True:
-            for partition in self._partitions.values():
-                if partition.failure is not None and not partition.records:
-                    failure, partition.failure = partition.failure, None
-                    raise failure
-            records = self._take(max_records)
-            if records:
-                self._wake()  # There is room for more records now.
-                return records
+            self.withdraw()
+            # A callback may seek or pause, so it must run before the records that follow its event.
+            if not self._loop.callbacks.is_idle():
+                if not await self._loop.callbacks.barrier().wait_async(deadline - time.monotonic()):
+                    return Offer()
+                continue
+            offer = self._offer = self._next_offer(max_records, one_by_one)
+            if offer.records or offer.error is not None:
+                return offer
             if self._interruption is not None:
                 why, self._interruption = self._interruption, None
                 raise why
@@ -123,7 +155,7 @@ class Reader:
                 unreachable = self.metadata.unreachable()
                 if unreachable is not None:
                     raise unreachable
-                return []
+                return offer
             await self._readable.wait(left)
 
     def interrupt(self, why: ConclaveError) -> None:
@@ -131,32 +163,45 @@ class Reader:
         self._interruption = why
         self._readable.notify()
 
-    def _take(self, max_records: int) -> list[Record]:
-        # Starts with another partition each time, so that all partitions get a turn.
+    def _next_offer(self, max_records: int, one_by_one: bool) -> Offer:
+        offer = Offer(one_by_one)
         partitions = list(self._partitions.values())
-        first = self._first_to_take % max(len(partitions), 1)
-        self._first_to_take = first + 1
-        taken: list[Record] = []
+        for partition in partitions:
+            if partition.failure is not None and not partition.records:
+                offer.error = partition.failure
+                return offer
+        # Starts with another partition each time, so that all partitions get a turn.
+        first = self._first_to_offer % max(len(partitions), 1)
+        self._first_to_offer = first + 1
         for partition in partitions[first:] + partitions[:first]:
-            if partition.records and not partition.paused and len(taken) < max_records:
-                taken += partition.take(max_records - len(taken))
-        return taken
+            # The check of the log may drop the records, which an offer would still hold.
+            if not partition.paused and not partition.checking:
+                offer.add(partition, max_records)
+        return offer
 
-    def put_back(self, records: Iterable[Record]) -> None:
-        """Undoes poll() for the last records that it has returned."""
-        by_partition: dict[TopicPartition, list[Record]] = defaultdict(list)
-        for record in records:
-            by_partition[TopicPartition(record.topic, record.partition)].append(record)
-        for name, given in by_partition.items():
-            partition = self._partitions.get(name)
-            if partition is not None:
-                partition.put_back(given)
+    def settle(self) -> None:
+        """Moves the positions behind the records that the program has received."""
+        if self._offer.error_received:
+            for partition in self._partitions.values():
+                if partition.failure is self._offer.error:
+                    partition.failure = None
+        runs = list(self._offer.settle())
+        if runs:
+            self._wake()  # There is room for more records now.
+            if self._on_received is not None:
+                self._on_received(runs, self._offer.one_by_one)
 
-    async def partitions_of(self, topic: str, timeout: float) -> list[TopicPartition]:
+    def withdraw(self) -> None:
+        """Ends the present offer. Must be called before records that it may hold are dropped."""
+        self._offer.withdraw()
+        self.settle()
+        self._offer = Offer()
+
+    async def partitions_of(self, topic: str, deadline: float) -> list[TopicPartition]:
         """Returns the partitions of a topic."""
         began = time.monotonic()
-        self.metadata.watch(topic)
         while True:
+            self.metadata.watch(topic)
             now = time.monotonic()
             found = self.metadata.find(topic)
             if found is not None and found.partitions:
@@ -167,33 +212,31 @@ class Reader:
             last = self.metadata.last_error
             if last is not None and self.metadata.no_endpoint_serves_metadata():
                 raise last
-            if now >= began + timeout:
+            if now >= deadline:
                 raise self.metadata.unreachable() or ConclaveError(
                     ErrorCode.REQUEST_TIMED_OUT,
-                    f'no broker returned the partitions of topic "{topic}" within {timeout:g} s'
+                    f'no broker returned the partitions of topic "{topic}" within the timeout'
                     + (f": {last.message}" if last else ""))
             self.metadata.refresh()
-            await self.metadata.changed.wait(
-                min(began + timeout - now, _UNKNOWN_TOPIC_TIMEOUT))
+            await self.metadata.changed.wait(min(deadline - now, _UNKNOWN_TOPIC_TIMEOUT))
 
     # --- Periodic work
 
     def _wake(self) -> None:
-        self._woken.set()
+        self._woken = True
+        self._work.notify()
         self._readable.notify()
 
     async def _run(self) -> None:
         while True:
-            self._woken.clear()
+            self._woken = False
             next_step = self._step(time.monotonic())
-            try:
-                await asyncio.wait_for(self._woken.wait(), max(next_step - time.monotonic(), 0))
-            except asyncio.TimeoutError:
-                pass
+            await self._work.wait(0 if self._woken else next_step - time.monotonic())
 
     def _step(self, now: float) -> float:
         """Starts the requests that are possible now. Returns when to call this again."""
         wake = now + 1.0
+        self.settle()
         self._add_new_partitions()
         for partition in list(self._partitions.values()):
             self._check_topic(partition, now)
@@ -216,6 +259,7 @@ class Reader:
         try:
             await self._truncation.check(partition, generation, leader)
         except ConclaveError as error:
+            self.metadata.request_failed(leader.endpoint, error)
             failure = error
         if partition.generation == generation:
             partition.checking = False
@@ -229,7 +273,7 @@ class Reader:
         else:
             log.warning("%s: %s, from offset %d to %d: %s", event.partition, event.kind,
                         event.from_offset, event.to_offset, event.error)
-        run_callback(self._on_event, event)
+        self._on_event(event)
 
     # --- Topics
 
@@ -239,15 +283,26 @@ class Reader:
         topic = self.metadata.find(partition.name.topic)
         if topic is None or partition.state is State.FAILED:
             return
+        self._check_exists(partition, topic, now)
         if topic.error is not None:
             self._check_deleted(partition, topic, now)
         elif partition.topic_id != topic.id:
             replaced = partition.topic_id != b""
             partition.topic_id = topic.id
             if replaced:
+                self.withdraw()
                 partition.lose_position(ConclaveError(
                     ErrorCode.UNKNOWN_TOPIC_ID, f'topic "{partition.name.topic}" was deleted and '
                     "created again; its offsets start again at 0"))
+
+    def _check_exists(self, partition: ReadPartition, topic: Topic, now: float) -> None:
+        """A wrong name or number must not look like an empty partition."""
+        if (partition.name.partition >= len(topic.partitions) and not partition.reported_missing
+                and now >= partition.assigned_at + _UNKNOWN_TOPIC_TIMEOUT):
+            partition.reported_missing = True
+            self._report(ConsumerEvent("trouble", partition.name, error=ConclaveError(
+                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                f"{partition.name} does not exist; the consumer waits until it is created")))
 
     def _check_deleted(self, partition: ReadPartition, topic: Topic, now: float) -> None:
         # A topic that was never found may still be created.
@@ -282,6 +337,7 @@ class Reader:
             elif 0 <= partition.epoch < leader.epoch:
                 # Answers of the old leader are ignored from now on, because the check does not
                 # cover their records.
+                self.withdraw()
                 partition.generation += 1
                 partition.checking = True
                 self._loop.spawn(self._check_log(partition, partition.generation, leader))

@@ -1,80 +1,123 @@
-"""What Consumer and GroupConsumer have in common: returning records to the program."""
+"""What Consumer and GroupConsumer have in common."""
 
 from __future__ import annotations
 
-from collections import deque
-from types import TracebackType
-from typing import Any, Iterator, TypeVar
+import time
+from typing import Any, Callable, Self
 
-from conclave._base.event_loop import EventLoopThread, log
+from conclave._base import arguments
+from conclave._base.call import Call, Step, blocking
+from conclave._base.client import Client
+from conclave._base.event_loop import EventLoopThread
+from conclave._read.offer import Offer
 from conclave.errors import ConclaveError
-from conclave.records import Record
+from conclave.records import Record, TopicPartition
 
-Self = TypeVar("Self", bound="RecordSource")
-
+_MAX_RECORDS = 500
 _ITERATION_TIMEOUT = 1.0
 
 
-class RecordSource:
+class _Poll:
+    """Asks for offers until the program has taken records, or the timeout is over."""
+
+    def __init__(self, ask: Callable[[float], Step[Offer]], timeout: float) -> None:
+        self._ask = ask
+        self._deadline = time.monotonic() + timeout
+
+    def wait(self) -> list[Record]:
+        while True:
+            records = self._ask(self._left()).wait().take_all()
+            if records or self._left() == 0:
+                return records
+
+    async def wait_async(self) -> list[Record]:
+        while True:
+            records = (await self._ask(self._left()).wait_async()).take_all()
+            if records or self._left() == 0:
+                return records
+
+    def _left(self) -> float:
+        return max(self._deadline - time.monotonic(), 0)
+
+
+class RecordSource(Client):
     """Returns records by poll() and by iteration.
 
-    An iteration fetches several records at a time from the client's thread. Records that the
-    program has not received yet are given back before any other call, so they never count as
-    read."""
+    All methods may be called from any thread or signal handler, but only one thread should read
+    records. Callbacks may call all methods that do not read records."""
 
-    def __init__(self, loop: EventLoopThread, core: Any) -> None:
-        self._loop = loop
-        self._core = core
-        self._ahead: deque[Record] = deque()
-        self._closed = False
+    def __init__(self, loop: EventLoopThread[Any], close_timeout: float) -> None:
+        super().__init__(loop, close_timeout)
+        self._offer = Offer()
 
-    def _call(self, method: Any, *arguments: Any) -> Any:
-        """Runs a method of the core, or a coroutine, in the client's thread."""
-        async def run() -> Any:
-            if self._ahead:
-                ahead, self._ahead = list(self._ahead), deque()
-                self._core.put_back(ahead)
-            result = method(*arguments)
-            return await result if hasattr(result, "__await__") else result
-
-        return self._loop.call(run())
-
-    def poll(self, timeout: float = 1.0, max_records: int = 500) -> list[Record]:
+    @blocking
+    def poll(self, timeout: float = 1.0, max_records: int = _MAX_RECORDS) -> Step[list[Record]]:
         """Returns up to `max_records` records as soon as there are any, or none after `timeout`
         seconds. Raises ConclaveError if a partition needs a decision of the program; the other
-        partitions are read on."""
-        if max_records < 1:
-            raise ValueError("max_records must be at least 1")
+        partitions are read on. A call that is interrupted skips no record."""
+        limit = arguments.integer("max_records", max_records, 1, arguments.MAX_INT64)
+        return _Poll(lambda left: self._ask(limit, left, one_by_one=False),
+                     arguments.seconds("timeout", timeout, 0))
 
-        async def poll() -> list[Record]:
-            records: list[Record] = await self._core.poll(max_records, timeout)
-            # If Ctrl+C interrupts the caller now, the next call gives the records back.
-            self._ahead = deque(records)
-            return records
-
-        records: list[Record] = self._call(poll)
-        self._ahead = deque()
-        return records
-
-    def __iter__(self) -> Iterator[Record]:
-        """Returns all records, and waits for new ones without end."""
-        while True:
-            self._ahead = deque(self.poll(_ITERATION_TIMEOUT))
-            while self._ahead:
-                yield self._ahead.popleft()
-
-    def close(self) -> None:
-        raise NotImplementedError
-
-    def __enter__(self: Self) -> Self:
+    def __iter__(self) -> Self:
+        """Returns all records, and waits for new ones until the consumer is closed."""
+        self._loop.start()
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
-                 trace: TracebackType | None) -> None:
-        try:
-            self.close()
-        except ConclaveError as failure:
-            if error is None:
+    def __next__(self) -> Record:
+        while True:
+            offer = self._offer
+            index = offer.received
+            if index < offer.size and self._loop.running:
+                offer.received = index + 1
+                return offer.records[index]
+            try:
+                self._accept(self._ask_next().wait())
+            except ConclaveError:
+                if self._loop.is_closed():
+                    raise StopIteration from None
                 raise
-            # The first error is the one that the program needs to see.
-            log.warning("%s", failure)
+
+    async def _next_async(self) -> Record:
+        while True:
+            offer = self._offer
+            index = offer.received
+            if index < offer.size and self._loop.running:
+                offer.received = index + 1
+                return offer.records[index]
+            try:
+                self._accept(await self._ask_next().wait_async())
+            except ConclaveError:
+                if self._loop.is_closed():
+                    raise StopAsyncIteration from None
+                raise
+
+    @blocking
+    def pause(self, partition: TopicPartition) -> Step[None]:
+        """Returns no records of a partition until resume(), or until it is assigned anew."""
+        name = arguments.partition(partition)
+        return Call(self._loop, lambda core: core.reader.pause(name, True))
+
+    @blocking
+    def resume(self, partition: TopicPartition) -> Step[None]:
+        """Returns records of a paused partition again."""
+        name = arguments.partition(partition)
+        return Call(self._loop, lambda core: core.reader.pause(name, False))
+
+    @blocking
+    def assignment(self) -> Step[list[TopicPartition]]:
+        """Returns the partitions that this consumer reads now."""
+        return Call(self._loop, lambda core: core.reader.assigned())
+
+    def _ask(self, max_records: int, timeout: float, one_by_one: bool) -> Step[Offer]:
+        if self._loop.callbacks.is_current():
+            raise RuntimeError("a callback of the consumer must not read records")
+        return Call(self._loop, lambda core: core.poll(max_records, timeout, one_by_one), timeout,
+                    no_effect=True)
+
+    def _ask_next(self) -> Step[Offer]:
+        return self._ask(_MAX_RECORDS, _ITERATION_TIMEOUT, one_by_one=True)
+
+    def _accept(self, offer: Offer) -> None:
+        offer.raise_error()
+        self._offer = offer

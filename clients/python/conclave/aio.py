@@ -1,0 +1,249 @@
+"""The clients for asyncio programs.
+
+They have the arguments, methods and guarantees of the blocking clients, but their methods are
+coroutines that never block the event loop. Each client does its work in a thread of its own.
+
+All coroutines can be cancelled. A cancelled poll() or iteration skips no record, and a cancelled
+send() has sent nothing. A cancelled commit() or request of Admin may take effect, and a cancelled
+close() continues in the background."""
+
+from __future__ import annotations
+
+import asyncio
+import datetime
+import inspect
+from collections import deque
+from concurrent.futures import Future
+from types import TracebackType
+from typing import Any, Callable, Concatenate, Generic, ParamSpec, Self, TypeVar
+
+from conclave import admin, consumer, group_consumer, producer
+from conclave._base.call import Step, awaitable
+from conclave._base.client import Client, raise_or_log
+from conclave._base.latch import post_to
+from conclave._produce.pending_record import PendingRecord
+from conclave._read.record_source import RecordSource
+from conclave.errors import ConclaveError
+from conclave.records import Headers, Record, RecordMetadata
+
+__all__ = ["Admin", "Consumer", "GroupConsumer", "Producer"]
+
+C = TypeVar("C", bound=Client)
+R = TypeVar("R", bound=RecordSource)
+P = ParamSpec("P")
+
+
+def _with_arguments_of(constructor: Callable[P, Any]
+                       ) -> Callable[[Callable[..., None]], Callable[Concatenate[Any, P], None]]:
+    """Gives a constructor the signature and the documentation of a blocking client's one."""
+    def decorate(method: Any) -> Any:
+        original = inspect.getattr_static(constructor, "__init__")
+        method.__doc__, method.__signature__ = original.__doc__, inspect.signature(original)
+        return method
+
+    return decorate
+
+
+def _in_event_loop(keywords: dict[str, Any]) -> dict[str, Any]:
+    """Lets the callbacks among the arguments run in the present event loop."""
+    def adapt(callback: Callable[[Any], Any]) -> Callable[[Any], None]:
+        loop = asyncio.get_running_loop()
+
+        async def run(event: Any) -> None:
+            if inspect.isawaitable(result := callback(event)):
+                await result
+
+        return lambda event: asyncio.run_coroutine_threadsafe(run(event), loop).result()
+
+    return {name: adapt(value) if name in ("on_event", "on_position") and callable(value) else value
+            for name, value in keywords.items()}
+
+
+class _Client(Generic[C]):
+    """Closes the client at the end of an `async with` statement."""
+
+    _client: C
+
+    async def _prepare(self) -> None:
+        """Does the work for which the constructor of the blocking client waits."""
+
+    async def close(self) -> None:
+        """Closes the client, like close() of the blocking client."""
+        await self._client._closing().wait_async()
+
+    async def __aenter__(self) -> Self:
+        try:
+            await self._prepare()
+        except BaseException:
+            await self.close()
+            raise
+        return self
+
+    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
+                        trace: TracebackType | None) -> None:
+        try:
+            await self.close()
+        except ConclaveError as failure:
+            raise_or_log(failure, error)
+
+
+class _Results:
+    """Copies the results of records to futures of one event loop. It wakes the loop once for many
+    records."""
+
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        self.loop = loop
+        self._ready: deque[tuple[Future[RecordMetadata], asyncio.Future[RecordMetadata]]] = deque()
+        self._announced = False
+
+    def future_of(self, record: PendingRecord) -> asyncio.Future[RecordMetadata]:
+        future: asyncio.Future[RecordMetadata] = self.loop.create_future()
+
+        def waker() -> None:
+            self._ready.append((record, future))
+            if not self._announced:
+                self._announced = True
+                post_to(self.loop, self._copy)
+
+        record.when_set(waker)
+        return future
+
+    def _copy(self) -> None:
+        self._announced = False
+        for _ in range(len(self._ready)):
+            record, future = self._ready.popleft()
+            if future.done():
+                continue
+            if (error := record.exception()) is None:
+                future.set_result(record.result())
+            else:
+                future.set_exception(error)
+                future.exception()  # The producer has logged the failure; asyncio need not.
+
+
+class Producer(_Client[producer.Producer]):
+    """The asyncio form of conclave.Producer."""
+
+    @_with_arguments_of(producer.Producer)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        self._client = producer.Producer(*arguments, **keywords)
+        self._results: _Results | None = None
+        # While the buffer is full, the lock keeps the order of the send() calls.
+        self._turn = asyncio.Lock()
+        self._waiting = 0
+
+    async def send(self, topic: str, value: bytes | None, *, key: bytes | None = None,
+                   headers: Headers = (), partition: int | None = None,
+                   timestamp: int | datetime.datetime | None = None
+                   ) -> asyncio.Future[RecordMetadata]:
+        """Waits until the producer has accepted a record, and returns a future for its result.
+        Cancelling the future does not take the record back. See conclave.Producer.send()."""
+        client = self._client
+        record = client._record(topic, value, key, headers, partition, timestamp)
+        if self._waiting or not client._inbox.add(record):
+            deadline = record.sent_at + client._inbox.delivery_timeout
+            self._waiting += 1
+            try:
+                async with self._turn:
+                    while not client._add_late(record):
+                        await client._room_for(record, deadline).wait_async()
+            finally:
+                self._waiting -= 1
+        loop, results = asyncio.get_running_loop(), self._results
+        if results is None or results.loop is not loop:
+            results = self._results = _Results(loop)
+        return results.future_of(record)
+
+    flush = awaitable(producer.Producer.flush)
+    close = awaitable(producer.Producer.close)
+
+
+class _RecordSource(_Client[R]):
+    """Returns records by poll() and by `async for`. Callbacks run in the event loop in which the
+    consumer was created, and may be coroutine functions."""
+
+    poll = awaitable(RecordSource.poll)
+    pause = awaitable(RecordSource.pause)
+    resume = awaitable(RecordSource.resume)
+    assignment = awaitable(RecordSource.assignment)
+
+    def __aiter__(self) -> Self:
+        iter(self._client)  # Raises an error if the consumer is closed.
+        return self
+
+    async def __anext__(self) -> Record:
+        await self._prepare()
+        return await self._client._next_async()
+
+
+class _LazyConsumer(consumer.Consumer):
+    """A consumer whose constructor leaves the first assignment to its caller."""
+
+    first_assignment: Callable[[consumer.Consumer], Step[None]] | None
+
+    def _begin(self, assignment: Callable[[consumer.Consumer], Step[None]]) -> None:
+        self.first_assignment = assignment
+
+
+class Consumer(_RecordSource[_LazyConsumer]):
+    """The asyncio form of conclave.Consumer. `async with`, or else the first call, looks up the
+    partitions of the topics."""
+
+    @_with_arguments_of(consumer.Consumer)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        self._client = _LazyConsumer(*arguments, **_in_event_loop(keywords))
+
+    async def _prepare(self) -> None:
+        if self._client.first_assignment is not None:
+            await self._client.first_assignment(self._client).wait_async()
+            self._client.first_assignment = None
+
+    assign = awaitable(consumer.Consumer.assign)
+    seek = awaitable(consumer.Consumer.seek)
+    position = awaitable(consumer.Consumer.position)
+    committed = awaitable(consumer.Consumer.committed)
+
+
+class GroupConsumer(_RecordSource[group_consumer.GroupConsumer]):
+    """The asyncio form of conclave.GroupConsumer."""
+
+    @_with_arguments_of(group_consumer.GroupConsumer)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        self._client = group_consumer.GroupConsumer(*arguments, **_in_event_loop(keywords))
+
+    subscribe = awaitable(group_consumer.GroupConsumer.subscribe)
+    commit = awaitable(group_consumer.GroupConsumer.commit)
+    seek = awaitable(group_consumer.GroupConsumer.seek)
+    position = awaitable(group_consumer.GroupConsumer.position)
+    committed = awaitable(group_consumer.GroupConsumer.committed)
+
+    @property
+    def member_id(self) -> str:
+        """See conclave.GroupConsumer.member_id."""
+        return self._client.member_id
+
+    @property
+    def member_epoch(self) -> int:
+        """See conclave.GroupConsumer.member_epoch."""
+        return self._client.member_epoch
+
+
+class Admin(_Client[admin.Admin]):
+    """The asyncio form of conclave.Admin."""
+
+    @_with_arguments_of(admin.Admin)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        self._client = admin.Admin(*arguments, **keywords)
+
+    create_topic = awaitable(admin.Admin.create_topic)
+    delete_topic = awaitable(admin.Admin.delete_topic)
+    create_partitions = awaitable(admin.Admin.create_partitions)
+    describe_topics = awaitable(admin.Admin.describe_topics)
+    describe_topic = awaitable(admin.Admin.describe_topic)
+    alter_configs = awaitable(admin.Admin.alter_configs)
+    list_offsets = awaitable(admin.Admin.list_offsets)
+    list_groups = awaitable(admin.Admin.list_groups)
+    describe_group = awaitable(admin.Admin.describe_group)
+    delete_group = awaitable(admin.Admin.delete_group)
+    set_offsets = awaitable(admin.Admin.set_offsets)
+    describe_cluster = awaitable(admin.Admin.describe_cluster)

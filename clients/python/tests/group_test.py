@@ -1,0 +1,149 @@
+"""Tests slow members of a group, commits, seek() and pause()."""
+
+import datetime
+import queue
+import threading
+
+import installed_package  # noqa: F401  (makes the following modules importable)
+import test_main
+from cluster_case import TIMEOUT_S, ClusterCase
+from waiting import wait_until
+
+from conclave import ErrorCode, GroupConsumer, TopicPartition
+
+
+class GroupTest(ClusterCase):
+
+    def member(self, topic, **options):
+        """Returns a member of the group with the topic's name. It collects its `events`."""
+        events = []
+        consumer = GroupConsumer(self.bootstrap, topic, [topic], **{
+            "reset": "earliest", "on_event": lambda event: events.append(event.kind), **options})
+        consumer.events = events
+        return self.enterContext(consumer)
+
+    def committed(self, topic):
+        offsets = self.admin.describe_group(topic).offsets
+        return [offsets[name] for name in sorted(offsets)]
+
+    def test_a_slow_iteration_stays_in_the_group_and_commits_its_progress(self):
+        topic = self.create(records=100)
+        consumer = self.member(topic, max_poll_interval=3, auto_commit_interval=0.05)
+        # Each step waits for a periodic commit, so all steps take longer than max_poll_interval.
+        for expected, record in zip(range(100), consumer):
+            self.assertEqual(record.offset, expected)
+            wait_until(lambda: self.committed(topic) == [expected], "the progress is committed")
+        self.assertEqual(consumer.events, ["assigned"])
+
+    def test_work_that_always_takes_too_long_is_not_repeated(self):
+        topic = self.create(records=6)
+        consumer = self.member(topic, max_poll_interval=0.5)
+        for first in (0, 2, 4):
+            records = consumer.poll(TIMEOUT_S, 2)
+            self.assertEqual([record.offset for record in records], [first, first + 1])
+            wait_until(lambda: not consumer.assignment(), "the member has left")
+
+    def test_a_rebalance_waits_for_the_commit(self):
+        topic = self.create(2, records=10)
+        old = self.member(topic, auto_commit=False)
+        wait_until(old.assignment, "the member has both partitions")
+        # The coordinator takes partition 1 away, so the last poll() must return its records.
+        old.pause(TopicPartition(topic, 1))
+        self.read(old, 10)
+        old.resume(TopicPartition(topic, 1))
+        self.read(old, 10)
+        new = self.member(topic, auto_commit=False)
+        wait_until(lambda: old.assignment() == [(topic, 0)], "the rebalance has begun")
+        self.assertEqual(new.assignment(), [])
+        old.commit()
+        self.assertEqual(self.committed(topic), [10, 10])
+        wait_until(lambda: new.position((topic, 1)) == 10, "the new member continues there")
+
+    def test_commit_fails_for_a_partition_that_was_revoked(self):
+        for name, options in (("timeout", {"rebalance_timeout": 4}), ("poll", {})):
+            with self.subTest(revoked_by=name):
+                topic = self.create(2, records=10, suffix=name)
+                old = self.member(topic, auto_commit=False, **options)
+                self.read(old, 20)
+                self.member(topic, auto_commit=False)
+                wait_until(lambda: name == "poll" and old.poll(0.05) or "revoked" in old.events,
+                           "a partition is revoked")
+                kept, = old.assignment()
+                with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH,
+                                     f"{topic}-{1 - kept.partition} were not committed"):
+                    old.commit()
+                self.assertEqual(old.committed()[kept], 10)
+                self.assertEqual(sorted(self.committed(topic)), [0, 10])
+                old.commit()
+
+    def test_commit_fails_after_the_member_has_left_and_joined_again(self):
+        topic = self.create(records=10)
+        consumer = self.member(topic, auto_commit=False, max_poll_interval=1)
+        self.read(consumer, 10)
+        wait_until(lambda: not consumer.assignment(), "the member has left")
+        self.assertEqual(self.read(consumer, 1)[0].offset, 0)
+        with self.assertCode(ErrorCode.UNKNOWN_MEMBER_ID, "were not committed"):
+            consumer.commit()
+
+    def test_commit_of_given_offsets(self):
+        topic = self.create(records=10)
+        partition = TopicPartition(topic, 0)
+        consumer = self.member(topic, auto_commit=False)
+        self.read(consumer, 10)
+        consumer.commit({partition: 4})
+        with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH, "does not own"):
+            consumer.commit({partition: 5, TopicPartition(topic, 1): 0})
+        with self.assertCode(ErrorCode.OFFSET_OUT_OF_RANGE):
+            consumer.commit({partition: 11})
+        self.assertEqual(consumer.position(partition), 10)
+        consumer.close()
+        self.assertEqual(self.read(self.member(topic), 1)[0].offset, 4)
+
+    def test_seek_changes_the_position_and_the_next_commit(self):
+        topic = self.create(records=10)
+        partition = TopicPartition(topic, 0)
+        consumer = self.member(topic, auto_commit=False)
+        next(consumer)
+        yesterday = datetime.datetime.now() - datetime.timedelta(days=1)
+        for start, offset in (("latest", 10), (yesterday, 0), (7, 7)):
+            consumer.seek(partition, start)
+            consumer.commit()
+            self.assertEqual(self.committed(topic), [offset])
+        with self.assertCode(ErrorCode.OFFSET_OUT_OF_RANGE):
+            consumer.seek(partition, int(yesterday.timestamp() * 1000))
+        self.assertEqual(next(consumer).offset, 7)
+
+    def test_pause_also_holds_back_records_that_were_read_ahead(self):
+        topic = self.create(2, records=10)
+        consumer = self.member(topic)
+        paused = TopicPartition(topic, next(consumer).partition)
+        consumer.pause(paused)
+        self.assertEqual({next(consumer).partition for _ in range(10)}, {1 - paused.partition})
+        self.assertEqual(consumer.poll(0.1), [])
+        consumer.resume(paused)
+        self.assertEqual([r.offset for r in self.read(consumer, 9)], list(range(1, 10)))
+
+    def test_a_slow_callback_can_seek_before_the_first_record(self):
+        topic = self.create(records=10)
+        consumers, proceed = queue.SimpleQueue(), threading.Event()
+
+        def on_event(event):
+            consumer = consumers.get(timeout=TIMEOUT_S)
+            proceed.wait(TIMEOUT_S)
+            consumer.seek(event.partitions[0], 8)
+            consumer.poll()
+
+        consumer = self.member(topic, on_event=on_event)
+        consumers.put(consumer)
+        # The member works on while the callback waits.
+        wait_until(lambda: consumer.assignment() and self.committed(topic) == [0],
+                   "the member has committed its start")
+        self.assertEqual(consumer.poll(0.2), [])
+        with self.assertLogs("conclave", "ERROR") as logs:
+            proceed.set()
+            self.assertEqual(next(consumer).offset, 8)
+        self.assertIn("must not read records", logs.output[0])
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)
