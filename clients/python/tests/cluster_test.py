@@ -214,8 +214,8 @@ class ClusterTest(ClusterCase):
         self.assertIn(topic, [found.name for found in self.admin.describe_topics()])
         self.assertEqual([len(p.replicas) for p in self.admin.describe_topic(topic).partitions],
                          [3, 3])
-        self.admin.alter_configs(topic, {"retention.ms": "12345"})
-        self.assertEqual(self.admin.describe_topic(topic).configs["retention.ms"], "12345")
+        self.admin.alter_configs(topic, {"max.message.bytes": "12345"})
+        self.assertEqual(self.admin.describe_topic(topic).configs["max.message.bytes"], "12345")
         self.admin.create_partitions(topic, 3)
         self.assertEqual(len(self.admin.describe_topic(topic).partitions), 3)
         self.assertEqual(len(self.admin.describe_cluster().brokers), 3)

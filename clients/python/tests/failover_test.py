@@ -4,6 +4,7 @@ import concurrent.futures
 import os
 import signal
 import unittest
+from unittest import mock
 
 import grpc
 import installed_package  # noqa: F401  (makes the following modules importable)
@@ -37,8 +38,17 @@ class SilentBrokerTest(ClusterCase):
                                  [offset + 1] * 3)
 
             exchange(0)
+            self.addCleanup(os.kill, node["pid"], signal.SIGCONT)
             os.kill(node["pid"], signal.SIGSTOP)
             exchange(1)
+
+    def test_a_missing_partition_does_not_look_like_an_empty_one(self):
+        topic = self.create()
+        events = []
+        with (mock.patch("conclave._read.reader._SILENCE", 0.1),
+              Consumer(self.bootstrap, [(topic, 1)], on_event=events.append)):
+            wait_until(lambda: events, "the consumer reports the partition")
+        self.assertIn(f"{topic}-1 does not exist", events[0].error.message)
 
 
 class ScriptedBroker:

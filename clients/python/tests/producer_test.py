@@ -4,6 +4,7 @@ import asyncio
 import concurrent.futures
 import datetime
 import glob
+import logging
 import os
 import queue
 import re
@@ -150,6 +151,14 @@ class ProducerTest(ClusterCase):
             producer.flush()
             self.assertEqual(offsets.get(timeout=TIMEOUT_S), 1)
         self.assertEqual([r.exc_info[0] for r in logs.records], [ZeroDivisionError, SystemExit])
+
+    def test_a_logging_handler_may_fail(self):
+        topic = self.create()
+        with (mock.patch.object(logging.Logger, "callHandlers", side_effect=OSError) as handlers,
+              Producer(self.bootstrap) as producer):
+            self.assertIsNotNone(producer.send(topic, b"v", partition=1).exception())
+            self.assertEqual(producer.send(topic, b"v").result().offset, 0)
+        handlers.assert_called()
 
     def test_a_blocked_callback_delays_no_record(self):
         topic = self.create()

@@ -43,5 +43,5 @@ class BrokerChoice:
         now = self._left_at[endpoint] = time.monotonic()
         never = float("-inf")
         self.current = min(others, key=lambda other: (
-            now < self._failed_at.get(other, never) + _AVOID, self._left_at.get(other, never),
-            other not in self._listed, random.random()))
+            now < self._failed_at.get(other, never) + _AVOID, other not in self._listed,
+            self._left_at.get(other, never), random.random()))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import ctypes
 import queue
 import threading
 from typing import Any
@@ -121,6 +122,7 @@ class Channels:
             if "interpreter shutdown" not in str(error):
                 raise
             self._without_threads = True
+            self.never_destroy()
             raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, f"{endpoint}: {error}") from error
         loop = asyncio.get_running_loop()
         done = asyncio.Event()
@@ -138,6 +140,11 @@ class Channels:
         """Opens a stream in both directions."""
         return Stream(self._channel(endpoint).stream_stream(
             method.path, method.request.SerializeToString, method.response.FromString), endpoint)
+
+    def never_destroy(self) -> None:
+        """Keeps the connections until the process ends. Call this if gRPC lacks its threads: the
+        destructor of a connection would wait for them for ever."""
+        ctypes.pythonapi.Py_IncRef(ctypes.py_object(self))
 
     def close(self) -> None:
         if self._without_threads:

@@ -76,6 +76,7 @@ class MetadataCache:
         self._failed: dict[str, ConclaveError] = {}
         self._warned = False
         self._wanted = asyncio.Event()
+        self._unchanged_answers = 0
         self._unchanged_pause = Backoff(0.05, 0.2)
         self._failed_pause = Backoff(0.05, 1.0)
         loop.spawn(self._run())
@@ -208,12 +209,13 @@ class MetadataCache:
         self.last_error = None
         self.refreshed_at = began
         self._failed_pause.reset()
-        changed = self.apply(response)
-        if changed:
+        self._unchanged_answers += 1
+        if self.apply(response):
+            self._unchanged_answers = 0
             self._unchanged_pause.reset()
-        if not changed or any(partition.leader < 0 for topic in response.topics
-                              for partition in topic.partitions):
-            # This answer has not solved the problem. The broker may be cut off from the others.
+        if self._unchanged_answers > 1 or any(partition.leader < 0 for topic in response.topics
+                                              for partition in topic.partitions):
+            # The answers do not solve the problem. The broker may be cut off from the others.
             self.ask_another(endpoint)
         if None in self._topics.values():
             self.refresh()  # These topics were added while the request was running.

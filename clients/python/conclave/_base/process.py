@@ -52,6 +52,7 @@ class _Process:
         self.inherited_grpc = self._used_grpc
         for client in self._clients:
             client.forked()
+            client.channels.never_destroy()
 
     def _close_all(self) -> None:
         if self.inherited_grpc:

@@ -229,6 +229,8 @@ class GroupMember:
         for name, held in self._held.items():
             # A position that the reset policy chose counts as consumed before any record was read.
             position = held.last if held.revoked else self.reader.position(name)
+            if position is None:
+                position = held.received  # The partition has failed, or looks up a new position.
             if position is not None:
                 held.consumed = position
             held.outstanding = False
@@ -251,6 +253,8 @@ class GroupMember:
 
     def _position_changed(self, event: ConsumerEvent) -> None:
         held = self._held.get(event.partition)
+        if event.kind == "truncated" and held is not None:
+            held.received = None
         if event.kind == "reset" and held is not None:
             held.chosen = event.to_offset
             held.consumed = held.received = None

@@ -65,9 +65,9 @@ class ReadPartition:
     """The error that poll() raises after it has returned all fetched records."""
     records: deque[Record] = field(default_factory=deque)
     bytes: int = 0
-    assigned_at: float = field(default_factory=time.monotonic)
-    reported_missing: bool = False
-    """True if the consumer has reported that the topic has no such partition."""
+    answered_at: float | None = field(default_factory=time.monotonic)
+    """When a leader last answered a fetch, or the consumer last needed no answer. None after the
+    consumer has reported that no leader answers."""
 
     def set_position(self, position: int, epoch: int) -> None:
         """Continues at `position`, and drops the fetched records."""

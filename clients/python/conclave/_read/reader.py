@@ -21,6 +21,8 @@ from conclave.errors import ConclaveError, ErrorCode, UnreadableRecordsError
 from conclave.records import ConsumerEvent, Record, ResetPolicy, Start, TopicPartition
 
 _UNKNOWN_TOPIC_TIMEOUT = 5.0
+# How long no leader may answer for a partition before the consumer reports it.
+_SILENCE = 10.0
 # How long the consumer retries a partition after a storage error or an error that is not retriable.
 # Another replica may become leader meanwhile.
 _FINAL_ERROR_TIMEOUT = 30.0
@@ -283,7 +285,7 @@ class Reader:
         topic = self.metadata.find(partition.name.topic)
         if topic is None or partition.state is State.FAILED:
             return
-        self._check_exists(partition, topic, now)
+        self._check_silence(partition, topic, now)
         if topic.error is not None:
             self._check_deleted(partition, topic, now)
         elif partition.topic_id != topic.id:
@@ -295,14 +297,21 @@ class Reader:
                     ErrorCode.UNKNOWN_TOPIC_ID, f'topic "{partition.name.topic}" was deleted and '
                     "created again; its offsets start again at 0"))
 
-    def _check_exists(self, partition: ReadPartition, topic: Topic, now: float) -> None:
-        """A wrong name or number must not look like an empty partition."""
-        if (partition.name.partition >= len(topic.partitions) and not partition.reported_missing
-                and now >= partition.assigned_at + _UNKNOWN_TOPIC_TIMEOUT):
-            partition.reported_missing = True
-            self._report(ConsumerEvent("trouble", partition.name, error=ConclaveError(
-                ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-                f"{partition.name} does not exist; the consumer waits until it is created")))
+    def _check_silence(self, partition: ReadPartition, topic: Topic, now: float) -> None:
+        """A partition that is missing or has no leader must not look like an empty one."""
+        if partition.paused or partition.records:
+            partition.answered_at = now
+        if partition.answered_at is None or now < partition.answered_at + _SILENCE:
+            return
+        partition.answered_at = None
+        if partition.name.partition >= len(topic.partitions):
+            error = ConclaveError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+                                  f"{partition.name} does not exist; the consumer waits for it")
+        else:
+            error = ConclaveError(ErrorCode.LEADER_NOT_AVAILABLE,
+                                  f"no leader of {partition.name} has answered for {_SILENCE:g} s; "
+                                  "the consumer tries again; see 'conclave cluster health'")
+        self._report(ConsumerEvent("trouble", partition.name, partition.fetch_offset, error=error))
 
     def _check_deleted(self, partition: ReadPartition, topic: Topic, now: float) -> None:
         # A topic that was never found may still be created.
@@ -346,8 +355,10 @@ class Reader:
                 if partition.bytes < PARTITION_BYTES:
                     wanted[leader.endpoint][name] = Wanted(partition, leader.epoch,
                                                            partition.generation)
-        return {endpoint: partitions for endpoint, partitions in wanted.items()
-                if buffered[endpoint] < _PREFETCH_BYTES}
+        for endpoint in [one for one in wanted if buffered[one] >= _PREFETCH_BYTES]:
+            for postponed in wanted.pop(endpoint).values():
+                postponed.partition.answered_at = now
+        return wanted
 
     def _handle_result(self, wanted: Wanted, result: Any) -> bool:
         """Handles the result for a partition. Returns true if it is an error."""
@@ -358,6 +369,7 @@ class Reader:
             return True
         partition.high_watermark = max(partition.high_watermark or 0, result.high_watermark)
         partition.epoch = wanted.epoch
+        partition.answered_at = time.monotonic()
         partition.pause.reset()
         partition.refused_since = None
         if not failed:
