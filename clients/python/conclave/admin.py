@@ -77,12 +77,15 @@ class Admin(Client):
 
     @blocking
     def alter_configs(self, topic: str, set: Mapping[str, str] | None = None,
-                      unset: Iterable[str] = ()) -> Step[None]:
-        """Changes settings of a topic, and resets the settings in `unset` to their defaults."""
+                      unset: Iterable[str] = (), *, allow_deletion: bool = False) -> Step[None]:
+        """Changes settings of a topic, and resets the settings in `unset` to their defaults.
+
+        allow_deletion: allows a change after which the brokers may delete records that the topic
+          keeps now, such as a lower retention. Otherwise such a change raises POLICY_VIOLATION."""
         keys = [arguments.text("a key in unset", key) for key in arguments.items("unset", unset)]
         return self._change("AlterConfigs", messages.AlterConfigsRequest(
             resource=_TOPIC, name=arguments.topic(topic), set=arguments.configs("set", set),
-            unset=keys))
+            unset=keys, allow_deletion=arguments.boolean("allow_deletion", allow_deletion)))
 
     @blocking
     def list_offsets(self, partitions: Iterable[TopicPartition],
@@ -108,6 +111,16 @@ class Admin(Client):
     def delete_group(self, group: str) -> Step[None]:
         """Deletes a group and its committed offsets. Raises NON_EMPTY_GROUP if it has members."""
         return self._call(AdminCore.delete_group, arguments.group(group))
+
+    @blocking
+    def delete_offsets(self, group: str, partitions: Iterable[str | TopicPartition]
+                       ) -> Step[dict[TopicPartition, int]]:
+        """Deletes committed offsets of a group, and returns them. The name of a topic stands for
+        all its partitions. Raises NON_EMPTY_GROUP if a member reads one of the topics."""
+        names = arguments.topics_and_partitions(partitions)
+        if not names:
+            raise ValueError("partitions is empty; name at least one topic or partition")
+        return self._call(AdminCore.delete_offsets, arguments.group(group), names)
 
     @blocking
     def set_offsets(self, group: str, offsets: Mapping[TopicPartition, int]) -> Step[None]:

@@ -245,5 +245,6 @@ class Admin(_Client[admin.Admin]):
     list_groups = awaitable(admin.Admin.list_groups)
     describe_group = awaitable(admin.Admin.describe_group)
     delete_group = awaitable(admin.Admin.delete_group)
+    delete_offsets = awaitable(admin.Admin.delete_offsets)
     set_offsets = awaitable(admin.Admin.set_offsets)
     describe_cluster = awaitable(admin.Admin.describe_cluster)

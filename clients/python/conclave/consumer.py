@@ -15,11 +15,6 @@ from conclave._read.record_source import RecordSource
 from conclave.records import ConsumerEvent, ResetPolicy, Start, TopicPartition
 
 
-def _checked(partitions: Iterable[str | TopicPartition]) -> list[str | TopicPartition]:
-    return [arguments.topic(one) if isinstance(one, str) else arguments.partition(one)
-            for one in arguments.items("partitions", partitions)]
-
-
 class Consumer(RecordSource):
     """Reads the partitions that the program chooses. Members of a consumer group use GroupConsumer.
 
@@ -42,7 +37,7 @@ class Consumer(RecordSource):
         on_event: receives changes of positions that the program did not ask for. It runs in a
           separate thread, before the program gets further records."""
         self._timeout = arguments.seconds("timeout", timeout)
-        names, start = _checked(partitions), arguments.start(start)
+        names, start = arguments.topics_and_partitions(partitions), arguments.start(start)
         create = functools.partial(ConsumerCore, arguments.reset(reset),
                                    arguments.callback("on_event", on_event),
                                    arguments.bootstrap(bootstrap))
@@ -66,7 +61,7 @@ class Consumer(RecordSource):
           Partitions that are added to the topic later are read from their beginning.
 
         start: "earliest", "latest", an offset, or a datetime."""
-        return self._assign(_checked(partitions), arguments.start(start))
+        return self._assign(arguments.topics_and_partitions(partitions), arguments.start(start))
 
     def _assign(self, names: list[str | TopicPartition], start: Start) -> Step[None]:
         return Call(self._loop, lambda core: core.assign(names, start, self._timeout),

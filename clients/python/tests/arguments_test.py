@@ -123,7 +123,8 @@ class ArgumentsTest(unittest.TestCase):
             self.refuses(admin.create_partitions, {"topic": "t", "partitions": 2}, topic=TOPICS,
                          partitions=[*COUNTS, None])
             self.refuses(admin.alter_configs, {"topic": "t"}, topic=TOPICS, set=CONFIGS,
-                         unset=["retention.ms", [1], None])
+                         unset=["retention.ms", [1], None], allow_deletion=FLAGS)
+            self.refuses(admin.delete_offsets, {"group": "g"}, partitions=["t", [], PARTITION])
             self.refuses(admin.list_offsets, {"partitions": [PARTITION]},
                          partitions=[PARTITION, ["t"]], start=[*TIMES, int(time.time() * 1000)])
             for method in (admin.describe_group, admin.delete_group):

@@ -214,8 +214,10 @@ class ClusterTest(ClusterCase):
         self.assertIn(topic, [found.name for found in self.admin.describe_topics()])
         self.assertEqual([len(p.replicas) for p in self.admin.describe_topic(topic).partitions],
                          [3, 3])
-        self.admin.alter_configs(topic, {"max.message.bytes": "12345"})
-        self.assertEqual(self.admin.describe_topic(topic).configs["max.message.bytes"], "12345")
+        with self.assertCode(ErrorCode.POLICY_VIOLATION):
+            self.admin.alter_configs(topic, {"retention.ms": "3600000"})
+        self.admin.alter_configs(topic, {"retention.ms": "3600000"}, allow_deletion=True)
+        self.assertEqual(self.admin.describe_topic(topic).configs["retention.ms"], "3600000")
         self.admin.create_partitions(topic, 3)
         self.assertEqual(len(self.admin.describe_topic(topic).partitions), 3)
         self.assertEqual(len(self.admin.describe_cluster().brokers), 3)
@@ -232,6 +234,10 @@ class ClusterTest(ClusterCase):
         self.assertIn("administered", [found.group for found in self.admin.list_groups()])
         with Consumer(self.bootstrap, partitions) as consumer:
             self.assertEqual(consumer.committed("administered"), {partitions[1]: 1})
+        self.admin.set_offsets("administered", {partitions[0]: 0})
+        self.assertEqual(self.admin.delete_offsets("administered", partitions[1:]),
+                         {partitions[1]: 1})
+        self.assertEqual(self.admin.describe_group("administered").offsets, {partitions[0]: 0})
         self.admin.delete_group("administered")
         self.admin.delete_topic(topic)
         for action, code in (

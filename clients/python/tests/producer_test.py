@@ -17,8 +17,10 @@ import installed_package  # noqa: F401  (makes the following modules importable)
 import test_main
 from cluster_case import TIMEOUT_S, ClusterCase
 from unused_address import unused_address
+from waiting import wait_until
 
 from conclave import ConclaveError, ErrorCode, Producer
+from conclave._base.channels import Channels
 
 # Batches leave only at flush().
 LINGER_S = 100
@@ -72,12 +74,47 @@ class ProducerTest(ClusterCase):
             lambda number: {"timestamp": now + (2 * DAY_MS + number) * (-1) ** (number // 10)}), 2)
 
     def test_records_that_are_too_large_fail_alone(self):
-        for codec, most_batches in (("none", 15), ("zstd", 220)):
+        for codec in ("none", "zstd"):
             with self.subTest(codec=codec):
                 topic = self.create(configs={"max.message.bytes": "10000"}, suffix=codec)
                 self.assertLess(self.check_refusals(
                     topic, ErrorCode.MESSAGE_TOO_LARGE, lambda _: {"value": os.urandom(10000)},
-                    compression=codec, batch_bytes=4 << 20), most_batches)
+                    compression=codec, batch_bytes=4 << 20), 20)
+
+    def lose_the_first_answer(self, then=lambda: None):
+        """Lets the answer to the next produce request get lost, and calls `then`."""
+        call, lost = Channels.call, []
+
+        async def lossy(channels, endpoint, method, request, timeout):
+            response = await call(channels, endpoint, method, request, timeout)
+            if method.path.endswith("/Produce") and not lost:
+                lost.append(response)
+                await asyncio.to_thread(then)
+                raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, "the answer was lost")
+            return response
+
+        self.enterContext(mock.patch.object(Channels, "call", lossy))
+
+    def test_good_records_are_stored_after_a_refusal_that_was_lost(self):
+        topic = self.create(configs={"cleanup.policy": "compact", "max.message.bytes": "10000"})
+        self.lose_the_first_answer()
+        self.check_refusals(topic, ErrorCode.INVALID_RECORD, lambda _: {"key": None})
+
+    def test_a_stored_batch_that_is_refused_later_is_not_stored_twice(self):
+        topic = self.create()
+
+        def compact():
+            self.admin.alter_configs(topic, {"cleanup.policy": "compact"}, allow_deletion=True)
+            with Producer(self.bootstrap) as other:
+                wait_until(lambda: other.send(topic, b"probe").exception(), "the leader knows it")
+
+        self.lose_the_first_answer(compact)
+        with Producer(self.bootstrap, linger=LINGER_S) as producer:
+            results = [producer.send(topic, b"v", key=key) for key in (b"a", None, b"b")]
+            producer.flush()
+            producer.send(topic, b"v", key=b"c")
+        self.assertEqual([result.exception().no_effect for result in results], [False] * 3)
+        self.assertEqual([r.key for r in self.stored(topic) if r.key], [b"a", b"b", b"c"])
 
     def test_all_codecs_are_stored_and_read(self):
         values = [b"%d" % number * 100 for number in range(1000)]

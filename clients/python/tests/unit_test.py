@@ -15,7 +15,7 @@ from conclave._base.broker_choice import BrokerChoice
 from conclave._base.channels import error_from_message
 from conclave._base.metadata import Topic, _updated
 from conclave._produce.accumulator import AccumulatorOptions, Lane, RecordAccumulator
-from conclave._produce.batch import Batch, ProducerIdentity, size_alone
+from conclave._produce.batch import Batch, ProducerIdentity
 from conclave._produce.encoding import encode_content, encode_headers
 from conclave._produce.numbering import PartitionNumbering
 from conclave._produce.partitioner import StickyPartitioner, murmur2, partition_for_key
@@ -76,17 +76,11 @@ class BatchTest(unittest.TestCase):
             kafka_format.Record(900, b"", None),
             kafka_format.Record(10**12, None, b"x" * 5000)], producer=(77, 3, 12)))
 
-    def test_the_size_of_a_single_record_is_exact(self):
-        for size in (0, 57, 58, 59, 9000):
-            batch = Batch(0, 0)
-            batch.add(pending(b"x" * size, timestamp=10**12))
-            self.assertEqual(size_alone(batch.records[0]), len(batch.encode()))
-
-    def test_after_an_unknown_refusal_parts_keep_the_order(self):
+    def test_halves_keep_the_order(self):
         batch = Batch(1, 2)
         for number in range(4):
             batch.add(pending(b"%d" % number))
-        remainder = sort_out(batch, ConclaveError(ErrorCode.INVALID_RECORD, "a new rule"), False)
+        remainder = sort_out(batch, [])
         self.assertEqual([[r.value for r in part.records] for part in remainder.batches],
                          [[b"0", b"1"], [b"2", b"3"]])
         self.assertEqual({part.deadline for part in remainder.batches}, {2})

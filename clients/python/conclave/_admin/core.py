@@ -86,6 +86,14 @@ class AdminCore:
         await self._ask_coordinator(group, "DeleteGroup", messages.DeleteGroupRequest(group=group),
                                     self._timeout)
 
+    async def delete_offsets(self, group: str,
+                             names: list[str | TopicPartition]) -> dict[TopicPartition, int]:
+        request = messages.DeleteOffsetsRequest(group=group, topics=[
+            {"topic": name} if isinstance(name, str)
+            else {"topic": name.topic, "partitions": [name.partition]} for name in names])
+        response = await self._ask_coordinator(group, "DeleteOffsets", request, self._timeout)
+        return {TopicPartition(one.topic, one.partition): one.offset for one in response.offsets}
+
     async def set_offsets(self, group: str, offsets: dict[TopicPartition, int]) -> None:
         deadline = time.monotonic() + self._timeout
         await self._lookup.check_in_log(offsets, deadline)

@@ -139,6 +139,11 @@ def partition(value: Any) -> TopicPartition:
     return TopicPartition(topic(value[0]), integer("the number of a partition", value[1], 0))
 
 
+def topics_and_partitions(value: Any) -> list[str | TopicPartition]:
+    return [topic(one) if isinstance(one, str) else partition(one)
+            for one in items("partitions", value)]
+
+
 def _mapping(name: str, value: Any, key: Callable[[Any], Any],
              item: Callable[[Any], Any]) -> dict[Any, Any]:
     if not isinstance(value, Mapping):

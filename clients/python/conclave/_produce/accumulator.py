@@ -138,10 +138,8 @@ class RecordAccumulator:
         return left
 
     def put_first(self, lane: Lane, batches: Iterable[Batch]) -> None:
-        """Adds batches before all others. They get no further records."""
-        for batch in reversed(list(batches)):
-            batch.sealed = True
-            lane.batches.appendleft(batch)
+        """Adds batches before all others."""
+        lane.batches.extendleft(reversed(list(batches)))
 
     def topics(self) -> list[str]:
         return list(self._topics)

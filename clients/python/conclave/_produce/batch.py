@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import struct
 from dataclasses import dataclass, field
-from typing import Iterable
+from typing import Any, Sequence
 
 from crc32c import crc32c
 
@@ -33,10 +33,12 @@ class ProducerIdentity:
 NO_IDENTITY = ProducerIdentity(-1, -1)
 
 
-def size_alone(record: PendingRecord) -> int:
-    """Returns the size of an uncompressed batch that has only this record."""
-    length = 3 + len(record.content)  # The attributes and two deltas need one byte each.
-    return _UP_TO_CRC.size + _AFTER_CRC.size + len(VARINT[length]) + length
+@dataclass
+class Remainder:
+    """What becomes of a batch that a broker has refused."""
+    batches: list[Batch]
+    """The records to send again, in their order."""
+    refused: list[tuple[list[PendingRecord], ConclaveError]]
 
 
 @dataclass(eq=False)
@@ -48,8 +50,6 @@ class Batch:
     size: int = 0
     sealed: bool = False
     """True if the batch takes no more records."""
-    encoded_size: int = 0
-    """The bytes that the last encode() returned."""
     identity: ProducerIdentity | None = None
     """The identity with which the batch is sent; None before the first attempt."""
     base_sequence: int = -1
@@ -60,20 +60,20 @@ class Batch:
     last_error: ConclaveError | None = None
     """The error of the last attempt with an unknown outcome. If there was none, the error of the
     last attempt."""
+    refused_records: Sequence[Any] = ()
+    """The RefusedRecords messages in the answer to the last attempt."""
+    held_back: list[Remainder] = field(default_factory=list)
+    """The other records of the larger batches of which this one is the first part, if one of those
+    may be stored. They wait for the outcome of this batch."""
 
     def add(self, record: PendingRecord) -> None:
         self.records.append(record)
         self.size += record.size
 
-    def repack(self, records: Iterable[PendingRecord], limit: float) -> list[Batch]:
-        """Returns new batches with these records and the deadline of this batch. Only a batch with
-        a single record is larger than `limit`."""
-        batches: list[Batch] = []
-        for record in records:
-            if not batches or batches[-1].size + record.size > limit:
-                batches.append(Batch(self.created, self.deadline))
-            batches[-1].add(record)
-        return batches
+    def with_records(self, records: list[PendingRecord]) -> Batch:
+        """Returns a sealed batch with these records and the deadline of this batch."""
+        return Batch(self.created, self.deadline, records, sum(record.size for record in records),
+                     sealed=True)
 
     def next_sequence(self) -> int:
         """Returns the sequence number after the last record. 0 follows the greatest number."""
@@ -96,6 +96,6 @@ class Batch:
         count = len(self.records)
         header = _AFTER_CRC.pack(codec.number, count - 1, first, greatest, identity.id,
                                  identity.epoch, self.base_sequence, count)
-        self.encoded_size = _UP_TO_CRC.size + len(header) + len(body)
-        return b"".join((_UP_TO_CRC.pack(0, self.encoded_size - _OVERHEAD, -1, _MAGIC,
-                                         crc32c(body, crc32c(header))), header, body))
+        length = _UP_TO_CRC.size + len(header) + len(body) - _OVERHEAD
+        crc = crc32c(body, crc32c(header))
+        return b"".join((_UP_TO_CRC.pack(0, length, -1, _MAGIC, crc), header, body))

@@ -13,8 +13,8 @@ from conclave._base.channels import raise_if_error
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.metadata import Leader, MetadataCache
 from conclave._produce.accumulator import Lane, RecordAccumulator
-from conclave._produce.batch import Batch
-from conclave._produce.compression import NO_COMPRESSION, Codec
+from conclave._produce.batch import Batch, Remainder
+from conclave._produce.compression import Codec
 from conclave._produce.identity import IdentitySource
 from conclave._produce.pending_record import PendingRecord, Stored
 from conclave._produce.refusal import MAY_CONCERN_ONE_RECORD, sort_out
@@ -140,9 +140,8 @@ class Sender:
             try:
                 result = await self._attempt(lane, batch)
             except ConclaveError as error:
-                if (error.code in MAY_CONCERN_ONE_RECORD and not batch.uncertain
-                        and len(batch.records) > 1):
-                    return self._sort_out(lane, batch, error)
+                if error.code in MAY_CONCERN_ONE_RECORD and self._sort_out(lane, batch):
+                    return
                 if not self._may_retry(batch, error) or time.monotonic() >= batch.deadline:
                     lane.numbering.gave_up(batch)
                     return self._finish(lane, batch, self._final_error(lane, batch, error))
@@ -156,12 +155,21 @@ class Sender:
     def _finish(self, lane: Lane, batch: Batch, outcome: Stored | ConclaveError) -> None:
         lane.in_flight = None
         self._complete(batch.records, outcome)
+        for remainder in batch.held_back:
+            if isinstance(outcome, Stored):
+                self._queue(lane, remainder)
+            else:
+                for records, _ in remainder.refused:
+                    self._complete(records, outcome)
+                for part in remainder.batches:
+                    self._complete(part.records, outcome)
 
     async def _attempt(self, lane: Lane, batch: Batch) -> Any:
         """Sends a batch once, after the leader and the producer's identity are known. Returns the
         broker's result for the partition. Raises ConclaveError."""
         leader = await self._find_leader(lane.partition, batch.deadline)
         batch.leader_epoch = leader.epoch
+        batch.refused_records = ()
         if self._options.idempotent:
             identity = await self._identities.get(lane.numbering, batch.deadline)
             if identity is None:
@@ -177,7 +185,8 @@ class Sender:
                 not_sent=True)
         try:
             result = await self._request(lane.partition, leader, batch)
-            if result.error.code != ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
+            batch.refused_records = result.refused_records
+            if result.error.code != ErrorCode.DUPLICATE_SEQUENCE_NUMBER or batch.held_back:
                 raise_if_error(result.error)
             return result
         except ConclaveError as error:
@@ -242,12 +251,30 @@ class Sender:
 
     # --- Failed attempts
 
-    def _sort_out(self, lane: Lane, batch: Batch, error: ConclaveError) -> None:
-        """Fails the records that the broker refuses, and queues the others again."""
-        remainder = sort_out(batch, error, self._options.codec is not NO_COMPRESSION)
+    def _sort_out(self, lane: Lane, batch: Batch) -> bool:
+        """Fails the records that the broker refuses, and queues the others again. Returns false if
+        the batch must fail as a whole."""
+        if len(batch.records) == 1 or batch.uncertain and not self._options.idempotent:
+            return False
+        remainder = sort_out(batch, batch.refused_records)
+        if batch.uncertain:
+            if not remainder.batches:
+                return False
+            # An earlier attempt may have stored the whole batch. The leader accepts a shorter batch
+            # with the same first sequence number only if that is not so.
+            first = remainder.batches.pop(0)
+            first.identity, first.base_sequence = batch.identity, batch.base_sequence
+            first.uncertain, first.last_error = True, batch.last_error
+            first.held_back = [*batch.held_back, remainder]
+            remainder = Remainder([first], [])
         lane.in_flight = None
+        self._queue(lane, remainder)
+        return True
+
+    def _queue(self, lane: Lane, remainder: Remainder) -> None:
         self._accumulator.put_first(lane, remainder.batches)
-        self._complete(remainder.refused, remainder.error or error)
+        for records, error in remainder.refused:
+            self._complete(records, error)
 
     def _may_retry(self, batch: Batch, error: ConclaveError) -> bool:
         if self._options.idempotent and error.code in _SEQUENCE_ERRORS:
@@ -293,8 +320,9 @@ class Sender:
         if self._metadata.last_error is not None:
             why += f"; the last failure: {self._metadata.last_error.message}"
         for lane in self._accumulator.lanes():
-            if lane.in_flight is not None and lane.in_flight.uncertain:
-                self._finish(lane, lane.in_flight, ConclaveError(
+            first = lane.in_flight or next(iter(lane.batches), None)
+            if first is not None and first.uncertain:
+                self._finish(lane, first, ConclaveError(
                     ErrorCode.REQUEST_TIMED_OUT, f"whether these records are stored in "
                     f"{lane.partition} is unknown, because {why}"))
         return ConclaveError(ErrorCode.NOT_READY, f"the producer gave up, because {why}")
