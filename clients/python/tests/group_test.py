@@ -69,11 +69,13 @@ class GroupTest(ClusterCase):
                 wait_until(lambda: name == "poll" and old.poll(0.05) or "revoked" in old.events,
                            "a partition is revoked")
                 kept, = old.assignment()
-                with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH,
-                                     f"{topic}-{1 - kept.partition} were not committed"):
-                    old.commit()
+                for _ in range(2):
+                    with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH,
+                                         f"{topic}-{1 - kept.partition} were not committed"):
+                        old.commit()
                 self.assertEqual(old.committed()[kept], 10)
                 self.assertEqual(sorted(self.committed(topic)), [0, 10])
+                old.poll(0)
                 old.commit()
 
     def test_commit_fails_after_the_member_has_left_and_joined_again(self):

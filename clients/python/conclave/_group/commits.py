@@ -67,6 +67,7 @@ class Committer:
         self._generation = 0
         # Partitions that were taken away with received records that were not committed.
         self._uncommitted: dict[TopicPartition, HeldPartition] = {}
+        self._reported: dict[TopicPartition, HeldPartition] = {}
         self._loss: ConclaveError | None = None
 
     def release(self, name: TopicPartition) -> None:
@@ -83,10 +84,10 @@ class Committer:
         self._generation += 1
 
     def raise_if_uncommitted(self) -> None:
-        """Raises an error, once, if received records can no longer be committed."""
-        before, self._uncommitted = self._uncommitted, {}
-        loss, self._loss = self._loss, None
-        names = [str(name) for name, old in before.items()
+        """Raises an error if received records can no longer be committed."""
+        self._reported = dict(self._uncommitted)
+        loss = self._loss
+        names = [str(name) for name, old in self._uncommitted.items()
                  if not old.has_committed(old.received)
                  and not (name in self.held and self.held[name].has_committed(old.received))]
         if names:
@@ -95,6 +96,14 @@ class Committer:
                 f"the offsets of {', '.join(names)} were not committed, and the group reads their "
                 "last records again: " + (loss.message if loss else "a rebalance took these "
                                           "partitions from the member before the commit"))
+
+    def forget_reported(self) -> None:
+        """Forgets the records for which the program has got an error, because it reads on."""
+        self._uncommitted = {name: held for name, held in self._uncommitted.items()
+                             if self._reported.get(name) is not held}
+        self._reported = {}
+        if not self._uncommitted:
+            self._loss = None
 
     async def commit(self, membership: Membership, timeout: float, consumed: bool,
                      offsets: Mapping[TopicPartition, int] | None = None) -> None:

@@ -101,6 +101,7 @@ class GroupMember:
             raise self._refusal
         self.reader.withdraw()
         self._count_as_consumed()
+        self._committer.forget_reported()
         if self._lost and self._options.auto_commit:
             for held in self._lost.values():
                 held.consumed = held.received
