@@ -7,17 +7,15 @@ import signal
 import socket
 import subprocess
 import threading
-import unittest
 
 import installed_package
 import test_main
-from conclave_cluster import Cluster
+from cluster_case import TIMEOUT_S, ClusterCase
 from waiting import wait_until
 
 from conclave import (Admin, ConclaveError, Consumer, ErrorCode, GroupConsumer, Producer,
                       TopicPartition)
 
-TIMEOUT_S = 60
 # Longer than any test. A member that joined its group anew would stop the group for this time.
 SESSION_TIMEOUT_S = 300
 
@@ -59,21 +57,7 @@ class Member:
         self.consumer.close()
 
 
-class ClusterTest(unittest.TestCase):
-
-    @classmethod
-    def setUpClass(cls):
-        cls.cluster = Cluster()
-        cls.addClassCleanup(cls.cluster.close)
-        cls.cluster.wait_until_active()
-        cls.bootstrap = cls.cluster.bootstrap
-        cls.admin = Admin(cls.bootstrap)
-        cls.addClassCleanup(cls.admin.close)
-
-    def create(self, partitions):
-        topic = self._testMethodName
-        self.admin.create_topic(topic, partitions=partitions, replication_factor=3)
-        return topic
+class ClusterTest(ClusterCase):
 
     def test_records_are_read_in_order(self):
         topic = self.create(4)
@@ -230,8 +214,10 @@ class ClusterTest(unittest.TestCase):
         self.assertIn(topic, [found.name for found in self.admin.describe_topics()])
         self.assertEqual([len(p.replicas) for p in self.admin.describe_topic(topic).partitions],
                          [3, 3])
-        self.admin.alter_configs(topic, {"retention.ms": "12345"})
-        self.assertEqual(self.admin.describe_topic(topic).configs["retention.ms"], "12345")
+        with self.assertCode(ErrorCode.POLICY_VIOLATION):
+            self.admin.alter_configs(topic, {"retention.ms": "3600000"})
+        self.admin.alter_configs(topic, {"retention.ms": "3600000"}, allow_deletion=True)
+        self.assertEqual(self.admin.describe_topic(topic).configs["retention.ms"], "3600000")
         self.admin.create_partitions(topic, 3)
         self.assertEqual(len(self.admin.describe_topic(topic).partitions), 3)
         self.assertEqual(len(self.admin.describe_cluster().brokers), 3)
@@ -242,10 +228,16 @@ class ClusterTest(unittest.TestCase):
             self.assertEqual(raised.exception.code, ErrorCode.INVALID_PARTITIONS)
         self.assertEqual(self.admin.list_offsets(partitions), dict(zip(partitions, (0, 1))))
         self.admin.set_offsets("administered", {partitions[1]: 1})
+        with self.assertCode(ErrorCode.OFFSET_OUT_OF_RANGE):
+            self.admin.set_offsets("administered", {partitions[0]: 0, partitions[1]: 2})
         self.assertEqual(self.admin.describe_group("administered").offsets, {partitions[1]: 1})
         self.assertIn("administered", [found.group for found in self.admin.list_groups()])
         with Consumer(self.bootstrap, partitions) as consumer:
             self.assertEqual(consumer.committed("administered"), {partitions[1]: 1})
+        self.admin.set_offsets("administered", {partitions[0]: 0})
+        self.assertEqual(self.admin.delete_offsets("administered", partitions[1:]),
+                         {partitions[1]: 1})
+        self.assertEqual(self.admin.describe_group("administered").offsets, {partitions[0]: 0})
         self.admin.delete_group("administered")
         self.admin.delete_topic(topic)
         for action, code in (
@@ -259,7 +251,7 @@ class ClusterTest(unittest.TestCase):
         with open(os.path.join(installed_package.ROOT, "clients/python/README.md"),
                   encoding="utf-8") as file:
             examples = re.findall(r"```python\n(.*?)```", file.read(), re.DOTALL)
-        self.assertEqual(len(examples), 3)
+        self.assertEqual(len(examples), 4)
         self.admin.create_topic("greetings")
         for example in examples:
             with self.subTest(example=example):
