@@ -162,7 +162,8 @@ groups:
           description: >-
             Replicas with free space take over its leaderships. Reading and deleting
             still work. Free some space on the disk, or shorten the retention of large topics with
-            'conclave topic alter NAME --set retention.ms=...'.
+            'conclave topic alter NAME --set retention.ms=... --allow-deletion'. Retention does not
+            shrink a topic that is only compacted; 'conclave cluster health' says what does.
             See also 'A deleted topic still uses space' in docs/operations.md.
 
       - alert: ConclaveDiskFullSoon
@@ -179,8 +180,9 @@ groups:
             A broker with a full disk refuses new records, and a controller ends. The forecast assumes that the disk fills
             as fast as in the last hours, so it is wrong while the broker copies partitions.
             Shorten the retention of large topics with 'conclave topic alter NAME --set
-            retention.ms=...', or add space. To use other brokers, see 'Move replicas to other
-            brokers' in docs/operations.md.
+            retention.ms=... --allow-deletion', or add space. Retention does not shrink a topic that
+            is only compacted. To use other brokers, see 'Move replicas to other brokers' in
+            docs/operations.md.
 
       - alert: ConclaveDiskHangs
         expr: conclave_disk_hangs > 0

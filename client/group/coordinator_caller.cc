@@ -53,6 +53,7 @@ void CoordinatorCaller::Found(const std::string& asked,
   const bool final = response.ok() || !(no_broker || IsRetriableElsewhere(response.status()));
   if (response.ok()) {
     coordinator_ = response->endpoint();
+    followed_hint_ = false;
     VLOG(1) << "group " << group_ << " is coordinated by broker " << response->broker_id() << " at "
             << coordinator_;
   } else {
@@ -91,6 +92,8 @@ void CoordinatorCaller::Failed(const std::string& endpoint, const absl::Status& 
     case v1::OVERLOADED:
       return;  // This broker is the coordinator.
     case v1::NOT_COORDINATOR:
+      // Two brokers with outdated metadata may name each other, so only one hint is followed.
+      if (std::exchange(followed_hint_, true)) break;
       coordinator_ = ErrorFromStatus(status).hint().endpoint();
       if (!coordinator_.empty() && coordinator_ != endpoint) return;
       break;

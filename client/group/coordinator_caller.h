@@ -123,6 +123,8 @@ class CoordinatorCaller {
   MetadataCache metadata_;
   // The coordinator's address; empty if it is unknown.
   std::string coordinator_;
+  // True if a NOT_COORDINATOR error has changed the address since the last lookup.
+  bool followed_hint_ = false;
   std::vector<Waiting> waiting_;
   bool asking_ = false;
   TimerId timer_;

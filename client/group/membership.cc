@@ -215,12 +215,13 @@ void Membership::ArmHeartbeat() {
       executor_.PostAfter(heartbeat_interval_, lifetime_.Guard([this] { SendHeartbeat(); }));
 }
 
-// The coordinator answers every heartbeat. If nothing arrives for half of the session timeout, and
-// at least for three heartbeats, the member looks for the coordinator again.
+// The coordinator answers every heartbeat. If nothing arrives for half of the session timeout or
+// for five seconds, and at least for three heartbeats, the member looks for the coordinator again.
 void Membership::SendHeartbeat() {
   if (!stream_.is_open()) return;
   const Duration silence = executor_.clock().Now() - last_message_at_;
-  if (silence >= std::max(options_.session_timeout / 2, heartbeat_interval_ * 3)) {
+  const Duration patience = std::min(options_.session_timeout / 2, Duration::Seconds(5));
+  if (silence >= std::max(patience, heartbeat_interval_ * 3)) {
     stream_.Close();
     return Ended(MakeError(
         v1::NETWORK_EXCEPTION,

@@ -379,7 +379,8 @@ void LeadershipPlan::RemoveFromIsrAndElr(const PartitionId& id, BrokerId broker,
     partition.note = "no leader: " + DescribePowerLoss(partition, reports_.power_loss_wait());
     return ElectIfLeaderless(id);
   }
-  if (!partition.isr.empty()) return;
+  // An unclean election may have waited for this replica.
+  if (!partition.isr.empty()) return ElectIfLeaderless(id);
   if (AwaitsFirstElection(image_, partition) && !partition.stopped_uncleanly.empty())
     return ElectIfLeaderless(id);
   partition.note = partition.elr.empty()

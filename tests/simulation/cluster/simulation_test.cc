@@ -45,6 +45,9 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"broker syncs failed", 2},
     {"disks filled", 10},
     {"disks hung", 10},
+    {"disks that fail to write", 6},
+    {"journals damaged", 3},
+    {"lasting faults", 3},
     {"members crashed", 16},
     {"members paused", 10},
     // Faults of the network.
@@ -87,7 +90,7 @@ struct Seldom {
 };
 constexpr Seldom kSeldom[] = {
     {"clock steps", 0, 10},          {"controller writes failed", 0, 6},
-    {"followers rebuilt", 3, 2},     {"members lost their partitions", 0, 3},
+    {"followers rebuilt", 3, 2},     {"members lost their partitions", 0, 1},
     {"partitions revoked", 1, 2},    {"log starts moved", 0, 50},
     {"bits rotten", 3, 4},           {"damaged replicas replaced", 3, 4},
     {"flush policy changes", 3, 10}, {"records deleted by offset", 3, 30},
