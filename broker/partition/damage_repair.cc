@@ -90,10 +90,11 @@ void DamageRepair::AcceptLoss(const PartitionId& id) {
 }
 
 // If the partition has a note, its leader may lack records, for example after an unclean election.
-// The log of this replica may have some of them, so it must not be deleted.
-DataDirectory::Quarantine DamageRepair::FolderForReplaced(const Partition& partition) {
-  return partition.note.empty() ? DataDirectory::Quarantine::kDamaged
-                                : DataDirectory::Quarantine::kStray;
+// The same holds if the leader was elected without a comparison with this replica. The log of this
+// replica may have some of these records, so it must not be deleted.
+DataDirectory::Quarantine DamageRepair::FolderForReplaced(const Partition& partition) const {
+  const bool may_have_more = !partition.note.empty() || partition.WasNotCompared(self_);
+  return may_have_more ? DataDirectory::Quarantine::kStray : DataDirectory::Quarantine::kDamaged;
 }
 
 bool DamageRepair::NeedsFullCopy(const Partition& partition, const Replica& replica) const {

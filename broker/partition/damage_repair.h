@@ -65,7 +65,7 @@ class DamageRepair {
   // the controller has handled the report of the damage, unless no other replica can lead.
   bool IsCountedOn(const Partition& partition) const;
   // Returns where to move the damaged log of a follower, which copies the leader's log.
-  static DataDirectory::Quarantine FolderForReplaced(const Partition& partition);
+  DataDirectory::Quarantine FolderForReplaced(const Partition& partition) const;
   // Opens what is left of a damaged log, although records are missing.
   void AcceptLoss(const PartitionId& id);
   // Logs and counts that the replica `name` is copied from `leader` because of `damage`.

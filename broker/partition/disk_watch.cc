@@ -2,14 +2,18 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
+
 namespace conclave::broker {
 
 bool DiskWatch::Check(MonotonicTime now) {
-  const bool syncs_hang = running_syncs_ > 0 && now - last_progress_ >= kHang;
+  const bool syncs_hang =
+      !running_syncs_.empty() &&
+      (now - last_progress_ >= kHang || latest_finished_start_ - *running_syncs_.begin() >= kHang);
   const bool partitions_hang = last_tick_ && now - *last_tick_ >= kHang;
   if (!syncs_hang && !partitions_hang) return false;
   if (!last_hang_ || now - *last_hang_ >= kProbation) {
-    LOG(ERROR) << "the disk has not finished any work for " << kHang.milliseconds()
+    LOG(ERROR) << "the disk has not finished some work for " << kHang.milliseconds()
                << " ms, or the process was paused. This broker leads no partition that another "
                   "in-sync replica can lead, until "
                << "the disk has worked for " << kProbation.milliseconds() / 1000 << " s";
@@ -26,13 +30,15 @@ void DiskWatch::Tick(MonotonicTime now) {
 
 void DiskWatch::SyncStarted(MonotonicTime now) {
   const std::lock_guard lock(mutex_);
-  if (running_syncs_++ == 0) last_progress_ = now;
+  if (running_syncs_.empty()) last_progress_ = now;
+  running_syncs_.insert(now);
 }
 
-void DiskWatch::SyncFinished(MonotonicTime now) {
+void DiskWatch::SyncFinished(MonotonicTime started, MonotonicTime now) {
   const std::lock_guard lock(mutex_);
   Check(now);
-  --running_syncs_;
+  running_syncs_.extract(started);
+  latest_finished_start_ = std::max(latest_finished_start_, started);
   last_progress_ = now;
 }
 

@@ -1,9 +1,9 @@
 #ifndef CONCLAVE_BROKER_PARTITION_DISK_WATCH_H_
 #define CONCLAVE_BROKER_PARTITION_DISK_WATCH_H_
 
-#include <cstddef>
 #include <mutex>
 #include <optional>
+#include <set>
 
 #include "common/types/time.h"
 
@@ -12,8 +12,9 @@ namespace conclave::broker {
 // Notices that the disk hangs. No write to the partitions that this broker leads would then be
 // acknowledged, so other brokers must lead them. Thread-safe.
 //
-// The disk hangs in two cases: syncs are running, but none has finished for kHang; or the thread of
-// the partitions has not called Tick() for kHang, because it waits for the disk itself.
+// The disk hangs in three cases: syncs are running, but none has finished for kHang; one sync is
+// still running although a sync that began kHang later has finished; or the thread of the
+// partitions has not called Tick() for kHang, because it waits for the disk itself.
 class DiskWatch {
  public:
   static constexpr Duration kHang = Duration::Seconds(5);
@@ -24,7 +25,8 @@ class DiskWatch {
   void Tick(MonotonicTime now);
   // Report the beginning and the end of a sync for which requests may wait.
   void SyncStarted(MonotonicTime now);
-  void SyncFinished(MonotonicTime now);
+  // `started` is the time that SyncStarted() got for this sync.
+  void SyncFinished(MonotonicTime started, MonotonicTime now);
 
   // Returns false if the disk hangs now, or has hung within kProbation. Call this more often than
   // every kHang, because a hang is noticed only here and in the methods above.
@@ -37,7 +39,9 @@ class DiskWatch {
 
   std::mutex mutex_;
   std::optional<MonotonicTime> last_tick_;
-  size_t running_syncs_ = 0;
+  // When each running sync began, and when the latest of the finished syncs began.
+  std::multiset<MonotonicTime> running_syncs_;
+  MonotonicTime latest_finished_start_;
   // When the last sync finished. If none was running before, when the first one started.
   MonotonicTime last_progress_;
   std::optional<MonotonicTime> last_hang_;

@@ -15,7 +15,8 @@ class DiskWatchTest : public testing::Test {
     }
   }
 
-  MonotonicTime now_ = MonotonicTime() + Duration::Seconds(100);
+  const MonotonicTime kStart = MonotonicTime() + Duration::Seconds(100);
+  MonotonicTime now_ = kStart;
   DiskWatch watch_;
 };
 
@@ -32,7 +33,7 @@ TEST_F(DiskWatchTest, ASyncThatDoesNotReturnIsAHang) {
   Pass(1);
   EXPECT_FALSE(watch_.IsHealthy(now_));
   Pass(40);
-  watch_.SyncFinished(now_);
+  watch_.SyncFinished(kStart, now_);
   Pass(59);
   EXPECT_FALSE(watch_.IsHealthy(now_)) << "the disk must work for a minute first";
   Pass(1);
@@ -43,11 +44,24 @@ TEST_F(DiskWatchTest, ManySyncsThatFinishOneByOneAreNoHang) {
   for (int i = 0; i < 20; ++i) watch_.SyncStarted(now_);
   for (int i = 0; i < 20; ++i) {
     Pass(4);
-    watch_.SyncFinished(now_);
+    watch_.SyncFinished(kStart, now_);
     EXPECT_TRUE(watch_.IsHealthy(now_));
   }
   Pass(10);
   EXPECT_TRUE(watch_.IsHealthy(now_));
+}
+
+TEST_F(DiskWatchTest, OneSyncThatHangsAmongOthersThatFinishIsAHang) {
+  watch_.SyncStarted(now_);
+  for (int second = 1; second <= 5; ++second) {
+    EXPECT_TRUE(watch_.IsHealthy(now_));
+    Pass(1);
+    watch_.SyncStarted(now_);
+    watch_.SyncFinished(now_, now_);
+  }
+  EXPECT_TRUE(watch_.HangsNow(now_));
+  watch_.SyncFinished(kStart, now_);
+  EXPECT_FALSE(watch_.HangsNow(now_));
 }
 
 TEST_F(DiskWatchTest, PartitionsThatWaitForTheDiskAreAHang) {

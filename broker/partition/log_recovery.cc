@@ -72,14 +72,20 @@ void LogRecovery::OpenAll(absl::StatusOr<JournaledRecords> journaled) {
 }
 
 void LogRecovery::ReportJournal() const {
-  // Without a power loss, the segments have everything that the journal had.
-  const bool is_needed = directory_.lost_power() && !directory_.found().empty();
+  const bool is_needed = !directory_.clean_stop() && !directory_.found().empty();
   const std::string damage = is_needed ? journaled_->damage() : "";
-  LOG_IF(ERROR, !damage.empty())
-      << "the journal is damaged: " << damage
-      << ". After the power loss, any log of this broker may "
-      << "lack its newest records. The broker copies them from other replicas, and leads no "
-      << "partition with flush.policy=fsync before that. Check the disk";
+  if (!damage.empty()) {
+    // Without a power loss, the segments should have everything that the journal had.
+    LOG(ERROR)
+        << "the journal is damaged: " << damage << ". "
+        << (directory_.lost_power()
+                ? "After the power loss, any log of this broker may lack its newest records. "
+                  "The broker copies them from other replicas, and leads no partition with "
+                  "flush.policy=fsync before that"
+                : "The controller compares the logs of this broker with the other replicas "
+                  "before it leads")
+        << ". Check the disk";
+  }
   if (on_journal_read_) on_journal_read_(damage);
 }
 

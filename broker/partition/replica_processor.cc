@@ -44,10 +44,12 @@ void ReplicaProcessor::StartSync(Replica& replica) {
     return;
   }
   ++running_syncs_;
-  if (!sync->low_priority()) disk_.SyncStarted(executor_.clock().Now());
+  const MonotonicTime started = executor_.clock().Now();
+  if (!sync->low_priority()) disk_.SyncStarted(started);
   syncs_.Run(*std::move(sync), executor_,
-             [this, id = replica.id(), incarnation = replica.incarnation()](
+             [this, started, id = replica.id(), incarnation = replica.incarnation()](
                  const LogSync& done, const absl::Status& result) {
+               if (!done.low_priority()) disk_.SyncFinished(started, executor_.clock().Now());
                FinishSync(id, incarnation, done, result);
              });
 }
@@ -55,7 +57,6 @@ void ReplicaProcessor::StartSync(Replica& replica) {
 void ReplicaProcessor::FinishSync(const PartitionId& id, uint64_t incarnation, const LogSync& sync,
                                   const absl::Status& result) {
   --running_syncs_;
-  if (!sync.low_priority()) disk_.SyncFinished(executor_.clock().Now());
   Replica* replica = partitions_.FindReplica(id);
   if (replica != nullptr && replica->incarnation() == incarnation) {
     const absl::Status finished = replica->FinishSync(sync, result);

@@ -9,7 +9,8 @@ namespace conclave::broker {
 void WriteFailures::Report(const PartitionId& id, const std::string& name, Operation operation,
                            const absl::Status& result, MonotonicTime now) {
   if (result.ok()) {
-    failures_.erase({id, operation});
+    const auto failure = failures_.find({id, operation});
+    if (failure != failures_.end()) failure->second.has_succeeded_since = true;
     return;
   }
   const v1::ErrorCode code = ErrorCodeOf(result);
@@ -21,7 +22,10 @@ void WriteFailures::Report(const PartitionId& id, const std::string& name, Opera
 }
 
 void WriteFailures::Expire(MonotonicTime now) {
-  std::erase_if(failures_, [now](const auto& entry) { return now - entry.second.at >= kMemory; });
+  std::erase_if(failures_, [now](const auto& entry) {
+    const Failure& failure = entry.second;
+    return now - failure.at >= (failure.has_succeeded_since ? kLeastMemory : kMemory);
+  });
 }
 
 absl::Status WriteFailures::Check() const {

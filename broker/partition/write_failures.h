@@ -19,6 +19,9 @@ class WriteFailures {
   // A failure is forgotten after this time. Producers and followers retry much sooner, so a problem
   // that lasts stays known.
   static constexpr Duration kMemory = Duration::Seconds(10);
+  // A success ends a failure only after this time, because small writes may succeed between large
+  // ones that fail.
+  static constexpr Duration kLeastMemory = Duration::Seconds(2);
 
   // Reports the result of a write to the log `name`, and logs the first of several failures. Errors
   // that do not come from the disk are ignored.
@@ -27,13 +30,14 @@ class WriteFailures {
 
   // Forgets old failures. Call this about once a second.
   void Expire(MonotonicTime now);
-  // Returns the error of a write that has not succeeded since; OK if there is none.
+  // Returns the error of a failure that has not ended; OK if there is none.
   absl::Status Check() const;
 
  private:
   struct Failure {
     absl::Status error;
     MonotonicTime at;
+    bool has_succeeded_since = false;
   };
   std::map<std::pair<PartitionId, Operation>, Failure> failures_;
 };

@@ -18,8 +18,12 @@ TEST(WriteFailuresTest, OnlyTheSameWriteEndsAFailure) {
   failures.Report(kFirst, "t-0", kAppend, MakeError(v1::STORAGE_ERROR, "EIO"), {});
   failures.Report(kFirst, "t-0", kSync, absl::OkStatus(), {});
   failures.Report(kSecond, "t-1", kAppend, absl::OkStatus(), {});
+  failures.Expire(MonotonicTime() + WriteFailures::kLeastMemory);
   EXPECT_EQ(failures.Check().message(), "EIO");
   failures.Report(kFirst, "t-0", kAppend, absl::OkStatus(), {});
+  failures.Expire(MonotonicTime() + Duration::Seconds(1));
+  EXPECT_FALSE(failures.Check().ok()) << "a small write may succeed between large ones that fail";
+  failures.Expire(MonotonicTime() + WriteFailures::kLeastMemory);
   EXPECT_TRUE(failures.Check().ok());
 }
 

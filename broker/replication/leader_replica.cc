@@ -458,7 +458,12 @@ bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
       info->second.epoch != follower.broker_epoch) {
     return false;
   }
-  if (info->second.cannot_write && HasMinimumIsr()) return false;
+  if (info->second.cannot_write) {
+    // A replica that is stuck at the high watermark must not take the place of one that works.
+    const Offset copied = Counted(*follower.acknowledged);
+    const bool is_stuck = copied <= high_watermark_ && copied < Counted(log_position_);
+    if (is_stuck || HasMinimumIsr()) return false;
+  }
   // A follower that still has records that were deleted here must not join the ISR. It could become
   // the leader and serve them again.
   if (follower.log_start < log_.log_start()) return false;

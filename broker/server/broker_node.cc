@@ -153,7 +153,7 @@ ReplicaSet::Environment BrokerNode::ReplicaEnvironment() {
       .on_unconfirmed =
           [this](const std::set<PartitionId>& unconfirmed) {
             executor_.Post([this, unconfirmed] {
-              unconfirmed_ = unconfirmed;
+              contact_.unconfirmed = unconfirmed;
               UpdateServing();
             });
           }};
@@ -177,7 +177,7 @@ void BrokerNode::AddMethods(MethodTable& table) {
                                    "this broker has not received the metadata yet; " +
                                        (fenced_reason_.empty() ? "try again" : fenced_reason_)));
         }
-        respond(ClusterMetadata(image(), request, unconfirmed_));
+        respond(ClusterMetadata(image(), request, contact_));
       });
 }
 
@@ -196,13 +196,14 @@ void BrokerNode::Start(const std::string& endpoint) {
           .disk_hangs_now = [this] { return replicas_.disk().HangsNow(executor_.clock().Now()); }},
       *active_controller_, environment_.transport, executor_,
       environment_.random.Fork("controller session"));
-  // After a power loss, the registration must report whether the journal is damaged, because the
+  // After an unclean stop, the registration must report whether the journal is damaged, because the
   // broker replaces the journal as soon as it is registered.
-  if (!found_at_start_.lost_power()) session_->Start();
-  environment_.partitions.Post([this] {
+  const bool stopped_cleanly = found_at_start_.clean_stop_epoch() != 0;
+  if (stopped_cleanly) session_->Start();
+  environment_.partitions.Post([this, stopped_cleanly] {
     replicas_.Recover([this] { executor_.Post([this] { session_->SetReady(); }); },
-                      [this](const std::string& damage) {
-                        if (!found_at_start_.lost_power()) return;
+                      [this, stopped_cleanly](const std::string& damage) {
+                        if (stopped_cleanly) return;
                         executor_.Post([this, damage] { session_->Start(damage); });
                       });
   });
@@ -222,7 +223,7 @@ void BrokerNode::ReportProblems() {
   executor_.Post([this, stores_records, unreachable = unreachable_.Check(active, now),
                   is_current = replicas_.lease().IsMetadataCurrent()] {
     session_->SetProblems(!stores_records, unreachable);
-    has_lost_contact_ = !is_current && !unreachable.empty();
+    contact_.misses_leaders = !is_current && !unreachable.empty();
     UpdateServing();
   });
   environment_.partitions.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
@@ -385,7 +386,7 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   LOG_IF(INFO, !is_unfenced_ && !reply.fenced())
       << "this broker is active: it is registered and not fenced";
   is_unfenced_ = !reply.fenced();
-  has_lost_contact_ = false;
+  contact_.misses_leaders = false;
   UpdateServing();
   session_timeout_ =
       Duration::Milliseconds(std::max(reply.session_timeout_ms(), kMinSessionTimeoutMs));
@@ -395,13 +396,13 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
 }
 
 std::string BrokerNode::WhyCutOff() const {
-  if (!unconfirmed_.empty()) {
-    return absl::StrCat("the broker does not serve ", unconfirmed_.size(),
+  if (!IsCutOff(image(), contact_)) return "";
+  if (!contact_.unconfirmed.empty()) {
+    return absl::StrCat("the broker does not serve ", contact_.unconfirmed.size(),
                         " partitions, because neither the active controller nor all other replicas "
                         "confirm that it still leads them");
   }
-  return has_lost_contact_ ? "the broker reaches neither the active controller nor all its leaders"
-                           : "";
+  return "the broker reaches neither the active controller nor all its leaders";
 }
 
 void BrokerNode::UpdateServing() {

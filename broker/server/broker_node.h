@@ -12,6 +12,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/partition/sync_runner.h"
 #include "broker/server/broker_metrics.h"
+#include "broker/server/cluster_metadata.h"
 #include "broker/server/controller_session.h"
 #include "broker/server/delete_records_service.h"
 #include "broker/server/fetch_service.h"
@@ -164,10 +165,7 @@ class BrokerNode {
   bool follows_metadata_ = false;
   MetadataConfirmations confirmations_;
   Duration session_timeout_;
-  // A copy of LeadershipLease::unconfirmed().
-  std::set<PartitionId> unconfirmed_;
-  // True if the broker reaches neither the active controller nor one of its leaders.
-  bool has_lost_contact_ = false;
+  BrokerContact contact_{config_.broker_id, {}, false};
   // True if the last reply of a controller showed that the broker is not fenced.
   bool is_unfenced_ = false;
   // The last argument of `on_serving`.

@@ -9,15 +9,29 @@
 
 namespace conclave::broker {
 
+// What a broker knows about its own contact with the cluster.
+struct BrokerContact {
+  BrokerId self = kNoBroker;
+  // The partitions that it leads without a confirmation (LeadershipLease).
+  std::set<PartitionId> unconfirmed;
+  // True if it reaches neither the active controller nor all leaders of its partitions.
+  bool misses_leaders = false;
+};
+
+// Returns true if the broker has lost contact with some nodes, and no other node confirms any of
+// its leaderships. Its metadata may then be outdated.
+bool IsCutOff(const MetadataImage& image, const BrokerContact& contact);
+
 // Returns the metadata that a client has requested: the brokers that are not fenced, and the
 // partitions of the requested topics. A topic that does not exist gets an error of its own.
 //
-// `unconfirmed` has the partitions that this broker leads without a confirmation (LeadershipLease).
-// The answer names no leader for them. If they are all that the broker leads, the answer does not
-// list the broker either, so that clients ask the others from then on.
+// The answer names no leader for unconfirmed partitions. A broker that is cut off describes only
+// the topics of which it still serves a partition, and answers NOT_READY for the others. If it
+// serves none, the answer does not list the broker either, so that clients ask the others from then
+// on.
 v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
                                         const v1::GetMetadataRequest& request,
-                                        const std::set<PartitionId>& unconfirmed = {});
+                                        const BrokerContact& contact = {});
 
 }  // namespace conclave::broker
 

@@ -86,5 +86,23 @@ TEST_F(ClusterMetadataTest, DescribesAllTopics) {
   EXPECT_EQ(response.topics(1).name(), "b");
 }
 
+TEST_F(ClusterMetadataTest, ABrokerThatIsCutOffDescribesOnlyTopicsThatItServes) {
+  v1::GetMetadataRequest request;
+  for (const char* name : {"a", "b", "new"}) request.add_topics(name);
+  const BrokerContact contact{BrokerId(2), {{TopicNumber(1), PartitionIndex(1)}}, false};
+  const v1::GetMetadataResponse response = ClusterMetadata(image_, request, contact);
+  EXPECT_EQ(response.topics(0).error().code(), v1::NOT_READY);
+  EXPECT_EQ(response.topics(1).partitions(0).leader(), 2);
+  EXPECT_EQ(response.topics(2).error().code(), v1::NOT_READY);
+  EXPECT_EQ(response.brokers_size(), 2);
+}
+
+TEST_F(ClusterMetadataTest, ABrokerWhoseFollowersConfirmALeadershipIsNotCutOff) {
+  EXPECT_FALSE(IsCutOff(image_, {BrokerId(1), {}, /*misses_leaders=*/true}));
+  EXPECT_TRUE(IsCutOff(image_, {BrokerId(1), {{TopicNumber(1), PartitionIndex(0)}}, false}));
+  EXPECT_FALSE(IsCutOff(image_, {BrokerId(3), {}, /*misses_leaders=*/false}));
+  EXPECT_TRUE(IsCutOff(image_, {BrokerId(3), {}, /*misses_leaders=*/true}));
+}
+
 }  // namespace
 }  // namespace conclave::broker

@@ -38,7 +38,12 @@ ControllerSession::ControllerSession(Options options, Events events, EndpointCho
 ControllerSession::~ControllerSession() = default;
 
 void ControllerSession::Start(const std::string& journal_damage) {
-  options_.registration.set_journal_damage(ToValidUtf8(journal_damage));
+  if (options_.registration.lost_power()) {
+    options_.registration.set_journal_damage(ToValidUtf8(journal_damage));
+  } else if (!journal_damage.empty()) {
+    // The segments should be complete, but whatever has damaged the journal may have cut them.
+    options_.registration.set_lost_power(true);
+  }
   Register();
   ScheduleHeartbeat();
 }

@@ -92,6 +92,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   if (!identity.ok()) return identity.status();
   auto lock = LockDirectory(fs, config->data_dir);
   if (!lock.ok()) return lock.status();
+  fs.TieBootIdTo(config->data_dir);
 
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "broker", .takes_lent_threads = true});

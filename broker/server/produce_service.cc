@@ -94,13 +94,31 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     Replica& replica = **leader;
     if (absl::Status allowed = CheckTopicAndAcks(replica); !allowed.ok()) return allowed;
     result.set_log_start_offset(replica.log().log_start().value());
-    const auto checked = CheckBatchOf(partition, replica, index);
-    if (!checked.ok()) return checked.status();
+    const WallTime now = service_.executor_.clock().WallNow();
+    const auto batch = BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now);
+    if (!batch.ok()) return batch.status();
+    const ProduceLimits limits = LimitsOf(replica, now);
+    const auto checked = CheckProduced(*batch, limits);
+    if (checked.ok()) return Store(replica, *checked, index);
+    AddRefusedRecords(*batch, limits, checked.status(), result);
+    if (request_.acks() != v1::ACKS_NONE) return checked.status();
 
-    const Classification known = replica.log().Classify(checked->header);
+    // This producer waits for no answer, so it cannot send the good records again.
+    absl::Status status = checked.status();
+    for (const Buffer& part : AcceptableBatches(*batch, limits.max_batch_bytes, status, result)) {
+      const auto good = CheckProduced(part, limits);
+      status = good.ok() ? Store(replica, *good, index) : good.status();
+      if (!status.ok()) break;
+    }
+    return status;
+  }
+
+  absl::Status Store(Replica& replica, const ProducedBatch& batch, int index) {
+    v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+    const Classification known = replica.log().Classify(batch.header);
     if (!known.status.ok()) return known.status;
     if (known.kind == Classification::Kind::kUnknownProducer && request_.strict_first_sequence()) {
-      return UnknownProducer(replica, checked->header);
+      return UnknownProducer(replica, batch.header);
     }
     if (known.kind == Classification::Kind::kDuplicate) {
       result.set_duplicate(true);
@@ -110,10 +128,10 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     if (request_.acks() == v1::ACKS_ALL) {
       if (absl::Status enough = replica.leader()->CheckAppendToAll(); !enough.ok()) return enough;
     }
-    const auto appended = replica.Append(checked->bytes, checked->header);
+    const auto appended = replica.Append(batch.bytes, batch.header);
     if (!appended.ok()) return appended.status();
-    if (checked->header.is_log_append_time()) {
-      result.set_log_append_time_ms(checked->header.max_timestamp_ms);
+    if (batch.header.is_log_append_time()) {
+      result.set_log_append_time_ms(batch.header.max_timestamp_ms);
     }
     Appended(replica, index, appended->base_offset, appended->next_offset);
     return absl::OkStatus();
@@ -134,27 +152,15 @@ class ProduceService::Request : public std::enable_shared_from_this<Request> {
     return absl::OkStatus();
   }
 
-  absl::StatusOr<ProducedBatch> CheckBatchOf(const v1::ProducePartition& partition,
-                                             const Replica& replica, int index) {
-    const WallTime now = service_.executor_.clock().WallNow();
-    auto batch = BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now);
-    if (!batch.ok()) return batch.status();
+  static ProduceLimits LimitsOf(const Replica& replica, WallTime now) {
     const TopicConfig& config = replica.config();
-    const ProduceLimits limits{.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
-                               .now = now,
-                               .timestamp_after_max = config.timestamp_after_max,
-                               .timestamp_before_max = config.timestamp_before_max,
-                               .log_append_time = config.log_append_time,
-                               .requires_keys = config.compaction.has_value(),
-                               .topic = replica.identity().topic};
-    auto checked = CheckProduced(*batch, limits);
-    if (checked.ok()) return checked;
-    v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
-    AddRefusedRecords(*batch, limits, checked.status(), result);
-    if (request_.acks() != v1::ACKS_NONE) return checked;
-    // This producer waits for no answer, so it cannot send the other records again.
-    const auto rest = WithoutRefusedRecords(*batch, result);
-    return rest ? CheckProduced(*rest, limits) : checked;
+    return {.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
+            .now = now,
+            .timestamp_after_max = config.timestamp_after_max,
+            .timestamp_before_max = config.timestamp_before_max,
+            .log_append_time = config.log_append_time,
+            .requires_keys = config.compaction.has_value(),
+            .topic = replica.identity().topic};
   }
 
   static absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch,

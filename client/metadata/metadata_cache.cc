@@ -17,6 +17,14 @@ namespace {
 
 constexpr Duration kAvoidTime = Duration::Seconds(10);
 
+// A broker that is cut off answers NOT_READY for topics. That says nothing about the topics.
+absl::Status DoubtIn(const v1::GetMetadataResponse& response) {
+  for (const v1::TopicMetadata& topic : response.topics()) {
+    if (topic.error().code() == v1::NOT_READY) return StatusFromError(topic.error());
+  }
+  return absl::OkStatus();
+}
+
 // Controllers do not serve metadata. This error usually means that the user gave the addresses of
 // controllers.
 absl::Status ExplainFailure(const absl::Status& failure) {
@@ -103,7 +111,9 @@ void MetadataCache::Answered(const std::string& endpoint, MonotonicTime asked_at
     refreshed_at_ = asked_at;
     const bool changed = Apply(*response);
     if (changed) unchanged_pause_.Reset();
-    if (endpoint == endpoint_ && (!changed || LacksLeader())) SelectAnother();
+    last_failure_ = DoubtIn(*response);
+    if (endpoint == endpoint_ && (!changed || LacksLeader() || !last_failure_.ok()))
+      SelectAnother();
     ask_not_before_ = now + unchanged_pause_.Next(random_);
     executor_.Cancel(age_timer_);
     age_timer_ = executor_.PostAt(now + options_.max_age, lifetime_.Guard([this] { Refresh(); }));
@@ -145,7 +155,7 @@ bool MetadataCache::Apply(const v1::GetMetadataResponse& response) {
   }
   for (const v1::TopicMetadata& metadata : response.topics()) {
     const auto found = topics_.find(metadata.name());
-    if (found == topics_.end()) continue;
+    if (found == topics_.end() || metadata.error().code() == v1::NOT_READY) continue;
     if (!found->second) {
       found->second.emplace();
       changed = true;

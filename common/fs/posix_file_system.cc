@@ -394,7 +394,15 @@ std::string PosixFileSystem::BootId() {
   auto text = ReadFrom("/proc/sys/kernel/random/boot_id");
   if (!text.ok()) return "";
   text->erase(text->find_last_not_of('\n') + 1);
-  return *std::move(text);
+  return *text + boot_id_suffix_;
+}
+
+void PosixFileSystem::TieBootIdTo(const std::string& directory) {
+  struct statx info = {};
+  const bool is_known = statx(AT_FDCWD, directory.c_str(), 0, STATX_BTIME, &info) == 0 &&
+                        (info.stx_mask & STATX_BTIME) != 0;
+  boot_id_suffix_ =
+      is_known ? absl::StrCat("/", info.stx_btime.tv_sec, ".", info.stx_btime.tv_nsec) : "";
 }
 
 absl::StatusOr<std::vector<DirectoryEntry>> PosixFileSystem::List(const std::string& path) {

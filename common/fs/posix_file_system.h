@@ -26,6 +26,11 @@ class PosixFileSystem : public FileSystem {
   // Long-lived files keep at most `max_descriptors` descriptors open.
   explicit PosixFileSystem(size_t max_descriptors);
 
+  // Makes BootId() change also if somebody replaces `directory` by a copy, which may lack earlier
+  // writes. This needs a file system that stores the times of creation. Call it before other
+  // threads use this object.
+  void TieBootIdTo(const std::string& directory);
+
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, OpenMode mode) override;
   absl::Status CreateDirectory(const std::string& path) override;
   absl::Status SyncDirectory(const std::string& path) override;
@@ -46,6 +51,7 @@ class PosixFileSystem : public FileSystem {
  private:
   const std::shared_ptr<DescriptorCache> descriptors_;
   const std::shared_ptr<DurationHistogram> sync_durations_ = std::make_shared<DurationHistogram>();
+  std::string boot_id_suffix_;
 };
 
 }  // namespace conclave

@@ -79,20 +79,26 @@ absl::Status ErrorOf(Reason reason, const ProduceLimits& limits) {
       "the record's timestamp is negative; timestamps are milliseconds since 1970, or -1 for none");
 }
 
+// Returns a reader of the refused `batch`, unless `error` certainly concerns all its records.
+std::optional<BatchReader> OpenIfRecordsMayDiffer(const Buffer& batch, const absl::Status& error) {
+  const v1::ErrorCode code = ErrorCodeOf(error);
+  if (code != v1::MESSAGE_TOO_LARGE && code != v1::INVALID_RECORD &&
+      code != v1::INVALID_TIMESTAMP) {
+    return std::nullopt;
+  }
+  if (batch.size() > kMaxInspectedBytes || !CheckBatch(batch).ok()) return std::nullopt;
+  auto reader = BatchReader::Open(batch, kMaxInspectedBytes);
+  if (!reader.ok() || reader->header().count < 2) return std::nullopt;
+  if (reader->header().is_control() || reader->header().is_transactional()) return std::nullopt;
+  return *std::move(reader);
+}
+
 }  // namespace
 
 void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const absl::Status& error,
                        v1::ProducePartitionResult& result) {
-  const v1::ErrorCode code = ErrorCodeOf(error);
-  if (code != v1::MESSAGE_TOO_LARGE && code != v1::INVALID_RECORD &&
-      code != v1::INVALID_TIMESTAMP) {
-    return;
-  }
-  if (batch.size() > kMaxInspectedBytes || !CheckBatch(batch).ok()) return;
-  auto reader = BatchReader::Open(batch, kMaxInspectedBytes);
-  if (!reader.ok() || reader->header().count < 2) return;
-  // Such a batch is refused as a whole.
-  if (reader->header().is_control() || reader->header().is_transactional()) return;
+  auto reader = OpenIfRecordsMayDiffer(batch, error);
+  if (!reader) return;
   std::map<Reason, std::vector<int32_t>> refused;
   RecordView record;
   for (int32_t index = 0; index < reader->header().count; ++index) {
@@ -108,23 +114,40 @@ void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const a
   }
 }
 
-std::optional<Buffer> WithoutRefusedRecords(const Buffer& batch,
-                                            const v1::ProducePartitionResult& result) {
-  if (result.refused_records().empty()) return std::nullopt;
-  auto reader = BatchReader::Open(batch, kMaxInspectedBytes);
-  if (!reader.ok() || reader->header().has_producer()) return std::nullopt;
+std::vector<Buffer> AcceptableBatches(const Buffer& batch, size_t max_batch_bytes,
+                                      const absl::Status& error,
+                                      const v1::ProducePartitionResult& result) {
+  if (result.refused_records().empty() && ErrorCodeOf(error) != v1::MESSAGE_TOO_LARGE) return {};
+  auto reader = OpenIfRecordsMayDiffer(batch, error);
+  if (!reader || reader->header().has_producer()) return {};
   std::set<int32_t> refused;
   for (const v1::RefusedRecords& records : result.refused_records()) {
     refused.insert(records.indexes().begin(), records.indexes().end());
   }
-  BatchBuilder builder(*reader->header().compression());
+  std::vector<Buffer> batches;
+  std::optional<BatchBuilder> builder;
+  size_t bytes = 0;
+  const auto finish = [&] {
+    auto finished = builder->Finish();
+    builder.reset();
+    if (finished.ok()) batches.push_back(*std::move(finished));
+    return finished.ok();
+  };
   RecordView record;
-  for (int32_t index = 0; reader->Next(record).value_or(false); ++index) {
-    if (!refused.contains(index)) builder.Add(record);
+  for (int32_t index = 0; index < reader->header().count; ++index) {
+    if (!reader->Next(record).value_or(false)) return {};
+    if (refused.contains(index)) continue;
+    const size_t record_bytes = BatchBuilder::RecordBytesAtMost(record);
+    if (builder && bytes + record_bytes > max_batch_bytes && !finish()) return {};
+    if (!builder) {
+      builder.emplace(*reader->header().compression());
+      bytes = kBatchHeaderBytes;
+    }
+    builder->Add(record);
+    bytes += record_bytes;
   }
-  if (builder.count() == 0) return std::nullopt;
-  auto rest = builder.Finish();
-  return rest.ok() ? std::optional(*std::move(rest)) : std::nullopt;
+  if (builder && !finish()) return {};
+  return batches;
 }
 
 }  // namespace conclave

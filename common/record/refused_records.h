@@ -1,7 +1,8 @@
 #ifndef CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
 #define CONCLAVE_COMMON_RECORD_REFUSED_RECORDS_H_
 
-#include <optional>
+#include <cstddef>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "common/buffer/buffer.h"
@@ -16,10 +17,12 @@ namespace conclave {
 void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const absl::Status& error,
                        v1::ProducePartitionResult& result);
 
-// Returns `batch` without the records that AddRefusedRecords() has added to `result`. Returns
-// nullopt if it has added none or all of them, or if the batch has sequence numbers.
-std::optional<Buffer> WithoutRefusedRecords(const Buffer& batch,
-                                            const v1::ProducePartitionResult& result);
+// Returns the records of `batch` that AddRefusedRecords() has not added to `result`, in their
+// order, as batches of at most `max_batch_bytes`. `error` is the one that AddRefusedRecords() got.
+// Returns no batch if the error concerns all records, or if the batch has sequence numbers.
+std::vector<Buffer> AcceptableBatches(const Buffer& batch, size_t max_batch_bytes,
+                                      const absl::Status& error,
+                                      const v1::ProducePartitionResult& result);
 
 }  // namespace conclave
 

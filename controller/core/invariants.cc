@@ -142,8 +142,9 @@ absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
       if (!broker->fenced && !broker->stopping &&
           ((any && !partition.IsBeingAdded(replica.broker)) || partition.InIsr(broker->id) ||
            partition.InElr(broker->id))) {
-        return Violation(id, absl::StrCat("broker ", broker->id.value(),
-                                          " could lead, but the partition has no leader"));
+        return Violation(
+            id, absl::StrCat("broker ", broker->id.value(),
+                             " could lead, but the partition has no leader: ", partition.note));
       }
     }
     return absl::OkStatus();

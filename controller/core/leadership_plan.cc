@@ -567,7 +567,10 @@ void LeadershipPlan::SetFlushPolicy(TopicId topic, v1::FlushPolicy policy) {
   const size_t count = image_.FindTopic(topic)->partitions.size();
   for (size_t i = 0; i < count; ++i) {
     const PartitionId id{topic, PartitionIndex(static_cast<int32_t>(i))};
-    if (Current(id).flush_policy != policy) Edit(id).flush_policy = policy;
+    if (Current(id).flush_policy == policy) continue;
+    Edit(id).flush_policy = policy;
+    // An unclean election may have waited for a comparison that only the old policy needs.
+    ElectIfLeaderless(id);
   }
 }
 

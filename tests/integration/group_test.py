@@ -474,7 +474,7 @@ class CoordinatorAwayTest(unittest.TestCase):
             cluster.must("topic", "create", "t", "--replicas", 1)
             cluster.must("offsets", "set", "other", "t", "--to", "beginning")
             cluster.must("topic", "reassign", "t", "--to", 2)
-            cluster.must("topic", "reassign", "__consumer_offsets", "--to", 1)
+            cluster.must("topic", "reassign", "__consumer_offsets", "--to", 1, "--replicas", 1)
             replicas = lambda: {b["id"]: b["replicas"] for b in cluster.json(
                 "broker", "list")["brokers"]}
             wait_until(lambda: replicas()[2] == 1, "only topic t is on broker 2")

@@ -1,6 +1,8 @@
 """Tests that outdated or missing nodes neither mislead clients nor stay unnoticed."""
 
 import json
+import os
+import shutil
 import subprocess
 import unittest
 
@@ -18,6 +20,17 @@ def problems(cluster):
 
 def partitions(cluster, topic):
     return cluster.json("topic", "describe", topic)["topics"][0]["partitions"]
+
+
+def described(cluster):
+    """Returns the first partition of topic t, as the first controller describes it."""
+    address = cluster.node("controller-1")["endpoint"]
+    return cluster.json("topic", "describe", "t", "--bootstrap", address)["topics"][0]["partitions"][0]
+
+
+def produce(cluster, value):
+    subprocess.run([CONCLAVE, "--bootstrap", cluster.bootstrap, "produce", "t"], input=value + "\n",
+                   text=True, timeout=120, check=True)
 
 
 class MisleadingStateTest(unittest.TestCase):
@@ -50,6 +63,26 @@ class MisleadingStateTest(unittest.TestCase):
                     process.kill()
                     process.wait()
 
+    def test_a_copy_of_a_running_brokers_directory_does_not_overrule_the_others(self):
+        with Cluster(controllers=1, brokers=2) as cluster:
+            cluster.wait_until_active(2)
+            cluster.must("topic", "create", "t")
+            directories = {broker: cluster.node(f"broker-{broker}")["data_dir"] for broker in (1, 2)}
+            produce(cluster, "old")
+            for directory in directories.values():
+                subprocess.run(["cp", "-a", directory, directory + ".copy"], check=False)
+            produce(cluster, "new")
+            cluster.kill("broker-1")
+            cluster.kill("broker-2")
+            wait_until(lambda: described(cluster)["leader"] in (None, -1), "no leader")
+            [restored] = described(cluster)["isr"]
+            shutil.rmtree(directories[restored])
+            os.rename(directories[restored] + ".copy", directories[restored])
+            cluster.restart(f"broker-{restored}")
+            cluster.restart(f"broker-{3 - restored}")
+            self.assertEqual(cluster.must("consume", "t", "--from-beginning", "--exit-at-end"),
+                             "old\nnew\n")
+
     def test_health_reports_a_controller_that_has_only_just_ended(self):
         with Cluster(brokers=1) as cluster:
             wait_until(lambda: problems(cluster) == set(), "a healthy cluster")
@@ -61,8 +94,7 @@ class MisleadingStateTest(unittest.TestCase):
         with Cluster(controllers=1) as cluster:
             cluster.kill("broker-2", "TERM")
             cluster.must("topic", "create", "t", "--partitions", 3)
-            subprocess.run([CONCLAVE, "--bootstrap", cluster.bootstrap, "produce", "t"],
-                           input="one\n", text=True, timeout=120, check=True)
+            produce(cluster, "one")
             cluster.must("consume", "t", "--group", "g", "--from-beginning", "--exit-at-end")
             cluster.restart("broker-2")
             wait_until(lambda: problems(cluster) == set(), "a healthy cluster")

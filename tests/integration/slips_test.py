@@ -87,6 +87,19 @@ class SlipsTest(unittest.TestCase):
         self.refused(2, "empty", "--bootstrap", "", "topic", "delete", "numbers")
         self.refused(2, "whole number", "topic", "elect-leader", "numbers", "--unclean",
                      "--partition", "")
+        # 'offsets get' shows -1 for a missing offset, and scripts pass that on.
+        self.refused(2, "not an offset", "topic", "delete-records", "numbers", "--partition", 0,
+                     "--before=-1")
+
+    def test_reassign_drops_replicas_only_if_their_number_is_confirmed(self):
+        with Cluster(controllers=1, brokers=2) as cluster:
+            cluster.wait_until_active(2)
+            cluster.must("topic", "create", "t")
+            result = cluster.cli("topic", "reassign", "t", "--to", 2)
+            self.assertEqual(result.returncode, 1)
+            self.assertIn("would keep 1 of its 2 replicas", result.stderr)
+            moved = cluster.json("topic", "reassign", "t", "--to", 2, "--replicas", 1)
+            self.assertEqual(moved["partitions"][0]["removing"], [1])
 
     def test_create_if_not_exists_keeps_the_topic_and_names_differences(self):
         self.create("kept", ["record"])
@@ -156,6 +169,12 @@ class SlipsTest(unittest.TestCase):
         self.produce("silent", lines, "--format", "json", "--acks", 0)
         wait_until(lambda: consume(self.cluster, "silent") == [(0, "a", "v"), (1, "b", "v")],
                    "the records with a key are stored")
+
+    def test_a_large_batch_without_acknowledgements_is_split(self):
+        self.cluster.must("topic", "create", "narrow", "--config", "max.message.bytes=10kB")
+        self.produce("narrow", range(20_000), "--acks", 0)
+        wait_until(lambda: [int(value) for _, _, value in consume(self.cluster, "narrow")]
+                   == list(range(20_000)), "all records are stored in order")
 
     def test_names_cannot_control_the_terminal(self):
         name = "a\x1b[2J\r\x9b\u202e\nforged"

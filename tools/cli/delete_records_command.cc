@@ -26,10 +26,10 @@ ValueCheck OffsetOrEnd() {
   return {[](const std::string& text) -> std::string {
             int64_t offset = 0;
             if (text == kEnd) return "";
-            if (absl::SimpleAtoi(text, &offset) && offset >= kHighWatermark) return "";
+            if (absl::SimpleAtoi(text, &offset) && offset >= 0) return "";
             return absl::StrCat(
                 "\"", text,
-                "\" is not an offset; use a whole number, or -1 or \"end\" for the high watermark");
+                "\" is not an offset; use a number from 0 up, or \"end\" to delete all records");
           },
           "OFFSET|end"};
 }
@@ -79,9 +79,8 @@ void AddDeleteRecords(Command& topic, const Globals& globals, Run& run) {
       ->Required()
       ->Check(Range(0, INT32_MAX));
   command
-      ->AddOption(
-          "--before", arguments->before,
-          "Delete all records below this offset; \"end\" or -1 deletes all committed records")
+      ->AddOption("--before", arguments->before,
+                  "Delete all records below this offset; \"end\" deletes all committed records")
       ->Required()
       ->Check(OffsetOrEnd());
   command->OnParsed([&globals, &run, arguments] {

@@ -7,6 +7,7 @@
 #include <streambuf>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "common/error/error.h"
 #include "common/process/process.h"
 #include "common/text/printable.h"
@@ -125,7 +126,9 @@ int Report(const absl::Status& status) {
     // The user named a file or directory that does not exist.
     shown = MakeError(v1::INVALID_REQUEST, std::string(status.message()));
   }
-  std::cerr << "conclave: " << PrintableLines(Describe(shown)) << std::endl;
+  // Further lines are indented, so that a name with a newline cannot look like another message.
+  std::cerr << "conclave: "
+            << absl::StrReplaceAll(PrintableLines(Describe(shown)), {{"\n", "\n  "}}) << std::endl;
   return ExitCodeFor(shown);
 }
 

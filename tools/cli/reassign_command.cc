@@ -44,7 +44,7 @@ v1::ReassignPartitionsRequest RequestOf(const Globals& globals, const ReassignAr
   for (const int32_t partition : arguments.partitions) request.add_partitions(partition);
   for (const int32_t broker : arguments.to) request.add_brokers(broker);
   for (const int32_t broker : arguments.without) request.add_without(broker);
-  request.set_replication_factor(arguments.replicas);
+  if (arguments.to.empty()) request.set_replication_factor(arguments.replicas);
   request.set_validate_only(arguments.validate_only);
   request.set_timeout_ms(globals.timeout_seconds * 1000);
   return request;
@@ -60,16 +60,38 @@ absl::StatusOr<std::vector<std::string>> TopicsOf(AdminSession& session,
   return names;
 }
 
-// Checks all named topics before any of them is changed. In "reassign t --to 4 1 2", for example,
-// "1" and "2" are parsed as topics. Without this check, t would end up with one replica.
-int CheckNamed(AdminSession& session, const Globals& globals, ReassignArguments arguments) {
+// Returns an error if --to lowers the number of replicas, and --replicas does not confirm that.
+absl::Status CheckNoReplicaIsDropped(const ReassignArguments& arguments, const std::string& topic,
+                                     const v1::ReassignPartitionsResponse& planned) {
+  if (arguments.to.empty() || arguments.replicas > 0) return absl::OkStatus();
+  for (const v1::PartitionReassignment& partition : planned.partitions()) {
+    const int dropped = partition.removing_size() - partition.adding_size();
+    if (dropped <= 0) continue;
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat("--to names the brokers of all replicas, so partition ", partition.partition(),
+                     " of topic \"", topic, "\" would keep ", arguments.to.size(), " of its ",
+                     partition.brokers_size() + dropped,
+                     " replicas. If you want that, add --replicas ", arguments.to.size()));
+  }
+  return absl::OkStatus();
+}
+
+// Checks all topics before any of them is changed. In "reassign t --to 4 1 2", for example, "1" and
+// "2" are parsed as topics. Without this check, t would end up with one replica.
+int CheckTopics(AdminSession& session, const Globals& globals, ReassignArguments arguments,
+                const std::vector<std::string>& topics) {
   int exit_code = kDone;
-  if (arguments.topics.size() < 2) return exit_code;
+  if (arguments.topics.size() < 2 && arguments.to.empty()) return exit_code;
   arguments.validate_only = true;
-  for (const std::string& topic : arguments.topics) {
-    const auto response =
+  for (const std::string& topic : topics) {
+    const auto planned =
         session.Call(&AdminClient::ReassignPartitions, RequestOf(globals, arguments, topic));
-    if (!response.ok()) exit_code = ReportTopicError(globals, topic, response.status());
+    const absl::Status status =
+        planned.ok() ? CheckNoReplicaIsDropped(arguments, topic, *planned) : planned.status();
+    if (!status.ok()) exit_code = ReportTopicError(globals, topic, status);
+    // The same error would occur for every topic.
+    if (ErrorCodeOf(status) == v1::BROKER_ID_NOT_REGISTERED) break;
   }
   return exit_code;
 }
@@ -78,7 +100,7 @@ int Reassign(const Globals& globals, const ReassignArguments& arguments) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto topics = TopicsOf(session, arguments);
     if (!topics.ok()) return Report(topics.status());
-    int exit_code = CheckNamed(session, globals, arguments);
+    int exit_code = CheckTopics(session, globals, arguments, *topics);
     if (exit_code != kDone) return exit_code;
     size_t moving = 0;
     Json json = Json::Array();
@@ -133,6 +155,10 @@ void CheckArguments(const ReassignArguments& arguments) {
   if (arguments.replicas == 0 && arguments.to.empty() && arguments.without.empty()) {
     throw WrongUsage("say how to place the replicas: use --replicas, --without or --to");
   }
+  if (arguments.replicas > 0 && !arguments.to.empty() &&
+      static_cast<size_t>(arguments.replicas) != arguments.to.size()) {
+    throw WrongUsage("--to must name as many brokers as --replicas says");
+  }
 }
 
 }  // namespace
@@ -157,10 +183,10 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
       ->OneValuePerUse()
       ->Check(WholeNumber(0))
       ->Excludes(all);
-  Option* replicas = reassign
-                         ->AddOption("--replication-factor,--replicas", arguments->replicas,
-                                     "Number of replicas per partition (default: unchanged)")
-                         ->Check(Range(1, INT32_MAX));
+  reassign
+      ->AddOption("--replication-factor,--replicas", arguments->replicas,
+                  "Number of replicas per partition (default: unchanged)")
+      ->Check(Range(1, INT32_MAX));
   Option* without =
       reassign
           ->AddOption("--without", arguments->without,
@@ -169,13 +195,13 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
           ->OneValuePerUse()
           ->Check(WholeNumber(0));
   reassign
-      ->AddOption("--to", arguments->to,
-                  "Place the replicas on exactly these brokers, the preferred leader first "
-                  "(comma-separated)")
+      ->AddOption(
+          "--to", arguments->to,
+          "Place the replicas on exactly these brokers, the preferred leader first "
+          "(comma-separated). If these are fewer than now, confirm their number with --replicas")
       ->SplitAt(',')
       ->OneValuePerUse()
       ->Check(WholeNumber(0))
-      ->Excludes(replicas)
       ->Excludes(without);
   reassign->AddFlag("--validate-only", arguments->validate_only,
                     "Show the new assignment without changing anything");

@@ -120,12 +120,12 @@ int Create(const Globals& globals, const CreateArguments& arguments) {
       }
       if (!arguments.replication_factor_given &&
           topic.replication_factor() < kDefaultReplicationFactor) {
-        std::cerr << "conclave: topic " << topic.name() << " has " << topic.replication_factor()
-                  << " replicas per partition instead of " << kDefaultReplicationFactor
-                  << ", because too few brokers are active. Replicas are not added automatically. "
-                     "When more brokers are active, use 'conclave topic reassign "
-                  << topic.name() << " --replicas " << kDefaultReplicationFactor << "'"
-                  << std::endl;
+        std::cerr
+            << "conclave: topic " << topic.name() << " has " << topic.replication_factor()
+            << " replicas per partition instead of " << kDefaultReplicationFactor
+            << ", because too few brokers are registered. Replicas are not added automatically. "
+               "When more brokers are active, use 'conclave topic reassign "
+            << topic.name() << " --replicas " << kDefaultReplicationFactor << "'" << std::endl;
       }
       WarnOfNewTopic(topic, wanted, arguments);
       created.push_back(topic.name());
@@ -187,7 +187,7 @@ void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
                                          "Number of partitions per topic (default: 1)");
   Option* replicas =
       create->AddOption("--replication-factor,--replicas", arguments->replication_factor,
-                        "Number of replicas per partition (default: 3, or the number of active "
+                        "Number of replicas per partition (default: 3, or the number of registered "
                         "brokers if that is smaller)");
   create
       ->AddOption("--config", arguments->configs,

@@ -13,7 +13,9 @@ namespace conclave::tools {
 namespace {
 
 constexpr int64_t kLeastPlainNumber = 1000;
+constexpr int64_t kDayMs = 86'400'000;
 constexpr int64_t kHourMs = 3'600'000;
+constexpr int64_t kMebibyte = 1 << 20;
 
 std::pair<std::string, std::string> SplitSetting(const std::string& text) {
   const size_t equals = text.find('=');
@@ -56,9 +58,14 @@ std::vector<std::string> SettingWarnings(const std::vector<std::string>& given,
         (policy == "delete" && IsCompactionSetting(key))) {
       warnings.push_back(absl::StrCat(key, " has no effect with cleanup.policy=", policy));
     } else if (key == "retention.ms" && absl::SimpleAtoi(value, &number) && number >= 0 &&
-               number < kHourMs) {
+               number < kDayMs && (number < kHourMs || number % kHourMs != 0)) {
       warnings.push_back(absl::StrCat(text, " keeps records for only ", DurationWithUnit(number),
                                       "; if you meant seconds, write ", text, "s"));
+    } else if (key == "retention.bytes" && absl::SimpleAtoi(value, &number) && number >= 0 &&
+               number < kMebibyte) {
+      warnings.push_back(absl::StrCat(text, " keeps only ", number,
+                                      " bytes of each partition; if you meant mebibytes, write ",
+                                      text, "MiB"));
     }
   }
   return warnings;

@@ -41,6 +41,10 @@ TEST(TopicSettingsTest, WarnsOfSettingsWithoutEffectAndOfSeconds) {
             Warnings{"retention.ms has no effect with cleanup.policy=compact"});
   EXPECT_EQ(SettingWarnings(given, "delete").size(), 2u);
   EXPECT_EQ(SettingWarnings({"retention.ms=1m"}, "compact,delete"), Warnings());
+  // A year in seconds, and twelve hours in milliseconds.
+  EXPECT_EQ(SettingWarnings({"retention.ms=31536000"}, "delete").size(), 1u);
+  EXPECT_EQ(SettingWarnings({"retention.ms=43200000"}, "delete"), Warnings());
+  EXPECT_EQ(SettingWarnings({"retention.bytes=1024"}, "delete").size(), 1u);
 }
 
 }  // namespace

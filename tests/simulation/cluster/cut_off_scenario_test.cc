@@ -76,7 +76,7 @@ TEST_P(CutOffScenario, ALeaderThatOnlyClientsReachStopsAfterASessionTimeout) {
   EXPECT_EQ(ProduceError(v1::ACKS_LEADER), v1::NOT_LEADER_OR_FOLLOWER);
   EXPECT_EQ(FetchError(leader_), v1::NOT_LEADER_OR_FOLLOWER);
   const v1::GetMetadataResponse metadata = MetadataOf(leader_);
-  EXPECT_EQ(metadata.topics(0).partitions(0).leader(), -1);
+  EXPECT_EQ(metadata.topics(0).error().code(), v1::NOT_READY);
   ASSERT_EQ(metadata.brokers_size(), 2);
   for (const auto& broker : metadata.brokers()) EXPECT_NE(broker.broker_id(), leader_);
   EXPECT_NE(plane().BrokerAt(leader_).WhyNotReady(false), "");
@@ -121,6 +121,20 @@ TEST_P(CutOffScenario, WithoutAQuorumAPartitionWorksWhileAllItsMembersConfirmThe
   plane().Resume(follower);
   cluster_.RunFor(Duration::Seconds(3));
   EXPECT_EQ(ProduceError(v1::ACKS_ALL), v1::NONE);
+  EXPECT_EQ(MetadataOf(leader_).topics(0).partitions(0).leader(), leader_);
+}
+
+TEST_P(CutOffScenario, WithoutAQuorumADeadBrokerLeavesTheOthersReady) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 6, 2), "");
+  SendAndWait(cluster_.LeaderOf("t", 0), "before");
+  leader_ = cluster_.LeaderOf("t", 0);
+  const Partition partition = *cluster_.StateOf("t", 0);
+  LoseQuorum();
+  for (const int other : Others(leader_)) {
+    if (!partition.HasReplica(BrokerId(other))) plane().Kill(other);
+  }
+  cluster_.RunFor(Duration::Seconds(20));
+  EXPECT_EQ(plane().BrokerAt(leader_).WhyNotReady(false), "");
   EXPECT_EQ(MetadataOf(leader_).topics(0).partitions(0).leader(), leader_);
 }
 

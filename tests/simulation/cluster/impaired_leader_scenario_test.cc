@@ -172,6 +172,25 @@ TEST_P(ImpairedLeaderScenario, AFollowerThatCannotWriteLeavesTheIsrUnlessTheMini
       kTimeout, [&] { return cluster_.StateOf("t", 0)->InIsr(BrokerId(followers[0])); }));
 }
 
+TEST_P(ImpairedLeaderScenario, OfTwoBrokersThatCannotWriteTheOneWhoseLogWorksStaysInSync) {
+  const int leader = cluster_.LeaderOf("t", 0);
+  const std::vector<int> followers = Others(leader);
+  ASSERT_EQ(cluster_.CreateTopic("u", 1, 3), "");
+  plane().DiskOf(followers[1]).FailAppendsTo("u-0/00000000000000000000.log");
+  for (int second = 0; second < 40; ++second) {
+    // The broker whose log of t works leaves the ISR of t first.
+    if (second == 8) plane().DiskOf(followers[0]).FailAppendsTo("t-0/00000000000000000000.log");
+    if (const int leader_of_u = cluster_.LeaderOf("u", 0); leader_of_u >= 0) {
+      cluster_.Produce(leader_of_u, "u", 0, {"u" + std::to_string(second)}, v1::ACKS_ALL, kTimeout,
+                       [](const auto&, const auto&) {});
+    }
+    Send(leader, "t" + std::to_string(second));
+    cluster_.RunFor(Duration::Seconds(1));
+  }
+  EXPECT_TRUE(cluster_.StateOf("t", 0)->InIsr(BrokerId(followers[1])));
+  EXPECT_FALSE(cluster_.StateOf("t", 0)->InIsr(BrokerId(followers[0])));
+}
+
 TEST_P(ImpairedLeaderScenario, AFollowerWithAFullDiskStillDeletesOldRecords) {
   const int leader = cluster_.LeaderOf("t", 0);
   const int full = Others(leader).front();

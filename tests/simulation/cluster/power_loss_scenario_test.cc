@@ -114,6 +114,21 @@ TEST_P(PowerLossScenario, AReplicaThatKeptItsPowerLeadsAtOnce) {
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(PowerLossScenario, AReplicaWhoseJournalIsMissingAfterAKillIsComparedFirst) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  for (int i = 0; i < kRecords; ++i)
+    SendAndWait(cluster_.LeaderOf("t", 0), "v" + std::to_string(i));
+  for (int node = kFirstBroker; node < plane().nodes(); ++node) plane().Kill(node);
+  cluster_.RunFor(kLongerThanASession);
+  const int damaged = State().isr.at(0).value();
+  DropUnsyncedRecords(damaged);
+  DamageJournal(plane().DiskOf(damaged), JournalDamage::kDeleted);
+  plane().Start(damaged);
+  EXPECT_FALSE(GetsLeaderWithin(Duration::Seconds(10)));
+  StartOthers(damaged);
+  ExpectWholeAndNothingLost();
+}
+
 TEST_P(PowerLossScenario, AnIntactReplicaLeadsAloneAfterTheWaitAndNothingIsSetAside) {
   const int first = LosePower();
   plane().Start(first);

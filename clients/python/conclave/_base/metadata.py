@@ -206,15 +206,17 @@ class MetadataCache:
             self.refresh()
             self._notify()
             return self._failed_pause.next()
-        self.last_error = None
+        # A broker that is cut off answers NOT_READY for topics. That says nothing about the topics.
+        self.last_error = next((error_from_message(topic.error) for topic in response.topics
+                                if topic.error.code == ErrorCode.NOT_READY), None)
         self.refreshed_at = began
         self._failed_pause.reset()
         self._unchanged_answers += 1
         if self.apply(response):
             self._unchanged_answers = 0
             self._unchanged_pause.reset()
-        if self._unchanged_answers > 1 or any(partition.leader < 0 for topic in response.topics
-                                              for partition in topic.partitions):
+        if self._unchanged_answers > 1 or self.last_error or any(
+                partition.leader < 0 for topic in response.topics for partition in topic.partitions):
             # The answers do not solve the problem. The broker may be cut off from the others.
             self.ask_another(endpoint)
         if None in self._topics.values():
@@ -241,7 +243,7 @@ class MetadataCache:
         self._index = response.metadata_index
         self._choice.update(brokers)
         for metadata in response.topics:
-            if metadata.name in self._topics:
+            if metadata.name in self._topics and metadata.error.code != ErrorCode.NOT_READY:
                 before = self._topics[metadata.name]
                 after = _updated(before or Topic(), metadata)
                 self._topics[metadata.name] = after
