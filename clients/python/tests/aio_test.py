@@ -119,6 +119,13 @@ class AioTest(ClusterCase):
         self.assertEqual([isinstance(end, conclave.ConclaveError) for end in ends],
                          [True, True, False, True])
 
+    @in_event_loop
+    async def test_the_program_may_change_the_list_that_poll_returns(self):
+        topic = self.create(records=10)
+        async with aio.Consumer(self.bootstrap, [topic], start="earliest") as consumer:
+            (await consumer.poll(TIMEOUT_S, 1)).clear()
+            self.assertEqual((await anext(consumer)).offset, 1)
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

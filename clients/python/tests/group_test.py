@@ -146,6 +146,18 @@ class GroupTest(ClusterCase):
             self.assertEqual(next(consumer).offset, 8)
         self.assertIn("must not read records", logs.output[0])
 
+    def test_the_program_may_change_the_list_that_poll_returns(self):
+        for change in (list.reverse, list.clear):
+            with self.subTest(change=change.__name__):
+                topic = self.create(records=10, suffix=change.__name__)
+                self.admin.set_offsets(topic, {(topic, 0): 0})
+                with self.member(topic) as consumer:
+                    records = consumer.poll(TIMEOUT_S)
+                    count = len(records)
+                    change(records)
+                    self.assertEqual(consumer.position((topic, 0)), count)
+                self.assertEqual(self.committed(topic), [0])
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

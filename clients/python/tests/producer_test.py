@@ -235,6 +235,18 @@ class ProducerTest(ClusterCase):
                 self.assertRaises(ConclaveError, producer.send, topic, b"v")
                 self.assertIs(logs.records[0].exc_info[0], MemoryError)
 
+    def test_the_program_may_change_its_buffers_after_send(self):
+        topic = self.create()
+        data = bytearray(b"old")
+        headers = [["name", data]]
+        with Producer(self.bootstrap, linger=100) as producer:
+            producer.send(topic, data, key=memoryview(data), headers=headers)
+            data[:] = b"new"
+            headers.clear()
+        record, = self.stored(topic)
+        self.assertEqual((record.key, record.value, record.headers),
+                         (b"old", b"old", (("name", b"old"),)))
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

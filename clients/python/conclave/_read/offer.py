@@ -32,12 +32,15 @@ class Offer:
     # --- For the program's threads
 
     def take_all(self) -> list[Record]:
-        """Returns the records; none if the offer was withdrawn. Raises the error of the offer."""
+        """Returns the records in a list that the program may change; none if the offer was
+        withdrawn. Raises the error of the offer."""
         self.raise_error()
+        # The copy comes first, so that an interruption while copying skips no record.
+        records = self.records.copy()
         if self.size == 0:
             return []
-        self.received = self.size
-        return self.records
+        self.received = len(records)
+        return records
 
     def raise_error(self) -> None:
         if self.error is not None:
