@@ -2,6 +2,9 @@
 
 import concurrent.futures
 import gc
+import os
+import tempfile
+import textwrap
 import threading
 
 import installed_package  # noqa: F401  (makes the following modules importable)
@@ -107,6 +110,33 @@ class LifetimeTest(ClusterCase):
             """, topic)
         self.assertEqual(output, ("", ""))
         self.assertEqual(self.values(topic), [b"%d" % number for number in range(1000)] * 2)
+
+    def test_a_worker_delivers_its_records_if_a_client_was_used_at_import(self):
+        path = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "program.py")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(textwrap.dedent("""
+                import multiprocessing, sys
+                from conclave import Admin, Producer
+                method, bootstrap, topic, use = sys.argv[1:]
+                producer = Producer(bootstrap, linger=100)
+                if use == "producer":
+                    producer.flush()
+                else:
+                    with Admin(bootstrap) as admin:
+                        admin.describe_cluster()
+                def send():
+                    producer.send(topic, f"{method} {use}".encode())
+                if __name__ == "__main__":
+                    worker = multiprocessing.get_context(method).Process(target=send)
+                    worker.start()
+                    worker.join()
+                """))
+        topic = self.create()
+        cases = [("forkserver", "admin"), ("forkserver", "producer"), ("spawn", "producer")]
+        for method, use in cases:
+            self.run_program(f"os.execv(sys.executable, [sys.executable, {path!r}, {method!r}, "
+                             f"BOOTSTRAP, TOPIC, {use!r}])", topic)
+        self.assertEqual(self.values(topic), [" ".join(case).encode() for case in cases])
 
     def test_the_exit_reports_records_that_it_cannot_deliver(self):
         _, errors = self.run_program("""

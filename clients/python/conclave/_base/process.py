@@ -32,18 +32,27 @@ class _Process:
         """True after the clients were closed for the exit of the interpreter."""
         self._used_grpc = False
         self._clients: set[EventLoopThread[Any]] = set()
+        self._knows_multiprocessing = False
         atexit.register(self._close_all)
         if hasattr(os, "register_at_fork"):
             os.register_at_fork(after_in_child=self._forked)
 
     def add(self, client: EventLoopThread[Any]) -> None:
         self._clients.add(client)
-        if not self._used_grpc:
-            self._used_grpc = True
-            # A worker of multiprocessing ends with os._exit(), which skips atexit.
-            util = sys.modules.get("multiprocessing.util")
-            if util is not None and sys.modules["multiprocessing"].parent_process() is not None:
-                util.Finalize(None, self._close_all, exitpriority=0)
+        self._used_grpc = True
+        if not self._knows_multiprocessing and "multiprocessing.util" in sys.modules:
+            from multiprocessing import util
+            # A worker imports the program's modules first. It then removes all finalizers, and
+            # calls the functions that are registered here.
+            util.register_after_fork(self, _Process._close_at_end_of_worker)
+            self._close_at_end_of_worker()
+            self._knows_multiprocessing = True
+
+    def _close_at_end_of_worker(self) -> None:
+        """A worker of multiprocessing ends with os._exit(), which skips atexit."""
+        from multiprocessing import parent_process, util
+        if parent_process() is not None:
+            util.Finalize(None, self._close_all, exitpriority=0)
 
     def remove(self, client: EventLoopThread[Any]) -> None:
         self._clients.discard(client)
