@@ -9,7 +9,7 @@ import test_main
 from cluster_case import TIMEOUT_S, ClusterCase
 from waiting import wait_until
 
-from conclave import ErrorCode, GroupConsumer, TopicPartition
+from conclave import ConclaveError, ErrorCode, GroupConsumer, TopicPartition
 
 
 class GroupTest(ClusterCase):
@@ -157,6 +157,20 @@ class GroupTest(ClusterCase):
                     change(records)
                     self.assertEqual(consumer.position((topic, 0)), count)
                 self.assertEqual(self.committed(topic), [0])
+
+    def test_lost_records_come_again_after_a_failed_commit_or_seek(self):
+        calls = {"commit": lambda consumer, _: consumer.commit(),
+                 "offsets": lambda consumer, partition: consumer.commit({partition: 1}),
+                 "seek": lambda consumer, partition: consumer.seek(partition, 0)}
+        for name, call in calls.items():
+            with self.subTest(call=name):
+                topic = self.create(records=2, suffix=name)
+                self.admin.set_offsets(topic, {(topic, 0): 0})
+                consumer = self.member(topic, max_poll_interval=0.5)
+                self.assertEqual(consumer.poll(TIMEOUT_S, 1)[0].offset, 0)
+                wait_until(lambda: not consumer.assignment(), "the member has left")
+                self.assertRaises(ConclaveError, call, consumer, (topic, 0))
+                self.assertEqual(consumer.poll(TIMEOUT_S, 1)[0].offset, 0)
 
 
 if __name__ == "__main__":

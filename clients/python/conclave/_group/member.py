@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import enum
 import time
 from dataclasses import dataclass
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
@@ -72,7 +73,7 @@ class GroupMember:
         self._leaving = False
         self._closed_cleanly = False
         self._refusal: ConclaveError | None = None
-        # The partitions of the last loss, until the program asks for more records or commits.
+        # The partitions of the last loss, until the program asks for more records or gets an error.
         self._lost: dict[TopicPartition, HeldPartition] = {}
         loop.spawn(self._watch_time())
         if options.auto_commit:
@@ -126,6 +127,22 @@ class GroupMember:
     async def commit(self, offsets: dict[TopicPartition, int] | None, all_received: bool) -> None:
         """Commits the given offsets, or those of the consumed records. With `all_received`, all
         records that the program has received count as consumed."""
+        with self._repeat_lost_records_on_failure():
+            await self._commit_or_raise(offsets, all_received)
+
+    @contextlib.contextmanager
+    def _repeat_lost_records_on_failure(self) -> Iterator[None]:
+        """A program may undo its work after a failed or interrupted commit() or seek(). The member
+        must then not continue after the records of the partitions that it has lost."""
+        try:
+            yield
+        except BaseException:
+            self._lost = {}
+            self._rebalancer.resume_after({})
+            raise
+
+    async def _commit_or_raise(self, offsets: dict[TopicPartition, int] | None,
+                               all_received: bool) -> None:
         deadline = time.monotonic() + self._options.commit_timeout
         self.reader.settle()
         if offsets is not None:
@@ -137,8 +154,6 @@ class GroupMember:
         errors: list[ConclaveError] = []
         await asyncio.shield(self._loop.spawn(self._commit_for_program(offsets, deadline, errors)))
         if offsets is None and (not errors or errors[0].code in LOSS_OF_MEMBERSHIP):
-            if all_received:
-                self._lost = {}  # The error tells the program that the records come again.
             self._committer.raise_if_uncommitted()
         if errors:
             raise errors[0]
@@ -155,13 +170,14 @@ class GroupMember:
     async def seek(self, name: TopicPartition, start: Start) -> None:
         """Looks the position up at once, so that the next commit contains it."""
         deadline = time.monotonic() + self._options.commit_timeout
-        self.reader.require(name)
-        if isinstance(start, int):
-            await self._check_in_log({name: start}, deadline)
-            self.reader.seek(name, start)
-        else:
-            answer = await self.reader.lookup.ask(name, start, deadline)
-            self.reader.seek(name, answer.position, answer.leader_epoch)
+        with self._repeat_lost_records_on_failure():
+            self.reader.require(name)
+            if isinstance(start, int):
+                await self._check_in_log({name: start}, deadline)
+                self.reader.seek(name, start)
+            else:
+                answer = await self.reader.lookup.ask(name, start, deadline)
+                self.reader.seek(name, answer.position, answer.leader_epoch)
         held = self._held[name]
         held.received = held.chosen = None
         held.consumed = self.reader.position(name)
