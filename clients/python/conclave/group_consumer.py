@@ -103,7 +103,8 @@ class GroupConsumer(RecordSource):
 
         Raises ConclaveError unless all of them are committed. If the member has given up a
         partition with uncommitted records, it commits the other partitions, and the group reads
-        these records again. Further calls raise the same error until the program reads on.
+        these records again. An uncommitted seek() in such a partition is an error, too. Further
+        calls raise the same error until the program reads on.
 
         offsets: commits exactly these offsets instead. Each is the offset of the next record to
           read. The member must own their partitions. Its positions do not change, and an automatic

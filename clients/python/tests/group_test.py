@@ -172,6 +172,25 @@ class GroupTest(ClusterCase):
                 self.assertRaises(ConclaveError, call, consumer, (topic, 0))
                 self.assertEqual(consumer.poll(TIMEOUT_S, 1)[0].offset, 0)
 
+    def test_commit_fails_for_a_seek_that_a_rebalance_has_undone(self):
+        for name, expected in (("undone", [0, 10]), ("committed", [0, 0])):
+            with self.subTest(seek=name):
+                topic = self.create(2, records=10, suffix=name)
+                self.admin.set_offsets(topic, {(topic, 0): 10, (topic, 1): 10})
+                old = self.member(topic, auto_commit=False)
+                wait_until(lambda: len(old.assignment()) == 2, "the member has both partitions")
+                for partition in old.assignment():
+                    old.seek(partition, 0)
+                if name == "committed":
+                    old.commit()
+                wait_until(self.member(topic, auto_commit=False).assignment, "a partition moves")
+                if name == "committed":
+                    old.commit()
+                else:
+                    with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH, "were not committed"):
+                        old.commit()
+                self.assertEqual(sorted(self.committed(topic)), expected)
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

@@ -38,6 +38,10 @@ class HeldPartition:
     if no record was consumed yet."""
     chosen: int | None = None
     """The position that the reset policy chose; None after it or a later position was committed."""
+    sought: int | None = None
+    """The position that seek() chose; None after a commit that began later has succeeded."""
+    seeks: int = 0
+    """Counts the calls of seek(), so that a commit that began before one does not confirm it."""
     outstanding: bool = False
     """True if poll() returned records of the partition that do not count as consumed yet."""
     revoked: bool = False
@@ -48,11 +52,13 @@ class HeldPartition:
     def to_commit(self, consumed: bool) -> int | None:
         """Returns the offset to commit; None if there is nothing new."""
         offset = self.consumed if consumed and self.consumed is not None else self.chosen
-        return None if offset == self.committed else offset
+        return None if offset == self.committed and self.sought is None else offset
 
-    def has_committed(self, offset: int | None) -> bool:
-        """Returns true if the records before `offset` are committed, or if there are none."""
-        return offset is None or self.committed is not None and self.committed >= offset
+    def is_covered_by(self, committed: int | None) -> bool:
+        """Returns true if a committed offset contains the last seek() and all received records."""
+        if self.sought is not None and self.sought != committed:
+            return False
+        return self.received is None or committed is not None and committed >= self.received
 
 
 class Committer:
@@ -65,7 +71,7 @@ class Committer:
         self._caller = caller
         self._reader = reader
         self._generation = 0
-        # Partitions that were taken away with received records that were not committed.
+        # Partitions that were taken away with received records or a seek() that were not committed.
         self._uncommitted: dict[TopicPartition, HeldPartition] = {}
         self._reported: dict[TopicPartition, HeldPartition] = {}
         self._loss: ConclaveError | None = None
@@ -73,7 +79,7 @@ class Committer:
     def release(self, name: TopicPartition) -> None:
         """Forgets a partition, which another member may own from now on."""
         held = self.held.pop(name)
-        if not held.has_committed(held.received):
+        if not held.is_covered_by(held.committed):
             self._uncommitted[name] = held
 
     def drop(self, why: ConclaveError) -> None:
@@ -84,18 +90,19 @@ class Committer:
         self._generation += 1
 
     def raise_if_uncommitted(self) -> None:
-        """Raises an error if received records can no longer be committed."""
+        """Raises an error if received records or a seek() can no longer be committed."""
         self._reported = dict(self._uncommitted)
         loss = self._loss
         names = [str(name) for name, old in self._uncommitted.items()
-                 if not old.has_committed(old.received)
-                 and not (name in self.held and self.held[name].has_committed(old.received))]
+                 if not old.is_covered_by(old.committed)
+                 and not (name in self.held and old.is_covered_by(self.held[name].committed))]
         if names:
             raise ConclaveError(
                 loss.code if loss else ErrorCode.STALE_MEMBER_EPOCH,
-                f"the offsets of {', '.join(names)} were not committed, and the group reads their "
-                "last records again: " + (loss.message if loss else "a rebalance took these "
-                                          "partitions from the member before the commit"))
+                f"the offsets of {', '.join(names)} were not committed, so the group continues at "
+                "the offsets that were committed before: "
+                + (loss.message if loss else
+                   "a rebalance took these partitions from the member before the commit"))
 
     def forget_reported(self) -> None:
         """Forgets the records for which the program has got an error, because it reads on."""
@@ -144,8 +151,9 @@ class Committer:
         request = messages.CommitOffsetsRequest(group=self._caller.group,
                                                 member_id=membership.member_id,
                                                 member_epoch=membership.member_epoch)
-        sent = {name: (self.held[name], offset) for name, offset in offsets.items()}
-        for name, (held, offset) in sent.items():
+        sent = {name: (self.held[name], offset, self.held[name].seeks)
+                for name, offset in offsets.items()}
+        for name, (held, offset, _) in sent.items():
             request.offsets.add(topic=name.topic, topic_id=held.id, partition=name.partition,
                                 offset=offset, leader_epoch=self._epoch_of(name, offset))
         try:
@@ -153,7 +161,7 @@ class Committer:
         except ConclaveError as error:
             if error.code in LOSS_OF_MEMBERSHIP and generation == self._generation:
                 membership.lost(error)
-            for held, _ in sent.values():
+            for held, _, _ in sent.values():
                 held.committed = None  # One of the attempts may have been applied.
             raise
         _apply(response, sent)
@@ -167,16 +175,18 @@ class Committer:
         return partition.epoch
 
 
-def _apply(response: Any, sent: dict[TopicPartition, tuple[HeldPartition, int]]) -> None:
+def _apply(response: Any, sent: dict[TopicPartition, tuple[HeldPartition, int, int]]) -> None:
     first: ConclaveError | None = None
     for result in response.offsets:
         name = TopicPartition(result.topic, result.partition)
         if result.error.code != ErrorCode.NONE:
             first = first or error_from_message(result.error)
         elif name in sent:
-            held, offset = sent.pop(name)
+            held, offset, seeks = sent.pop(name)
             held.committed = offset
             held.chosen = None
+            if held.seeks == seeks:
+                held.sought = None
     if first is not None:
         raise first
     if sent:

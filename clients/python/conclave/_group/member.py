@@ -180,7 +180,8 @@ class GroupMember:
                 self.reader.seek(name, answer.position, answer.leader_epoch)
         held = self._held[name]
         held.received = held.chosen = None
-        held.consumed = self.reader.position(name)
+        held.consumed = held.sought = self.reader.position(name)
+        held.seeks += 1
 
     async def _check_in_log(self, offsets: dict[TopicPartition, int], deadline: float) -> None:
         """Asks the leaders only about offsets that the member does not know to exist."""

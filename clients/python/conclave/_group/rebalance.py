@@ -210,6 +210,7 @@ class Rebalancer:
         if before is not None and (before.id, before.committed) == (held.id, held.committed):
             held.start = held.consumed = before.consumed
             held.epoch = before.epoch
+            held.sought, before.sought = before.sought, None
 
     def _assign_reader(self) -> None:
         self._reader.assign({name: (held.start, held.epoch)
