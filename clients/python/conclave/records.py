@@ -80,7 +80,8 @@ class GroupEvent:
     revoked: the member has given up these partitions, after it committed their offsets.
     lost: the member is no longer in the group and cannot commit offsets of these partitions. It
     joins again.
-    trouble: a commit or the start of a partition failed; the member tries again."""
+    trouble: a commit or the start of a partition failed, or a subscribed topic does not exist; the
+    member tries again."""
     partitions: tuple[TopicPartition, ...] = ()
     reason: str = ""
     error: ConclaveError | None = None

@@ -191,6 +191,20 @@ class GroupTest(ClusterCase):
                         old.commit()
                 self.assertEqual(sorted(self.committed(topic)), expected)
 
+    def test_a_subscribed_topic_that_does_not_exist_is_reported(self):
+        topic, events = self._testMethodName, queue.SimpleQueue()
+        with self.assertLogs("conclave", "WARNING") as logs:
+            consumer = self.member(topic, on_event=events.put)
+            event = events.get(timeout=TIMEOUT_S)
+        self.assertEqual((event.kind, event.error.code),
+                         ("trouble", ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+        self.assertIn(f'topic "{topic}" does not exist', logs.output[-1])
+        self.create(records=1)
+        self.assertEqual(self.read(consumer, 1)[0].value, b"0")
+        self.assertEqual(events.get(timeout=TIMEOUT_S).kind, "assigned")
+        consumer.subscribe([topic, "misspelt"])
+        self.assertIn('"misspelt" does not exist', events.get(timeout=TIMEOUT_S).error.message)
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

@@ -15,6 +15,7 @@ from conclave._group.commits import Committer, HeldPartition
 from conclave._group.coordinator import CoordinatorCaller
 from conclave._group.membership import (LOSS_OF_MEMBERSHIP, GroupPartitions, Membership,
                                         MembershipOptions)
+from conclave._group.missing_topics import MissingTopics
 from conclave._group.rebalance import RebalanceOptions, Rebalancer
 from conclave._read.offer import Offer
 from conclave._read.reader import Reader
@@ -76,6 +77,7 @@ class GroupMember:
         # The partitions of the last loss, until the program asks for more records or gets an error.
         self._lost: dict[TopicPartition, HeldPartition] = {}
         loop.spawn(self._watch_time())
+        loop.spawn(self._watch_topics())
         if options.auto_commit:
             loop.spawn(self._auto_commit())
 
@@ -320,6 +322,12 @@ class GroupMember:
                 await self._leave_for_idleness()
             if self._rebalancer.is_overdue():
                 self._rebalancer.reconcile()
+
+    async def _watch_topics(self) -> None:
+        missing = MissingTopics(self.reader, self._report)
+        while self._state is not _State.CLOSED:
+            missing.check(self._topics, time.monotonic())
+            await asyncio.sleep(0.5)
 
     async def _leave_for_idleness(self) -> None:
         self._state = _State.LEFT
