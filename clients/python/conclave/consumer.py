@@ -60,7 +60,9 @@ class Consumer(RecordSource):
         partitions: partitions and names of topics. A name stands for all partitions of the topic.
           Partitions that are added to the topic later are read from their beginning.
 
-        start: "earliest", "latest", an offset, or a datetime."""
+        start: "earliest", "latest", an offset, or a datetime. With "latest", the call waits for the
+          positions, so the consumer reads every record that is sent afterwards. If a leader does
+          not answer within the timeout, it raises ConclaveError; the partitions stay assigned."""
         return self._assign(arguments.topics_and_partitions(partitions), arguments.start(start))
 
     def _assign(self, names: list[str | TopicPartition], start: Start) -> Step[None]:
@@ -69,9 +71,10 @@ class Consumer(RecordSource):
 
     @blocking
     def seek(self, partition: TopicPartition, start: Start) -> Step[None]:
-        """Continues at another position: "earliest", "latest", an offset, or a datetime."""
+        """Continues at another position: "earliest", "latest", an offset, or a datetime. With
+        "latest", the call waits for the position, as assign() does."""
         name, start = arguments.partition(partition), arguments.start(start)
-        return Call(self._loop, lambda core: core.reader.seek(name, start))
+        return Call(self._loop, lambda core: core.seek(name, start, self._timeout), self._timeout)
 
     @blocking
     def position(self, partition: TopicPartition) -> Step[int | None]:

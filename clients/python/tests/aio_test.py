@@ -126,6 +126,14 @@ class AioTest(ClusterCase):
             (await consumer.poll(TIMEOUT_S, 1)).clear()
             self.assertEqual((await anext(consumer)).offset, 1)
 
+    @in_event_loop
+    async def test_the_latest_position_is_known_when_the_call_returns(self):
+        partition = TopicPartition(self.create(records=3), 0)
+        async with aio.Consumer(self.bootstrap, [partition]) as consumer:
+            self.assertEqual(await consumer.position(partition), 3)
+            await consumer.seek(partition, "latest")
+            self.assertEqual(await consumer.position(partition), 3)
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

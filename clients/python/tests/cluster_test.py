@@ -172,6 +172,19 @@ class ClusterTest(ClusterCase):
             consumer.seek(partition, 8)
             self.assertEqual(consumer.poll(TIMEOUT_S)[0].value, b"8")
 
+    def test_the_latest_position_is_known_when_the_call_returns(self):
+        topic = self.create(records=3)
+        partition = TopicPartition(topic, 0)
+        for names in ([topic], [partition]):
+            with self.subTest(names=names), Consumer(self.bootstrap, names) as consumer:
+                self.assertEqual(consumer.position(partition), 3)
+                consumer.seek(partition, 0)
+                consumer.seek(partition, "latest")
+                self.assertEqual(consumer.position(partition), 3)
+                consumer.assign([])
+                consumer.assign(names)
+                self.assertEqual(consumer.position(partition), 3)
+
     def test_wrong_addresses_are_clear_errors(self):
         with socket.socket() as unused:
             # The system chooses a port, on which nobody listens.
@@ -186,6 +199,10 @@ class ClusterTest(ClusterCase):
                 with Consumer(address, ["t"], timeout=1.0):
                     self.fail("the consumer has found the topic")
 
+            def consume_partition(address):
+                with Consumer(address, [("t", 0)], timeout=1.0):
+                    self.fail("the consumer has found the end of the partition")
+
             def join(address):
                 with GroupConsumer(address, "g", ["t"]) as consumer:
                     consumer.poll(timeout=1.0)
@@ -194,7 +211,7 @@ class ClusterTest(ClusterCase):
                 with Admin(address, timeout=1.0) as admin:
                     admin.describe_cluster()
 
-            for action in (produce, consume, join, administer):
+            for action in (produce, consume, consume_partition, join, administer):
                 with self.subTest(action=action.__name__):
                     with self.assertRaises(ConclaveError) as raised:
                         action(wrong)

@@ -33,6 +33,11 @@ class ConsumerCore:
                 names.append(partition)
         self.reader.assign({name: (start, -1) for name in names})
         self.reader.follow(topics)
+        await self.reader.wait_for_latest(names, deadline)
+
+    async def seek(self, name: TopicPartition, start: Start, timeout: float) -> None:
+        self.reader.seek(name, start)
+        await self.reader.wait_for_latest([name], time.monotonic() + timeout)
 
     def position(self, name: TopicPartition) -> int | None:
         self.reader.require(name)

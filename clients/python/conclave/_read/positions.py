@@ -13,7 +13,7 @@ from conclave.records import ConsumerEvent, ResetPolicy, Start
 
 # If the leader takes longer than this to answer where the log ends, new records may have arrived,
 # and the consumer looks up the offset by time instead.
-_PROMPT_ANSWER = 1.0
+PROMPT_ANSWER = 1.0
 
 
 class PositionFinder:
@@ -40,7 +40,7 @@ class PositionFinder:
         began, wall = time.monotonic(), datetime.datetime.now(datetime.timezone.utc)
         try:
             answer = await self._lookup.ask(partition.name, start)
-            if start == "latest" and time.monotonic() >= began + _PROMPT_ANSWER:
+            if start == "latest" and time.monotonic() >= began + PROMPT_ANSWER:
                 # Records may have arrived since the lookup began. The consumer must not skip them.
                 answer = await self._lookup.ask(partition.name, wall)
         except ConclaveError as error:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections import defaultdict
-from typing import Any, Callable, Mapping
+from typing import Any, Callable, Iterable, Mapping
 
 from conclave._base.channels import error_from_message
 from conclave._base.event_loop import EventLoopThread
@@ -15,7 +15,7 @@ from conclave._read.fetcher import PARTITION_BYTES, Fetcher, Wanted
 from conclave._read.offer import Offer
 from conclave._read.offsets import OffsetLookup
 from conclave._read.partition import ReadPartition, State
-from conclave._read.positions import PositionFinder
+from conclave._read.positions import PROMPT_ANSWER, PositionFinder
 from conclave._read.truncation import TruncationCheck
 from conclave.errors import ConclaveError, ErrorCode, UnreadableRecordsError
 from conclave.records import ConsumerEvent, Record, ResetPolicy, Start, TopicPartition
@@ -221,6 +221,28 @@ class Reader:
                     + (f": {last.message}" if last else ""))
             self.metadata.refresh()
             await self.metadata.changed.wait(min(deadline - now, _UNKNOWN_TOPIC_TIMEOUT))
+
+    async def wait_for_latest(self, names: Iterable[TopicPartition], deadline: float) -> None:
+        """Waits until the partitions that start at "latest" have a position, or have failed. Raises
+        an error at the deadline; the lookups continue."""
+        # After this time, a partition that is still to be created starts at the time of this call.
+        exists_by = min(time.monotonic() + 2 * PROMPT_ANSWER, deadline)
+        for name in names:
+            while self._looks_up_latest(name):
+                now = time.monotonic()
+                topic = self.metadata.find(name.topic)
+                if now >= exists_by and topic and name.partition >= len(topic.partitions):
+                    break
+                if now >= deadline:
+                    raise self.metadata.unreachable() or ConclaveError(
+                        ErrorCode.REQUEST_TIMED_OUT, f"no leader returned the end of {name} within "
+                        "the timeout; see 'conclave cluster health'")
+                await self._readable.wait(min(deadline - now, PROMPT_ANSWER))
+
+    def _looks_up_latest(self, name: TopicPartition) -> bool:
+        partition = self._partitions.get(name)
+        return (partition is not None and partition.start == "latest" and partition.position < 0
+                and partition.state is not State.FAILED)
 
     # --- Periodic work
 
