@@ -18,7 +18,7 @@ from types import TracebackType
 from typing import Any, Callable, Concatenate, Generic, ParamSpec, Self, TypeVar
 
 from conclave import admin, consumer, group_consumer, producer
-from conclave._base.call import Step, awaitable
+from conclave._base.call import awaitable
 from conclave._base.client import Client, raise_or_log
 from conclave._base.latch import post_to
 from conclave._produce.pending_record import PendingRecord
@@ -162,7 +162,7 @@ class _RecordSource(_Client[R]):
     """Returns records by poll() and by `async for`. Callbacks run in the event loop in which the
     consumer was created, and may be coroutine functions."""
 
-    poll = awaitable(RecordSource.poll)
+    poll = awaitable(RecordSource.poll, prepare=False)
     pause = awaitable(RecordSource.pause)
     resume = awaitable(RecordSource.resume)
     assignment = awaitable(RecordSource.assignment)
@@ -179,24 +179,23 @@ class _RecordSource(_Client[R]):
 class _LazyConsumer(consumer.Consumer):
     """A consumer whose constructor leaves the first assignment to its caller."""
 
-    first_assignment: Callable[[consumer.Consumer], Step[None]] | None
-
-    def _begin(self, assignment: Callable[[consumer.Consumer], Step[None]]) -> None:
-        self.first_assignment = assignment
+    def _begin(self) -> None:
+        pass
 
 
 class Consumer(_RecordSource[_LazyConsumer]):
     """The asyncio form of conclave.Consumer. `async with`, or else the first call, looks up the
-    partitions of the topics."""
+    partitions of the topics and the position "latest". poll() waits for this only as long as its
+    own timeout allows."""
 
     @_with_arguments_of(consumer.Consumer)
     def __init__(self, *arguments: Any, **keywords: Any) -> None:
         self._client = _LazyConsumer(*arguments, **_in_event_loop(keywords))
+        self._prepared = False
 
     async def _prepare(self) -> None:
-        if self._client.first_assignment is not None:
-            await self._client.first_assignment(self._client).wait_async()
-            self._client.first_assignment = None
+        if not self._prepared:
+            self._prepared = await self._client._first_assignment().wait_async()
 
     assign = awaitable(consumer.Consumer.assign)
     seek = awaitable(consumer.Consumer.seek)

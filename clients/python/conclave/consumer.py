@@ -38,15 +38,18 @@ class Consumer(RecordSource):
           separate thread, before the program gets further records."""
         self._timeout = arguments.seconds("timeout", timeout)
         names, start = arguments.topics_and_partitions(partitions), arguments.start(start)
-        create = functools.partial(ConsumerCore, arguments.reset(reset),
-                                   arguments.callback("on_event", on_event),
+        create = functools.partial(ConsumerCore, names, start, self._timeout,
+                                   arguments.reset(reset), arguments.callback("on_event", on_event),
                                    arguments.bootstrap(bootstrap))
         super().__init__(EventLoopThread("consumer", create), self._timeout)
-        self._begin(lambda consumer: consumer._assign(names, start))
+        self._begin()
 
-    def _begin(self, assignment: Callable[[Consumer], Step[None]]) -> None:
+    def _first_assignment(self) -> Step[bool]:
+        return Call(self._loop, lambda core: core.prepare(), self._timeout)
+
+    def _begin(self) -> None:
         try:
-            assignment(self).wait()
+            self._first_assignment().wait()
         except BaseException:
             self.close()
             raise
@@ -63,18 +66,15 @@ class Consumer(RecordSource):
         start: "earliest", "latest", an offset, or a datetime. With "latest", the call waits for the
           positions, so the consumer reads every record that is sent afterwards. If a leader does
           not answer within the timeout, it raises ConclaveError; the partitions stay assigned."""
-        return self._assign(arguments.topics_and_partitions(partitions), arguments.start(start))
-
-    def _assign(self, names: list[str | TopicPartition], start: Start) -> Step[None]:
-        return Call(self._loop, lambda core: core.assign(names, start, self._timeout),
-                    self._timeout)
+        names, start = arguments.topics_and_partitions(partitions), arguments.start(start)
+        return Call(self._loop, lambda core: core.assign(names, start), self._timeout)
 
     @blocking
     def seek(self, partition: TopicPartition, start: Start) -> Step[None]:
         """Continues at another position: "earliest", "latest", an offset, or a datetime. With
         "latest", the call waits for the position, as assign() does."""
         name, start = arguments.partition(partition), arguments.start(start)
-        return Call(self._loop, lambda core: core.seek(name, start, self._timeout), self._timeout)
+        return Call(self._loop, lambda core: core.seek(name, start), self._timeout)
 
     @blocking
     def position(self, partition: TopicPartition) -> Step[int | None]:

@@ -134,6 +134,22 @@ class AioTest(ClusterCase):
             await consumer.seek(partition, "latest")
             self.assertEqual(await consumer.position(partition), 3)
 
+    @in_event_loop
+    async def test_the_first_poll_keeps_to_its_own_timeout(self):
+        consumer = aio.Consumer(unused_address(self), ["t"], timeout=10 * TIMEOUT_S)
+        self.addCleanup(consumer._client.close)
+        with self.assertRaisesRegex(conclave.ConclaveError, "no broker can be reached"):
+            while True:
+                self.assertEqual(await consumer.poll(0.2), [])
+
+    @in_event_loop
+    async def test_short_polls_complete_the_first_assignment(self):
+        consumer = aio.Consumer(self.bootstrap, [self.create(records=1)], start="earliest")
+        self.addCleanup(consumer._client.close)
+        while not (records := await consumer.poll(0)):
+            pass
+        self.assertEqual([record.value for record in records], [b"0"])
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

@@ -182,14 +182,16 @@ def blocking(method: Callable[Concatenate[S, P], Step[T]]) -> Callable[Concatena
     return wrapper
 
 
-def awaitable(method: Callable[Concatenate[S, P], T]
+def awaitable(method: Callable[Concatenate[S, P], T], prepare: bool = True
               ) -> Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]:
-    """Returns the asyncio form of a blocking method, for a class of conclave.aio."""
+    """Returns the asyncio form of a blocking method, for a class of conclave.aio. `prepare` is
+    false for a method that waits for the client's preparation itself, within its own timeout."""
     step_of = inspect.unwrap(method)
 
     async def wrapper(self: Any, /, *arguments: P.args, **keywords: P.kwargs) -> T:
         step: Step[T] = step_of(self._client, *arguments, **keywords)
-        await self._prepare()
+        if prepare:
+            await self._prepare()
         return await step.wait_async()
 
     _named_like(wrapper, step_of)

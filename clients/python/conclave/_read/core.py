@@ -2,26 +2,61 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from typing import Any, Callable
 
 from conclave._base.event_loop import EventLoopThread
+from conclave._read.offer import Offer
 from conclave._read.reader import Reader
+from conclave.errors import ConclaveError
 from conclave.records import ConsumerEvent, ResetPolicy, Start, TopicPartition
 
 
 class ConsumerCore:
     """Reads the partitions that the program assigns. Belongs to the thread of the client's loop."""
 
-    def __init__(self, reset: ResetPolicy, on_event: Callable[[ConsumerEvent], None] | None,
+    def __init__(self, partitions: list[str | TopicPartition], start: Start, timeout: float,
+                 reset: ResetPolicy, on_event: Callable[[ConsumerEvent], None] | None,
                  bootstrap: list[str], loop: EventLoopThread[Any]) -> None:
         self.reader = Reader(reset, bootstrap, loop,
                              lambda event: loop.callbacks.add(on_event, event))
-        self.poll = self.reader.poll
+        self._timeout = timeout
+        self._first_assignment = partitions, start
+        self._preparation: asyncio.Task[ConclaveError | None] | None = None
 
-    async def assign(self, partitions: list[str | TopicPartition], start: Start,
-                     timeout: float) -> None:
+    async def prepare(self, timeout: float | None = None) -> bool:
+        """Makes the first assignment, unless it is done. Returns false if it needs longer than
+        `timeout`; it then continues in the background. After an error, the next call retries."""
+        task = self._preparation = self._preparation or asyncio.create_task(self._assign_first())
+        if not task.done():
+            await asyncio.wait([task], timeout=timeout)
+        if not task.done():
+            # A wrong address must not look like an empty topic.
+            if (unreachable := self.reader.metadata.unreachable()) is not None:
+                raise unreachable
+            return False
+        if (error := task.result()) is not None:
+            if self._preparation is task:
+                self._preparation = None
+            raise error
+        return True
+
+    async def _assign_first(self) -> ConclaveError | None:
+        try:
+            await self.assign(*self._first_assignment)
+        except ConclaveError as error:
+            return error
+        return None
+
+    async def poll(self, max_records: int, timeout: float, one_by_one: bool) -> Offer:
         deadline = time.monotonic() + timeout
+        if not await self.prepare(timeout):
+            return Offer()
+        return await self.reader.poll(max_records, deadline - time.monotonic(), one_by_one)
+
+    async def assign(self, partitions: list[str | TopicPartition], start: Start) -> None:
+        deadline = time.monotonic() + self._timeout
         names: list[TopicPartition] = []
         topics: dict[str, int] = {}
         for partition in partitions:
@@ -35,9 +70,9 @@ class ConsumerCore:
         self.reader.follow(topics)
         await self.reader.wait_for_latest(names, deadline)
 
-    async def seek(self, name: TopicPartition, start: Start, timeout: float) -> None:
+    async def seek(self, name: TopicPartition, start: Start) -> None:
         self.reader.seek(name, start)
-        await self.reader.wait_for_latest([name], time.monotonic() + timeout)
+        await self.reader.wait_for_latest([name], time.monotonic() + self._timeout)
 
     def position(self, name: TopicPartition) -> int | None:
         self.reader.require(name)
