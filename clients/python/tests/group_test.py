@@ -150,7 +150,6 @@ class GroupTest(ClusterCase):
         for change in (list.reverse, list.clear):
             with self.subTest(change=change.__name__):
                 topic = self.create(records=10, suffix=change.__name__)
-                self.admin.set_offsets(topic, {(topic, 0): 0})
                 with self.member(topic) as consumer:
                     records = consumer.poll(TIMEOUT_S)
                     count = len(records)
