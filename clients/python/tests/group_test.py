@@ -9,7 +9,7 @@ import test_main
 from cluster_case import TIMEOUT_S, ClusterCase
 from waiting import wait_until
 
-from conclave import ErrorCode, GroupConsumer, TopicPartition
+from conclave import ConclaveError, ErrorCode, GroupConsumer, TopicPartition
 
 
 class GroupTest(ClusterCase):
@@ -145,6 +145,64 @@ class GroupTest(ClusterCase):
             proceed.set()
             self.assertEqual(next(consumer).offset, 8)
         self.assertIn("must not read records", logs.output[0])
+
+    def test_the_program_may_change_the_list_that_poll_returns(self):
+        for change in (list.reverse, list.clear):
+            with self.subTest(change=change.__name__):
+                topic = self.create(records=10, suffix=change.__name__)
+                with self.member(topic) as consumer:
+                    records = consumer.poll(TIMEOUT_S)
+                    count = len(records)
+                    change(records)
+                    self.assertEqual(consumer.position((topic, 0)), count)
+                self.assertEqual(self.committed(topic), [0])
+
+    def test_lost_records_come_again_after_a_failed_commit_or_seek(self):
+        calls = {"commit": lambda consumer, _: consumer.commit(),
+                 "offsets": lambda consumer, partition: consumer.commit({partition: 1}),
+                 "seek": lambda consumer, partition: consumer.seek(partition, 0)}
+        for name, call in calls.items():
+            with self.subTest(call=name):
+                topic = self.create(records=2, suffix=name)
+                self.admin.set_offsets(topic, {(topic, 0): 0})
+                consumer = self.member(topic, max_poll_interval=0.5)
+                self.assertEqual(consumer.poll(TIMEOUT_S, 1)[0].offset, 0)
+                wait_until(lambda: not consumer.assignment(), "the member has left")
+                self.assertRaises(ConclaveError, call, consumer, (topic, 0))
+                self.assertEqual(consumer.poll(TIMEOUT_S, 1)[0].offset, 0)
+
+    def test_commit_fails_for_a_seek_that_a_rebalance_has_undone(self):
+        for name, expected in (("undone", [0, 10]), ("committed", [0, 0])):
+            with self.subTest(seek=name):
+                topic = self.create(2, records=10, suffix=name)
+                self.admin.set_offsets(topic, {(topic, 0): 10, (topic, 1): 10})
+                old = self.member(topic, auto_commit=False)
+                wait_until(lambda: len(old.assignment()) == 2, "the member has both partitions")
+                for partition in old.assignment():
+                    old.seek(partition, 0)
+                if name == "committed":
+                    old.commit()
+                wait_until(self.member(topic, auto_commit=False).assignment, "a partition moves")
+                if name == "committed":
+                    old.commit()
+                else:
+                    with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH, "were not committed"):
+                        old.commit()
+                self.assertEqual(sorted(self.committed(topic)), expected)
+
+    def test_a_subscribed_topic_that_does_not_exist_is_reported(self):
+        topic, events = self._testMethodName, queue.SimpleQueue()
+        with self.assertLogs("conclave", "WARNING") as logs:
+            consumer = self.member(topic, on_event=events.put)
+            event = events.get(timeout=TIMEOUT_S)
+        self.assertEqual((event.kind, event.error.code),
+                         ("trouble", ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
+        self.assertIn(f'topic "{topic}" does not exist', logs.output[-1])
+        self.create(records=1)
+        self.assertEqual(self.read(consumer, 1)[0].value, b"0")
+        self.assertEqual(events.get(timeout=TIMEOUT_S).kind, "assigned")
+        consumer.subscribe([topic, "misspelt"])
+        self.assertIn('"misspelt" does not exist', events.get(timeout=TIMEOUT_S).error.message)
 
 
 if __name__ == "__main__":
