@@ -64,16 +64,20 @@ std::string WhyDown(const v1::QuorumMember& voter, Duration silence,
   return std::string(answer->second.status().message());
 }
 
+// Returns the problem that a voter has reported about its disk; empty if there is none.
+std::string DiskProblem(const v1::QuorumMember& voter, const ControllerAnswers& answers) {
+  const auto answer = answers.find(voter.endpoint());
+  return answer != answers.end() && answer->second.ok() ? answer->second->disk_problem() : "";
+}
+
 void AddDiskProblem(const v1::QuorumMember& voter, const ControllerAnswers& answers,
                     std::vector<v1::HealthFinding>& findings) {
-  const auto answer = answers.find(voter.endpoint());
-  if (answer == answers.end() || !answer->second.ok()) return;
-  if (answer->second->disk_problem().empty()) return;
-  findings.push_back(
-      Finding(voter, v1::HEALTH_PROBLEM_CONTROLLER_DISK, "has a problem with its disk",
-              answer->second->disk_problem(),
-              "Free some space on that disk, or repair it. Delete nothing in the data directory. A "
-              "controller ends when it cannot write its log"));
+  const std::string problem = DiskProblem(voter, answers);
+  if (problem.empty()) return;
+  findings.push_back(Finding(
+      voter, v1::HEALTH_PROBLEM_CONTROLLER_DISK, "has a problem with its disk", problem,
+      "Repair that disk, or free some space if it is full. Delete nothing in the data directory. A "
+      "controller ends when it cannot write its log"));
 }
 
 void AddOtherQuorums(const v1::DescribeQuorumResponse& quorum, const ControllerAnswers& answers,
@@ -130,14 +134,16 @@ std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumRespon
 }
 
 absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(
-    const v1::DescribeQuorumResponse& quorum, NodeId node, Duration silence) {
+    const v1::DescribeQuorumResponse& quorum, NodeId node, Duration silence,
+    const ControllerAnswers& answers) {
   int others = 0;
   const v1::QuorumMember* stopped = nullptr;
   std::string away;
   for (const v1::QuorumMember& voter : quorum.voters()) {
     if (voter.node_id() == node.value()) {
       stopped = &voter;
-    } else if (!IsDown(voter, silence) && !IsBehind(quorum, voter)) {
+    } else if (WhyDown(voter, silence, answers).empty() && !IsBehind(quorum, voter) &&
+               DiskProblem(voter, answers).empty()) {
       ++others;
     } else {
       absl::StrAppend(&away, away.empty() ? "; not ready: controller " : ", ", voter.node_id());
@@ -159,7 +165,7 @@ absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(
       quorum.voters_size() < 3
           ? "A cluster with fewer than three controllers cannot change its metadata "
             "while one of them is stopped"
-          : "Start the other controllers first, and wait until 'conclave cluster "
+          : "Start or repair the other controllers first, and wait until 'conclave cluster "
             "health' does not list them any more")};
 }
 

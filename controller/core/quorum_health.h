@@ -33,9 +33,11 @@ std::vector<v1::HealthFinding> FindQuorumProblems(const v1::DescribeQuorumRespon
                                                   const ControllerAnswers& answers = {});
 
 // Finds what would not work if the controller `node` was stopped. Returns nothing if a majority of
-// the voters works without it, and INVALID_REQUEST if the quorum has no such controller.
+// the voters works without it, and INVALID_REQUEST if the quorum has no such controller. A
+// voter that is down, is behind or has a problem with its disk does not count.
 absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(
-    const v1::DescribeQuorumResponse& quorum, NodeId node, Duration silence);
+    const v1::DescribeQuorumResponse& quorum, NodeId node, Duration silence,
+    const ControllerAnswers& answers = {});
 
 }  // namespace conclave::controller
 

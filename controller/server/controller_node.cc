@@ -14,6 +14,9 @@
 namespace conclave::controller {
 namespace {
 
+// See raft::Config::first_election_wait.
+constexpr Duration kFirstElectionWait = Duration::Seconds(10);
+
 raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identity& identity) {
   raft::RaftNode::Options options;
   options.config.cluster_id = identity.cluster_id;
@@ -22,6 +25,7 @@ raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identi
   options.config.heartbeat_interval = config.heartbeat_interval;
   options.config.election_timeout_min = config.election_timeout_min;
   options.config.election_timeout_max = config.election_timeout_max;
+  options.config.first_election_wait = kFirstElectionWait;
   options.config.retained_entries = config.retained_entries;
   options.snapshot_limits = {config.snapshot_bytes, config.snapshot_interval};
   for (const BootstrapController& controller : config.bootstrap) {
@@ -340,11 +344,16 @@ void ControllerNode::ArmCoreTimer() {
 
 void ControllerNode::OnWatchTimer() {
   if (failed_) return;
-  disk_.Refresh();
+  disk_.Refresh(raft_->RunningWriteTime());
   const MonotonicTime now = Now().time;
   if (leaderless_since_ && now - *leaderless_since_ >= config_.election_timeout_max) {
+    const bool waits = raft_->core().waits_for_all_voters();
+    LOG_IF(INFO, waits) << "A majority would elect this controller. It waits for the other voters, "
+                           "for at most "
+                        << kFirstElectionWait.milliseconds() / 1000
+                        << " s in total, because one of them may have a more complete log";
     // This timer fires once a second, so the warning comes once a minute.
-    LOG_IF(WARNING, (now - *leaderless_since_).milliseconds() / 1000 % 60 == 5)
+    LOG_IF(WARNING, !waits && (now - *leaderless_since_).milliseconds() / 1000 % 60 == 5)
         << "This controller finds no active controller. The stored addresses of the voters are ["
         << absl::StrJoin(VoterAddresses(*raft_), ", ")
         << "]. Start a majority of them. If their addresses have changed, set controller.bootstrap";

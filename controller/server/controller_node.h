@@ -80,6 +80,7 @@ class ControllerNode : private raft::RaftListener {
   void AddMetrics(MetricSamples& samples) const;
   // Returns the reason why this controller cannot take part in the quorum; empty if it can.
   std::string WhyNotReady() const {
+    if (disk_.Hangs()) return disk_.Problem(raft_->last_snapshot_result());
     if (raft_->core().lacks_snapshot())
       return "the controller waits for a snapshot from the active controller";
     return KnowsLeader() ? "" : "the controller does not know an active controller";

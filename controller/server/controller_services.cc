@@ -286,8 +286,14 @@ void ControllerNode::CheckStop(const v1::CheckStopRequest& request,
     return response;
   };
   if (request.has_controller_id()) {
-    return respond(answer(FindObstaclesToStop(DescribeQuorum(), NodeId(request.controller_id()),
-                                              VoterSilence(config_.heartbeat_interval))));
+    return AskControllers(
+        DescribeQuorum(), {}, environment_.transport, executor_,
+        [this, answer, node = NodeId(request.controller_id()),
+         respond](const ControllerAnswers& answers) mutable {
+          if (!core_.active()) return respond(NotController());
+          respond(answer(FindObstaclesToStop(DescribeQuorum(), node,
+                                             VoterSilence(config_.heartbeat_interval), answers)));
+        });
   }
   if (!request.has_broker_id()) {
     return respond(

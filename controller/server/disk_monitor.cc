@@ -6,7 +6,12 @@
 
 namespace conclave::controller {
 
-void DiskMonitor::Refresh() {
+void DiskMonitor::Refresh(Duration running_write) {
+  const bool hung = Hangs();
+  running_write_ = running_write;
+  LOG_IF(ERROR, Hangs() && !hung)
+      << Problem(absl::OkStatus())
+      << ". Check the disk, because this controller cannot store any change until the write ends";
   if (std::exchange(is_reading_, true)) return;
   background_.Post(
       [this] { executor_.Post([this, free = fs_.FreeBytes(directory_)] { OnRead(free); }); });
@@ -23,6 +28,10 @@ void DiskMonitor::OnRead(const absl::StatusOr<uint64_t>& free) {
 }
 
 std::string DiskMonitor::Problem(const absl::Status& last_snapshot) const {
+  if (Hangs()) {
+    return absl::StrCat("the disk of ", directory_, " hangs: a write has been running for ",
+                        running_write_.milliseconds() / 1000, " s");
+  }
   if (IsFull()) {
     return absl::StrCat("the disk of ", directory_, " has ", *free_bytes_,
                         " bytes free, but a controller needs ", kMinFreeBytes);

@@ -10,11 +10,13 @@
 #include "absl/status/statusor.h"
 #include "common/executor/executor.h"
 #include "common/fs/file_system.h"
+#include "common/types/time.h"
 
 namespace conclave::controller {
 
-// Watches the free space on the disk of a controller. A controller ends when it cannot write its
-// log, so operators must learn of a full disk before that.
+// Watches the disk of a controller. A controller ends when it cannot write its log, so operators
+// must learn of a full disk before that. If the disk hangs, the controller still answers
+// heartbeats, so the other controllers do not notice it.
 //
 // Not thread-safe; use it on `executor`. It asks the file system on `background`. All references
 // must outlive it. Destroy it after both executors have stopped.
@@ -22,16 +24,20 @@ class DiskMonitor {
  public:
   // With fewer free bytes, the disk counts as full. RocksDB may need this much for one new file.
   static constexpr uint64_t kMinFreeBytes = uint64_t{64} << 20;
+  // If a write of the log has been running for this long, the disk counts as hanging.
+  static constexpr Duration kMaxWriteTime = Duration::Seconds(5);
 
   DiskMonitor(FileSystem& fs, std::string directory, Executor& executor, Executor& background)
       : fs_(fs), directory_(std::move(directory)), executor_(executor), background_(background) {}
 
   // Starts to read the free space, unless that is running already. Call this about once a second.
-  void Refresh();
+  // `running_write` is how long the current write of the log has been running.
+  void Refresh(Duration running_write);
 
   // Returns nullopt if the free space is not known.
   std::optional<uint64_t> free_bytes() const { return free_bytes_; }
   bool IsFull() const { return free_bytes_ && *free_bytes_ < kMinFreeBytes; }
+  bool Hangs() const { return running_write_ >= kMaxWriteTime; }
   // Describes the problem of the disk to an operator; empty if there is none. `last_snapshot` is
   // the result of the last attempt to write a snapshot.
   std::string Problem(const absl::Status& last_snapshot) const;
@@ -43,6 +49,7 @@ class DiskMonitor {
   const std::string directory_;
   Executor& executor_;
   Executor& background_;
+  Duration running_write_;
   bool is_reading_ = false;
   std::optional<uint64_t> free_bytes_;
   absl::Status read_error_;

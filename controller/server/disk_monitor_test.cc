@@ -20,7 +20,7 @@ TEST(DiskMonitorTest, ReportsAFullDiskAndAFailedSnapshot) {
   DiskMonitor monitor(fs, "data", executor, executor);
   const auto problem_with = [&](uint64_t capacity) {
     fs.SetCapacity(capacity);
-    monitor.Refresh();
+    monitor.Refresh(Duration());
     scheduler.RunFor(Duration::Seconds(1));
     return monitor.Problem(absl::OkStatus());
   };
@@ -30,6 +30,23 @@ TEST(DiskMonitorTest, ReportsAFullDiskAndAFailedSnapshot) {
   EXPECT_TRUE(monitor.IsFull());
   EXPECT_EQ(problem_with(DiskMonitor::kMinFreeBytes), "");
   EXPECT_EQ(monitor.Problem(absl::InternalError("EIO")), "it cannot write a snapshot: EIO");
+}
+
+TEST(DiskMonitorTest, ReportsAWriteThatHangsUntilItEnds) {
+  SimScheduler scheduler;
+  SimClock clock(scheduler);
+  SimExecutor executor(scheduler, clock);
+  SimFileSystem fs;
+  DiskMonitor monitor(fs, "data", executor, executor);
+  monitor.Refresh(Duration::Seconds(4));
+  EXPECT_FALSE(monitor.Hangs());
+  monitor.Refresh(Duration::Seconds(7));
+  EXPECT_TRUE(monitor.Hangs());
+  EXPECT_EQ(monitor.Problem(absl::OkStatus()),
+            "the disk of data hangs: a write has been running for 7 s");
+  monitor.Refresh(Duration());
+  EXPECT_EQ(monitor.Problem(absl::OkStatus()), "");
+  executor.Stop();
 }
 
 }  // namespace

@@ -103,5 +103,80 @@ TEST(RaftDiskLoss, AControllerThatLosesItsDiskAgainWhileJoiningCatchesUp) {
   EXPECT_EQ(c.core(2).commit_index(), c.core(1).commit_index());
 }
 
+constexpr Duration kFirstElectionWait = Duration::Seconds(10);
+
+void WaitForAllVoters(Config& config) { config.first_election_wait = kFirstElectionWait; }
+
+// Nodes 1 and 2 commit "x". All nodes stop, and the disk of node 2 loses the entry.
+LogPosition LoseASyncedEntry(TestCluster& c) {
+  c.Elect(1);
+  c.Advance(kElectionTimeout);
+  c.Crash(3);
+  const RecoveredState old_copy = c.disk(2);
+  const LogPosition x = c.Propose(1, "x");
+  c.DeliverAll();
+  EXPECT_EQ(c.core(1).commit_index(), x.index);
+  c.Crash(1);
+  c.Crash(2);
+  c.Format(2, old_copy);
+  return x;
+}
+
+TEST(RaftFirstElection, TheMostCompleteLogWinsAlthoughItsVoterStartsLast) {
+  // The wait begins with the majority, so it does not matter how long one voter was alone.
+  for (const Duration alone : {Duration(), kFirstElectionWait * 3}) {
+    TestCluster c(3, 0, WaitForAllVoters);
+    const LogPosition x = LoseASyncedEntry(c);
+    c.Restart(3);
+    c.Advance(alone);
+    c.Restart(2);
+    c.Advance(kElectionTimeout * 3);
+    c.Restart(1);
+    // The refusals of node 1 arrive, but it cannot win yet. The others must not outvote it.
+    c.DeliverOnlyIf([](const v1::RaftMessage& message) {
+      return message.from().node_id() != 1 || !message.has_pre_vote_request();
+    });
+    c.Advance(kElectionTimeout * 3);
+    c.DeliverOnlyIf(nullptr);
+    c.Advance(kElectionTimeout * 2);
+    EXPECT_EQ(c.core(1).role(), Role::kLeader);
+    for (int id : {1, 2, 3})
+      EXPECT_EQ(c.core(id).OutcomeOf(x), ProposalOutcome::kCommitted) << "node " << id;
+  }
+}
+
+TEST(RaftFirstElection, AMajorityIsEnoughAfterTheWait) {
+  TestCluster c(3, 0, WaitForAllVoters);
+  LoseASyncedEntry(c);
+  c.Restart(2);
+  c.Restart(3);
+  c.Advance(kFirstElectionWait);
+  EXPECT_FALSE(c.core(2).leader());
+  EXPECT_TRUE(c.core(2).waits_for_all_voters());
+  c.Advance(kElectionTimeout * 3);
+  EXPECT_TRUE(c.core(2).leader());
+  EXPECT_FALSE(c.core(2).waits_for_all_voters());
+}
+
+TEST(RaftFirstElection, NobodyWaitsIfAllVotersStartOrALeaderFails) {
+  for (const int voters : {1, 3, 5}) {
+    TestCluster c(voters, 0, WaitForAllVoters);
+    c.Elect(1);
+    c.Advance(kElectionTimeout);
+    for (int id = 1; id <= voters; ++id) c.Crash(id);
+    for (int id = 1; id <= voters; ++id) c.Restart(id);
+    c.Elect(1);
+    if (voters == 1) continue;
+    c.Crash(1);
+    c.Elect(2);
+  }
+}
+
+TEST(RaftFirstElection, AMajorityFoundsANewClusterAtOnce) {
+  TestCluster c(3, 0, WaitForAllVoters);
+  c.Crash(3);
+  c.Elect(1);
+}
+
 }  // namespace
 }  // namespace conclave::raft

@@ -114,8 +114,20 @@ void RaftCore::CountCampaign() {
     case VoteResult::kLost:
       return EndRole();  // tries again after the election timeout
     case VoteResult::kWon:
-      return role_ == Role::kProspective ? StartElection() : BecomeLeader();
+      return role_ == Role::kProspective ? OnPreVoteMajority() : BecomeLeader();
   }
+}
+
+// Starts the election, unless this replica still waits for the other voters. An answer is not
+// enough for that: a voter that refuses may have the only good copy of a committed entry.
+void RaftCore::OnPreVoteMajority() {
+  const bool is_unanimous =
+      campaign_->granted.size() + campaign_->joining.size() == log_.voters().size();
+  // A majority of joining voters is a new cluster, which has nothing to lose.
+  const bool is_new_cluster = campaign_->granted.empty();
+  if (is_unanimous || is_new_cluster) return StartElection();
+  if (!first_election_at_) first_election_at_ = now_ + config_.first_election_wait;
+  if (!waits_for_all_voters()) StartElection();
 }
 
 void RaftCore::HandlePreVoteRequest(const Admitted& in) {

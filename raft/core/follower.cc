@@ -110,6 +110,7 @@ v1::RaftMessage RaftCore::NewAppendResponse(const Admitted& in) const {
 void RaftCore::FollowLeader(const ReplicaKey& leader) {
   if (role_ == Role::kProspective || role_ == Role::kCandidate) EndRole();
   leader_ = leader;
+  has_seen_leader_ = true;
   leader_contact_ = now_;
   if (role_ == Role::kFollower) election_deadline_ = now_ + DrawTimeout();
 }

@@ -32,6 +32,7 @@ void RaftCore::BecomeLeader() {
   campaign_.reset();
   role_ = Role::kLeader;
   leader_ = config_.self;
+  has_seen_leader_ = true;
   ++counters_.elections_won;
   Leadership& leadership = leadership_.emplace();
   leadership.heartbeat_deadline = now_ + config_.heartbeat_interval;

@@ -126,6 +126,11 @@ class RaftCore {
   // Returns true if this replica is the leader and an entry of its term is committed. Once that
   // entry has been applied, the leader's state is current and it may serve requests.
   bool leader_serves() const;
+  // True while a majority would elect this replica, but it waits for the other voters; see
+  // Config::first_election_wait.
+  bool waits_for_all_voters() const {
+    return !has_seen_leader_ && first_election_at_ && now_ < *first_election_at_;
+  }
   // Returns whether a proposal was committed or lost, as far as this replica knows.
   ProposalOutcome OutcomeOf(LogPosition proposal) const;
   // Copies the complete state, for reports. The accessors above are cheaper.
@@ -165,6 +170,7 @@ class RaftCore {
   bool HasAnswered(const ReplicaKey& voter) const;
   void CountAnswer(const Admitted& in, bool granted);
   void CountCampaign();
+  void OnPreVoteMajority();
   bool MayCampaign() const;
   void HandleTimeoutNow(const Admitted& in);
   void HandlePreVoteRequest(const Admitted& in);
@@ -236,6 +242,10 @@ class RaftCore {
   MonotonicTime election_deadline_ =
       MonotonicTime::Never();  // for followers, prospectives and candidates
   MonotonicTime announce_deadline_ = MonotonicTime::Never();  // for observers
+  // True once this replica has followed a leader or been one since its start.
+  bool has_seen_leader_ = false;
+  // The end of Config::first_election_wait; empty until a majority has granted its pre-votes.
+  std::optional<MonotonicTime> first_election_at_;
   uint64_t pre_vote_round_ = 0;
   std::optional<Campaign> campaign_;      // set while prospective or candidate
   std::optional<Leadership> leadership_;  // set while leader

@@ -251,8 +251,8 @@ void RaftNode::LogRejections(const std::vector<Rejection>& rejections) {
 }
 
 void RaftNode::StartWrites() {
-  if (write_under_way_ || waiting_writes_.empty()) return;
-  write_under_way_ = true;
+  if (write_since_ || waiting_writes_.empty()) return;
+  write_since_ = Now();
   const WriteTicket last = waiting_writes_.back().ticket;
   storage_executor_.Post([this, last, writes = std::exchange(waiting_writes_, {})] {
     absl::Status status;
@@ -268,7 +268,7 @@ void RaftNode::StartWrites() {
 void RaftNode::WritesDone(WriteTicket last, const absl::Status& status) {
   if (failed_) return;
   if (!status.ok()) return Fail(status);
-  write_under_way_ = false;
+  write_since_.reset();
   durable_ = last;
   StartWrites();
   while (!deferred_.empty() && deferred_.begin()->first <= durable_) {

@@ -111,6 +111,8 @@ class RaftNode {
   // The number of snapshots that this node could not write.
   uint64_t snapshot_failures() const { return snapshot_writer_.failures(); }
   const absl::Status& last_snapshot_result() const { return snapshot_writer_.last_result(); }
+  // Returns how long the current write of the log has been running; zero if there is none.
+  Duration RunningWriteTime() const { return write_since_ ? Now() - *write_since_ : Duration(); }
   const RaftCore& core() const { return *core_; }
 
   // Returns the host:port of a replica, or "" if it is unknown.
@@ -156,7 +158,8 @@ class RaftNode {
   bool process_posted_ = false;
   bool failed_ = false;
   std::vector<Write> waiting_writes_;
-  bool write_under_way_ = false;
+  // The start of the write that is running; empty if there is none.
+  std::optional<MonotonicTime> write_since_;
   WriteTicket durable_;
   std::multimap<WriteTicket, v1::RaftMessage> deferred_;
   LogIndex delivered_;

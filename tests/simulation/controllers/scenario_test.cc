@@ -21,6 +21,7 @@
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "conclave/v1/admin.pb.h"
+#include "conclave/v1/health.pb.h"
 #include "controller/server/controller_node.h"
 #include "raft/core/bootstrap.h"
 #include "raft/core/voter_set.h"
@@ -146,6 +147,20 @@ class QuorumScenario : public testing::TestWithParam<uint64_t> {
       created = response.ok() ? StatusFromError(response->topics(0).error()) : response.status();
     });
   }
+  v1::GetHealthResponse Health() {
+    std::optional<absl::StatusOr<v1::GetHealthResponse>> health;
+    admin_->GetHealth({}, [&](absl::StatusOr<v1::GetHealthResponse> got) { health = got; });
+    EXPECT_TRUE(RunUntil(Duration::Seconds(60), [&] { return health.has_value(); }));
+    return health.value().value();
+  }
+  bool IsSafeToStop(int controller) {
+    v1::CheckStopRequest request;
+    request.set_controller_id(controller);
+    std::optional<absl::StatusOr<v1::CheckStopResponse>> check;
+    admin_->CheckStop(request, [&](absl::StatusOr<v1::CheckStopResponse> got) { check = got; });
+    EXPECT_TRUE(RunUntil(Duration::Seconds(60), [&] { return check.has_value(); }));
+    return check.value().value().obstacles().empty();
+  }
 
   ControlPlane plane_;
   SimClock clock_;
@@ -253,6 +268,43 @@ TEST_P(QuorumScenario, BrokersWaitForTheirControllersIfOnlyAnotherClusterAnswers
   foreign_->Stop();
   for (const int node : {0, 1}) plane_.Start(node);
   WaitUntilWhole();
+}
+
+// Such a controller answers heartbeats and lacks only a few entries, but it can commit nothing.
+TEST_P(QuorumScenario, AStandbyWhoseDiskHangsIsReportedAndDoesNotCount) {
+  WaitUntilWhole();
+  plane_.RunFor(Duration::Seconds(1));
+  const int active = plane_.Active();
+  const int hanging = (active + 1) % ControlPlane::kControllers;
+  const int other = (active + 2) % ControlPlane::kControllers;
+  plane_.HangDisk(hanging, Duration::Seconds(30));
+  std::optional<absl::Status> created;
+  Create("x", created);
+  plane_.RunFor(Duration::Seconds(8));
+  ASSERT_EQ(created, absl::OkStatus());
+
+  const v1::GetHealthResponse health = Health();
+  ASSERT_EQ(health.findings_size(), 1) << health.DebugString();
+  EXPECT_EQ(health.findings(0).problem(), v1::HEALTH_PROBLEM_CONTROLLER_DISK);
+  EXPECT_EQ(health.findings(0).controller_id(), hanging);
+  EXPECT_FALSE(IsSafeToStop(active));
+  EXPECT_FALSE(IsSafeToStop(other));
+  EXPECT_TRUE(IsSafeToStop(hanging));
+
+  plane_.RunFor(Duration::Seconds(30));
+  EXPECT_EQ(Health().findings_size(), 0);
+  EXPECT_TRUE(IsSafeToStop(other));
+}
+
+// The test of raft/core shows why: the missing controller may have the only good log.
+TEST_P(QuorumScenario, AfterAStartOfAllAMajorityWaitsTenSecondsForTheLastController) {
+  WaitUntilWhole();
+  plane_.RunFor(Duration::Seconds(1));
+  for (const int node : {0, 1, 2}) plane_.Crash(node);
+  for (const int node : {0, 1}) plane_.Start(node);
+  const auto has_active = [this] { return plane_.Active() != -1; };
+  EXPECT_FALSE(RunUntil(Duration::Seconds(10), has_active));
+  EXPECT_TRUE(RunUntil(kElectionTimeout * 5, has_active));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, QuorumScenario, testing::Range<uint64_t>(1, 21));
