@@ -277,9 +277,10 @@ class RecoveryTest(QuorumTestCase):
         os.rename(self.first.dir + ".copy", self.first.dir)
         self.first.start()
         self.cluster.brokers[0].wait_for_log("older copies")
+        # The controller refuses changes that these brokers forward.
         for number in range(40):
-            self.cluster.must("topic", "alter", "t", "--set", f"retention.ms={10**9 + number}",
-                              "--allow-deletion")
+            must("--bootstrap", self.first.address, "topic", "alter", "t",
+                 "--set", f"retention.ms={10**9 + number}", "--allow-deletion")
         self.assert_refused(self.cluster.cli("cluster", "health"), "broker 1 cannot register")
         self.first.kill()
 
