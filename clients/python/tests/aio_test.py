@@ -119,6 +119,37 @@ class AioTest(ClusterCase):
         self.assertEqual([isinstance(end, conclave.ConclaveError) for end in ends],
                          [True, True, False, True])
 
+    @in_event_loop
+    async def test_the_program_may_change_the_list_that_poll_returns(self):
+        topic = self.create(records=10)
+        async with aio.Consumer(self.bootstrap, [topic], start="earliest") as consumer:
+            (await consumer.poll(TIMEOUT_S, 1)).clear()
+            self.assertEqual((await anext(consumer)).offset, 1)
+
+    @in_event_loop
+    async def test_the_latest_position_is_known_when_the_call_returns(self):
+        partition = TopicPartition(self.create(records=3), 0)
+        async with aio.Consumer(self.bootstrap, [partition]) as consumer:
+            self.assertEqual(await consumer.position(partition), 3)
+            await consumer.seek(partition, "latest")
+            self.assertEqual(await consumer.position(partition), 3)
+
+    @in_event_loop
+    async def test_the_first_poll_keeps_to_its_own_timeout(self):
+        consumer = aio.Consumer(unused_address(self), ["t"], timeout=10 * TIMEOUT_S)
+        self.addCleanup(consumer._client.close)
+        with self.assertRaisesRegex(conclave.ConclaveError, "no broker can be reached"):
+            while True:
+                self.assertEqual(await consumer.poll(0.2), [])
+
+    @in_event_loop
+    async def test_short_polls_complete_the_first_assignment(self):
+        consumer = aio.Consumer(self.bootstrap, [self.create(records=1)], start="earliest")
+        self.addCleanup(consumer._client.close)
+        while not (records := await consumer.poll(0)):
+            pass
+        self.assertEqual([record.value for record in records], [b"0"])
+
 
 if __name__ == "__main__":
     test_main.main(__name__)

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import enum
 import time
 from dataclasses import dataclass
-from typing import Any, Callable
+from typing import Any, Callable, Iterator
 
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
@@ -14,6 +15,7 @@ from conclave._group.commits import Committer, HeldPartition
 from conclave._group.coordinator import CoordinatorCaller
 from conclave._group.membership import (LOSS_OF_MEMBERSHIP, GroupPartitions, Membership,
                                         MembershipOptions)
+from conclave._group.missing_topics import MissingTopics
 from conclave._group.rebalance import RebalanceOptions, Rebalancer
 from conclave._read.offer import Offer
 from conclave._read.reader import Reader
@@ -72,9 +74,10 @@ class GroupMember:
         self._leaving = False
         self._closed_cleanly = False
         self._refusal: ConclaveError | None = None
-        # The partitions of the last loss, until the program asks for more records or commits.
+        # The partitions of the last loss, until the program asks for more records or gets an error.
         self._lost: dict[TopicPartition, HeldPartition] = {}
         loop.spawn(self._watch_time())
+        loop.spawn(self._watch_topics())
         if options.auto_commit:
             loop.spawn(self._auto_commit())
 
@@ -126,6 +129,22 @@ class GroupMember:
     async def commit(self, offsets: dict[TopicPartition, int] | None, all_received: bool) -> None:
         """Commits the given offsets, or those of the consumed records. With `all_received`, all
         records that the program has received count as consumed."""
+        with self._repeat_lost_records_on_failure():
+            await self._commit_or_raise(offsets, all_received)
+
+    @contextlib.contextmanager
+    def _repeat_lost_records_on_failure(self) -> Iterator[None]:
+        """A program may undo its work after a failed or interrupted commit() or seek(). The member
+        must then not continue after the records of the partitions that it has lost."""
+        try:
+            yield
+        except BaseException:
+            self._lost = {}
+            self._rebalancer.resume_after({})
+            raise
+
+    async def _commit_or_raise(self, offsets: dict[TopicPartition, int] | None,
+                               all_received: bool) -> None:
         deadline = time.monotonic() + self._options.commit_timeout
         self.reader.settle()
         if offsets is not None:
@@ -137,8 +156,6 @@ class GroupMember:
         errors: list[ConclaveError] = []
         await asyncio.shield(self._loop.spawn(self._commit_for_program(offsets, deadline, errors)))
         if offsets is None and (not errors or errors[0].code in LOSS_OF_MEMBERSHIP):
-            if all_received:
-                self._lost = {}  # The error tells the program that the records come again.
             self._committer.raise_if_uncommitted()
         if errors:
             raise errors[0]
@@ -155,16 +172,18 @@ class GroupMember:
     async def seek(self, name: TopicPartition, start: Start) -> None:
         """Looks the position up at once, so that the next commit contains it."""
         deadline = time.monotonic() + self._options.commit_timeout
-        self.reader.require(name)
-        if isinstance(start, int):
-            await self._check_in_log({name: start}, deadline)
-            self.reader.seek(name, start)
-        else:
-            answer = await self.reader.lookup.ask(name, start, deadline)
-            self.reader.seek(name, answer.position, answer.leader_epoch)
+        with self._repeat_lost_records_on_failure():
+            self.reader.require(name)
+            if isinstance(start, int):
+                await self._check_in_log({name: start}, deadline)
+                self.reader.seek(name, start)
+            else:
+                answer = await self.reader.lookup.ask(name, start, deadline)
+                self.reader.seek(name, answer.position, answer.leader_epoch)
         held = self._held[name]
         held.received = held.chosen = None
-        held.consumed = self.reader.position(name)
+        held.consumed = held.sought = self.reader.position(name)
+        held.seeks += 1
 
     async def _check_in_log(self, offsets: dict[TopicPartition, int], deadline: float) -> None:
         """Asks the leaders only about offsets that the member does not know to exist."""
@@ -303,6 +322,12 @@ class GroupMember:
                 await self._leave_for_idleness()
             if self._rebalancer.is_overdue():
                 self._rebalancer.reconcile()
+
+    async def _watch_topics(self) -> None:
+        missing = MissingTopics(self.reader, self._report)
+        while self._state is not _State.CLOSED:
+            missing.check(self._topics, time.monotonic())
+            await asyncio.sleep(0.5)
 
     async def _leave_for_idleness(self) -> None:
         self._state = _State.LEFT
