@@ -356,6 +356,11 @@ void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
   environment_.partitions.Post([this, update] { replicas_.OnMetadata(update); });
   RenewLease();
   UpdateBrokerEpoch();
+  // The reply makes the broker ready. It must not lead for a heartbeat interval and deny that.
+  const Broker* self = image().FindBroker(config_.broker_id);
+  if (!is_unfenced_ && image_has_registration_ && self != nullptr && !self->fenced) {
+    session_->SendHeartbeat();
+  }
 }
 
 void BrokerNode::RenewLease() {

@@ -172,7 +172,7 @@ class FailoverTest(unittest.TestCase):
         self.assertEqual(self.cluster.must("consume", "d", "--from-beginning", "--exit-at-end"),
                          "4\n5\n6\n7\n8\n9\n")
         self.assertRegex(self.cluster.must(*arguments, "end"), r"\nd +0 +10\n")
-        self.assertEqual(self.cluster.json(*arguments, "-1")["partitions"][0]["log_start_offset"],
+        self.assertEqual(self.cluster.json(*arguments, "end")["partitions"][0]["log_start_offset"],
                          10)
 
     def test_a_broker_is_stopped_cleanly_under_load(self):

@@ -454,7 +454,7 @@ class CoordinatorAwayTest(unittest.TestCase):
             cluster.wait_until_active(2)
             cluster.must("topic", "create", "t", "--replicas", 2)
             cluster.must("offsets", "set", "g", "t", "--to", "beginning")
-            cluster.must("topic", "reassign", "__consumer_offsets", "--to", 2)
+            cluster.must("topic", "reassign", "__consumer_offsets", "--to", 2, "--replicas", 1)
             coordinating = lambda: {b["id"]: b["replicas"] for b in cluster.json(
                 "broker", "list")["brokers"]}
             wait_until(lambda: coordinating()[1] == 1, "only broker 1 has replicas of topic t")

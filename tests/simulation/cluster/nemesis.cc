@@ -251,16 +251,20 @@ void Nemesis::IsolateLeader() {
   const int leader = cluster_.LeaderOf(random().Chance(0.7) ? topic_ : "__consumer_offsets", 0);
   if (leader < 0) return;
   coverage_.Count("leaders isolated");
+  // A firewall may reset the connections. The controller then elects another leader while the lease
+  // of this one still holds.
+  const bool resets = random().Chance(0.5);
   // Usually isolates another broker together with the leader, because two replicas satisfy the
   // minimum ISR.
   const int with = random().Chance(0.8) ? AnyBrokerBut(leader) : leader;
-  const bool with_clients = random().Chance(0.7);
+  const bool with_clients = random().Chance(resets ? 0.2 : 0.7);
   plane_.WriteTrace("isolate " + ControlPlane::NameOf(leader) + " and " +
                     ControlPlane::NameOf(with));
   for (int other = 0; other < plane_.nodes(); ++other) {
     if (other == leader || other == with) continue;
     Cut(ControlPlane::NameOf(leader), ControlPlane::NameOf(other));
     if (with != leader) Cut(ControlPlane::NameOf(with), ControlPlane::NameOf(other));
+    if (resets) plane_.BreakStreams(leader, other);
     if (!with_clients) continue;
     for (const std::string& client : clients_) Cut(client, ControlPlane::NameOf(other));
   }
