@@ -247,10 +247,12 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
   return "";
 }
 
-bool Cluster::IsEverythingWhole() {
-  return plane_.WhyNotWhole().empty() &&
-         std::ranges::all_of(ActiveImage()->topics(),
-                             [this](const auto& topic) { return IsWhole(topic.second->name); });
+std::string Cluster::WhyNotEverythingIsWhole() {
+  if (std::string why = plane_.WhyNotWhole(); !why.empty()) return why;
+  for (const auto& [id, topic] : ActiveImage()->topics()) {
+    if (std::string why = WhyNotWhole(topic->name); !why.empty()) return why;
+  }
+  return "";
 }
 
 std::string Cluster::DescribeReplicas(const std::string& topic, int partition) {

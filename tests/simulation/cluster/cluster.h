@@ -90,7 +90,8 @@ class Cluster {
   // is damaged.
   bool IsWhole(const std::string& topic) { return WhyNotWhole(topic).empty(); }
   // The same for all topics.
-  bool IsEverythingWhole();
+  std::string WhyNotEverythingIsWhole();
+  bool IsEverythingWhole() { return WhyNotEverythingIsWhole().empty(); }
   // Returns "" or the first reason why the topic is not whole.
   std::string WhyNotWhole(const std::string& topic);
   // Describes the replicas of a partition for the trace.

@@ -238,13 +238,37 @@ class Run : private control_sim::ControlPlane::Observer {
     });
   }
 
+  // Acts as the operator for whom such a partition waits. These topics hold no records.
+  void ElectAnOnlyReplicaWithADamagedJournal() {
+    const int active = cluster_.plane().Active();
+    if (active < 0) return;
+    const MetadataImage& image = cluster_.plane().ImageOf(active);
+    for (const PartitionId& id : image.PartitionsLedBy(kNoBroker)) {
+      const Partition& partition = *image.FindPartition(id);
+      const std::string topic = image.FindTopic(id.topic)->name;
+      if (partition.replicas.size() > 1 || !topic.starts_with("topic-") ||
+          partition.note.find("its journal is damaged") == std::string::npos) {
+        continue;
+      }
+      // If the election fails, the next call repeats it.
+      cluster_.ElectUncleanly(topic, id.index.value());
+      return;
+    }
+  }
+
   // Checks that all clients make progress while a fault lasts that the cluster can work around.
   // Returns true if the simulation can continue.
   bool CheckProgressDuringFault() {
-    if (!AwaitNowAndThen(kWholeWithin, "not every topic is whole",
-                         [&] { return cluster_.IsEverythingWhole(); })) {
-      return false;
+    const MonotonicTime until = cluster_.scheduler().now() + kWholeWithin;
+    while (cluster_.violation().empty() && !cluster_.IsEverythingWhole()) {
+      if (cluster_.scheduler().now() >= until) {
+        cluster_.Break("not every topic is whole within " + SecondsText(kWholeWithin) + ": " +
+                       cluster_.WhyNotEverythingIsWhole());
+      }
+      ElectAnOnlyReplicaWithADamagedJournal();
+      cluster_.RunFor(Duration::Milliseconds(100));
     }
+    if (!cluster_.violation().empty()) return false;
     if (!HasSpareReplicas(kTopic)) return true;
     const bool can_commit = offsets_ && HasSpareReplicas(kConsumerOffsetsTopic);
     const LastingFault fault(cluster_, random_.Fork("lasting fault"), kTopic, clients_);

@@ -92,7 +92,7 @@ constexpr Seldom kSeldom[] = {
     {"clock steps", 0, 10},          {"controller writes failed", 0, 6},
     {"followers rebuilt", 3, 2},     {"members lost their partitions", 0, 1},
     {"partitions revoked", 1, 2},    {"log starts moved", 0, 50},
-    {"bits rotten", 3, 4},           {"damaged replicas replaced", 3, 4},
+    {"bits rotten", 3, 4},           {"damaged replicas replaced", 3, 2},
     {"flush policy changes", 3, 10}, {"records deleted by offset", 3, 30},
     {"reassignments begun", 1, 10},  {"replicas moved away", 1, 10},
 };
