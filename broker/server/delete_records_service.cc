@@ -59,13 +59,13 @@ absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
                                   "watermark yet; try again"));
   }
   if (asked >= 0 && Offset(asked) <= high_watermark) return Offset(asked);
-  return MakeError(
-      v1::OFFSET_OUT_OF_RANGE,
-      absl::StrCat(replica.name(), ": records before offset ", asked,
-                   " cannot be deleted. The log start offset is ",
-                   replica.log().log_start().value(), " and the high watermark is ",
-                   high_watermark.value(),
-                   ". Use an offset up to the high watermark, or -1 for the high watermark"));
+  return MakeError(v1::OFFSET_OUT_OF_RANGE,
+                   absl::StrCat(replica.name(), ": records before offset ", asked,
+                                " cannot be deleted. The log start offset is ",
+                                replica.log().log_start().value(), " and the high watermark is ",
+                                high_watermark.value(),
+                                ". Use an offset up to the high watermark, or delete all records "
+                                "with '--before end' (-1 in a request)"));
 }
 
 }  // namespace

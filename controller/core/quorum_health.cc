@@ -85,12 +85,29 @@ void AddOtherQuorums(const v1::DescribeQuorumResponse& quorum, const ControllerA
   // A controller may have answered at several addresses.
   std::set<int32_t> seen;
   for (const auto& [endpoint, answer] : answers) {
-    if (!answer.ok() || answer->quorum_id().empty()) continue;
-    if (answer->quorum_id() == quorum.quorum_id() || !seen.insert(answer->node_id()).second)
+    if (!answer.ok() || answer->quorum_id() == quorum.quorum_id()) continue;
+    const auto is_it = [id = answer->node_id()](const v1::QuorumMember& member) {
+      return member.node_id() == id;
+    };
+    // Without a leader, a controller that has just started cannot know the id of its quorum.
+    const bool is_unknown = answer->quorum_id().empty();
+    if (is_unknown && (std::ranges::any_of(quorum.voters(), is_it) ||
+                       std::ranges::any_of(quorum.observers(), is_it))) {
       continue;
+    }
+    if (!seen.insert(answer->node_id()).second) continue;
     v1::QuorumMember other;
     other.set_node_id(answer->node_id());
     other.set_endpoint(endpoint);
+    if (is_unknown) {
+      findings.push_back(Finding(
+          other, v1::HEALTH_PROBLEM_OTHER_QUORUM, "is running, but is no member of this quorum",
+          "it is new, or it has started with its directory from before a recovery of the quorum",
+          "If it is new, use 'conclave quorum add-voter'. Otherwise stop it, and see 'The quorum "
+          "is "
+          "lost' in docs/operations.md"));
+      continue;
+    }
     findings.push_back(Finding(
         other, v1::HEALTH_PROBLEM_OTHER_QUORUM, "belongs to another quorum of this cluster",
         "it has run with its old directory since the quorum was recovered or formatted again. "

@@ -109,7 +109,7 @@ class SlipsTest(unittest.TestCase):
         answer = json.loads(result.stdout)
         self.assertEqual(([t["name"] for t in answer["topics"]], answer["existing"]),
                          (["added"], ["kept"]))
-        self.assertIn("other values: --partitions 1", result.stderr)
+        self.assertIn("currently has: --partitions 1", result.stderr)
         self.assertEqual(consume(self.cluster, "kept"), [(0, None, "record")])
         self.refused(1, "TOPIC_ALREADY_EXISTS", "topic", "create", "kept")
 

@@ -57,7 +57,9 @@ int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
   }
   if (!quorum.ok() || quorum->leader_id() >= 0) return exit_code;
   std::cerr << "The controllers have no leader. " << quorum->voters_size() / 2 + 1 << " of the "
-            << quorum->voters_size() << " controllers must run and reach each other:\n";
+            << quorum->voters_size()
+            << " controllers must run and reach each other. After a start, they wait up to 10 s "
+               "for the others:\n";
   for (const v1::QuorumMember& voter : quorum->voters()) {
     std::cerr << "  controller " << voter.node_id() << " (" << voter.endpoint() << ") "
               << (Answers(voter) ? "is running" : "does not answer") << "\n";

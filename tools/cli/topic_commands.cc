@@ -83,7 +83,7 @@ int ReportExisting(AdminSession& session, const Globals& globals, const std::str
   if (!globals.json()) std::cout << "topic " << name << " exists already" << std::endl;
   if (const auto differences = DifferencesOf(topic, wanted); !differences.empty()) {
     std::cerr << "conclave: topic " << name
-              << " was not changed, and has other values: " << absl::StrJoin(differences, " ")
+              << " was not changed; it currently has: " << absl::StrJoin(differences, " ")
               << std::endl;
   }
   return kDone;
