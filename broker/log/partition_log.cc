@@ -118,9 +118,15 @@ absl::Status PartitionLog::ApplyJournal(const JournaledRecords::Log& journaled, 
     }
     if (missing.empty()) continue;
     if (missing.front().header.base_offset != log_end()) break;
-    if (absl::Status status = AppendAsFollower(run, missing, WallTime()); !status.ok()) {
-      return status;
+    const absl::Status status = AppendAsFollower(run, missing, WallTime());
+    if (ErrorCodeOf(status) == v1::STORAGE_ERROR) {
+      // Like a full disk, this is no damage: the log may be the only complete copy. The caller must
+      // try again instead of replacing it.
+      return MakeError(v1::OUT_OF_RESOURCES,
+                       absl::StrCat("cannot copy records from the journal; repair the disk: ",
+                                    std::string(status.message())));
     }
+    if (!status.ok()) return status;
   }
   // The time at which these batches were first appended is not known.
   active_since_.reset();

@@ -1,6 +1,5 @@
 #include "tests/simulation/cluster/nemesis.h"
 
-#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -71,8 +70,6 @@ void Nemesis::End() {
     plane_.DiskOf(node).SetCapacity(kNoLimit);
     plane_.DiskOf(node).FailAppendsTo("");
     if (plane_.IsEnding(node) && plane_.IsUp(node)) EndProcess(node);
-    // A broker opens its logs only at its start, so the operator restarts it after the repair.
-    if (failed_writes_.contains(node) && LacksALog(node)) plane_.Kill(node);
     if (!plane_.IsUp(node)) plane_.Start(node);
   }
   // Clock errors add up. A leader whose clock is more than message.timestamp.after.max.ms behind
@@ -81,14 +78,6 @@ void Nemesis::End() {
   for (const auto& [node, error] : std::exchange(clock_errors_, {})) {
     plane_.StepWallClock(node, Duration() - error);
   }
-}
-
-bool Nemesis::LacksALog(int broker) {
-  if (!plane_.IsUp(broker)) return false;
-  return std::ranges::any_of(plane_.ImageOf(broker).PartitionsOn(BrokerId(broker)),
-                             [&](const PartitionId& id) {
-                               return plane_.BrokerAt(broker).replicas().Find(id) == nullptr;
-                             });
 }
 
 int Nemesis::AnyController() {
@@ -390,7 +379,6 @@ void Nemesis::FailWrites() {
   coverage_.Count("disks that fail to write");
   plane_.WriteTrace("the writes of " + ControlPlane::NameOf(node) + " fail");
   plane_.DiskOf(node).FailAppendsTo(".log");
-  failed_writes_.insert(node);
   Later(kLongerThanAnything, [this, node] {
     plane_.WriteTrace("the writes of " + ControlPlane::NameOf(node) + " succeed again");
     plane_.DiskOf(node).FailAppendsTo("");

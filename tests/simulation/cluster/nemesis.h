@@ -2,7 +2,6 @@
 #define CONCLAVE_TESTS_SIMULATION_CLUSTER_NEMESIS_H_
 
 #include <map>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -34,7 +33,6 @@ class Nemesis : public FaultSchedule {
   void DamageJournals();
 
  private:
-  bool LacksALog(int broker);
   int AnyController();
   int AnyNode() { return static_cast<int>(random().Below(static_cast<uint64_t>(plane_.nodes()))); }
   // Often returns a leader, because its faults have the greatest effect.
@@ -102,8 +100,6 @@ class Nemesis : public FaultSchedule {
   MonotonicTime isolated_until_;
   // The current errors of the nodes' wall clocks.
   std::map<int, Duration> clock_errors_;
-  // The brokers whose writes have failed at some time.
-  std::set<int> failed_writes_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -69,6 +69,17 @@ TEST_P(PowerLossScenario, ADamagedLastGroupDoesNotOverruleTheOtherReplicas) {
   EXPECT_EQ(Note(), "");
 }
 
+TEST_P(PowerLossScenario, AGoodReplicaWhoseWritesFailIsAwaitedAndNotReplaced) {
+  const int damaged = LosePower(/*replicas=*/2);
+  DamageJournal(plane().DiskOf(damaged), JournalDamage::kLastGroup);
+  for (const int other : Others(damaged)) plane().DiskOf(other).FailAppendsTo(".log");
+  plane().Start(damaged);
+  StartOthers(damaged);
+  EXPECT_FALSE(GetsLeaderWithin(Duration::Seconds(10)));
+  for (const int other : Others(damaged)) plane().DiskOf(other).FailAppendsTo("");
+  ExpectWholeAndNothingLost();
+}
+
 TEST_P(PowerLossScenario, AReplicaWithAMissingOrShortJournalNeverLeadsByItself) {
   const int damaged = LosePower();
   DamageJournal(plane().DiskOf(damaged),
