@@ -80,6 +80,9 @@ TEST_P(FlushScenario, R19WithReplicatedACompleteReplicaLeadsInsteadOfOneThatStop
   for (const int other : Others(last)) {
     if (other != complete) plane().Start(other);
   }
+  // A broker that was paused hands over its leaderships as soon as another replica is in sync.
+  ASSERT_TRUE(cluster_.RunUntil(
+      kTimeout, [&] { return cluster_.StateOf("t", 0)->leader != BrokerId(complete); }));
   ExpectWholeAndNothingLost();
 }
 

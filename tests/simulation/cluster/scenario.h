@@ -96,14 +96,9 @@ class Scenario : public testing::TestWithParam<int> {
   void ExpectWholeAndNothingLost() {
     ASSERT_TRUE(cluster_.RunUntil(Duration::Seconds(60), [this] { return cluster_.IsWhole("t"); }))
         << cluster_.violation() << plane().WhyNotWhole();
-    // A leader that was paused may still wait for the confirmation of its leadership.
-    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] {
-      const int leader = cluster_.LeaderOf("t", 0);
-      return leader >= 0 && plane().BrokerAt(leader).replicas().lease().unconfirmed().empty();
-    }));
     SendAndWait(cluster_.LeaderOf("t", 0), "last");
     ASSERT_FALSE(acknowledged_.empty());
-    EXPECT_EQ(acknowledged_.back(), "last");
+    EXPECT_EQ(acknowledged_.back(), "last") << v1::ErrorCode_Name(errors_.back());
     const auto all = cluster_.ReadAll("t", 0);
     for (const std::string& value : acknowledged_) {
       EXPECT_EQ(std::count(all.begin(), all.end(), value), 1) << value;
