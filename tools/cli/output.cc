@@ -128,7 +128,9 @@ int Report(const absl::Status& status) {
   }
   // Further lines are indented, so that a name with a newline cannot look like another message.
   std::cerr << "conclave: "
-            << absl::StrReplaceAll(PrintableLines(Describe(shown)), {{"\n", "\n  "}}) << std::endl;
+            << absl::StrReplaceAll(PrintableLines(Describe(shown)),
+                                   {{"\n  ", "\n  "}, {"\n", "\n  "}})
+            << std::endl;
   return ExitCodeFor(shown);
 }
 
