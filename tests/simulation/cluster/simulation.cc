@@ -228,12 +228,13 @@ class Run : private control_sim::ControlPlane::Observer {
 
   // Returns true if each partition of the topic can lose one replica and keep its minimum.
   bool HasSpareReplicas(std::string_view name) {
+    if (cluster_.plane().Active() < 0) return false;
     const Topic* found = cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopic(name);
     if (found == nullptr) return false;
     const Topic& topic = *found;
     return std::ranges::all_of(topic.partitions, [&](const Partition& partition) {
       return !partition.IsReassigned() &&
-             partition.isr.size() >
+             partition.replicas.size() >
                  EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
     });
   }
@@ -270,11 +271,13 @@ class Run : private control_sim::ControlPlane::Observer {
     }
     if (!cluster_.violation().empty()) return false;
     if (!HasSpareReplicas(kTopic)) return true;
-    const bool can_commit = offsets_ && HasSpareReplicas(kConsumerOffsetsTopic);
     const LastingFault fault(cluster_, random_.Fork("lasting fault"), kTopic, clients_);
     result_.coverage.Count("lasting faults");
     // Records and commits from before the leader's lease has ended prove little.
     cluster_.RunFor(Duration::Seconds(8));
+    // A request for fewer replicas may have waited for a controller until now.
+    if (!HasSpareReplicas(kTopic)) return true;
+    const bool can_commit = offsets_ && HasSpareReplicas(kConsumerOffsetsTopic);
     const MonotonicTime since = cluster_.scheduler().now();
     const Duration limit = fault.limit() - Duration::Seconds(8);
     const auto offsets = offsets_ ? offsets_->counters() : OffsetsWorkload::Counters();
