@@ -14,7 +14,8 @@
 namespace conclave::cluster_sim {
 namespace {
 
-// The session timeout, and the interval of the broker's checks.
+// How long a leader that is cut off may still answer: the session timeout of 6 s, plus the time
+// until the broker checks its leaderships again.
 constexpr Duration kLease = Duration::Milliseconds(6'300);
 
 class CutOffScenario : public Scenario {
