@@ -33,6 +33,18 @@ filegroup(
     path = "third_party/rules_cc",
 )
 
+load("//third_party/bazel:abseil.bzl", "abseil_flags")
+
+abseil_flags(
+    name = "abseil",
+    modules = [
+        "absl_flat_hash_map",
+        "absl_statusor",
+        "absl_str_format",
+        "absl_time",
+    ],
+)
+
 # Debian's libraries. Their headers are on the compiler's default path, so the targets contain only
 # linker flags.
 new_local_repository(

@@ -17,7 +17,8 @@ groups:
           description: >-
             Clients can neither write to these partitions nor read from them.
             Run 'conclave cluster health' to see which brokers could lead them, and start those
-            brokers. If they will not return, see 'A partition has no leader' in docs/operations.md.
+            brokers. If they will not return, see 'A partition has no leader' in
+            docs/emergencies.md.
 
       - alert: ConclavePartitionsUnderMinimum
         expr: max by (job) (conclave_partitions_under_min_isr) > 0
@@ -58,7 +59,7 @@ groups:
           description: >-
             A leader was elected that lacked these records, although they may have been acknowledged.
             The broker has kept a copy. Run 'conclave cluster health' to see where, and see 'Records
-            were set aside' in docs/operations.md.
+            were set aside' in docs/emergencies.md.
 
       # --- Consumer groups
       - alert: ConclaveGroupFallsBehind
@@ -96,7 +97,7 @@ groups:
           description: >-
             Producers and consumers go on, but topics cannot be changed, and partitions get no new
             leader if a broker fails. Run 'conclave quorum status', and start the missing
-            controllers. See 'The quorum has lost its majority' in docs/operations.md. If there is
+            controllers. See 'The quorum has lost its majority' in docs/emergencies.md. If there is
             an active controller, Prometheus cannot scrape it.
 
       - alert: ConclaveSeveralActiveControllers
@@ -140,7 +141,7 @@ groups:
           summary: "Partitions that {{ $labels.instance }} has stopped serving: {{ $value }}"
           description: >-
             Neither the active controller nor all other replicas confirm that this broker still leads
-            them. See 'A broker is cut off' in docs/operations.md.
+            them. See 'A broker is cut off' in docs/emergencies.md.
 
       - alert: ConclaveNodeNotScraped
         expr: up{job=~"conclave.*"} == 0
@@ -192,7 +193,7 @@ groups:
           description: >-
             Other brokers lead the partitions of this broker until its disk has worked for a minute.
             Partitions without other replicas take no records. Check the disk and the kernel's log
-            on that machine. See 'A disk is damaged' in docs/operations.md.
+            on that machine. See 'A disk is damaged' in docs/emergencies.md.
 
       - alert: ConclaveWritesFail
         expr: conclave_disk_writes_fail > 0
@@ -202,7 +203,7 @@ groups:
           summary: "{{ $labels.instance }} cannot write records to its disk"
           description: >-
             Other replicas lead its partitions where possible. Run 'conclave cluster health' to see
-            the error, and see 'A disk is damaged' in docs/operations.md.
+            the error, and see 'A disk is damaged' in docs/emergencies.md.
 
       - alert: ConclaveControllerDisk
         expr: >-
@@ -237,7 +238,7 @@ groups:
           description: >-
             If another replica is in sync, the broker copies all records from it, and users notice
             nothing. Run 'conclave cluster health' to see what is damaged. If the only replica is
-            damaged, see 'A disk is damaged' in docs/operations.md. Replace a disk that does this
+            damaged, see 'A disk is damaged' in docs/emergencies.md. Replace a disk that does this
             repeatedly.
       # A repair often begins and ends between two scrapes.
       - alert: ConclaveReplicaRepaired

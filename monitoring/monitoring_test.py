@@ -1,5 +1,5 @@
 """Compares the alert rules and the dashboard with the metrics, the commands and the documentation.
-If promtool is installed, it also checks the queries and runs alerts_test.yml."""
+Also checks the queries and runs alerts_test.yml with promtool."""
 
 import itertools
 import json
@@ -16,6 +16,8 @@ import test_main  # noqa: E402
 
 # Prometheus adds this metric to every target.
 OWN_METRICS = {"up"}
+# The pages whose sections a description may name.
+RUNBOOKS = ("docs/operations.md", "docs/emergencies.md")
 
 
 def read(path):
@@ -104,7 +106,8 @@ class MonitoringTest(unittest.TestCase):
                 self.assertRegex(rule, r"labels: \{severity: (critical|warning)\} "
                                        r"annotations: summary: .+ description: ")
                 # Each description names a next step.
-                self.assertRegex(descriptions()[name], r"'conclave |' in docs/operations\.md")
+                self.assertRegex(descriptions()[name],
+                                 r"'conclave |' in docs/(operations|emergencies)\.md")
                 self.assertIn(f'alertname="{name}"', tests)
 
     def test_panels_are_complete(self):
@@ -129,14 +132,14 @@ class MonitoringTest(unittest.TestCase):
                         self.assertIn(f" {option} ", shown.stdout)
 
     def test_descriptions_name_existing_sections(self):
-        sections = re.findall("^## (.+)$", read("docs/operations.md"), re.MULTILINE)
-        for name, text in descriptions().items():
-            named = re.findall(r"'([^']+)' in docs/operations\.md", text)
-            with self.subTest(description=name):
-                self.assertEqual(len(named), text.count("docs/operations.md"))
-                self.assertLessEqual(set(named), set(sections))
+        for page in RUNBOOKS:
+            sections = re.findall("^## (.+)$", read(page), re.MULTILINE)
+            for name, text in descriptions().items():
+                named = re.findall(rf"'([^']+)' in {re.escape(page)}", text)
+                with self.subTest(page=page, description=name):
+                    self.assertEqual(len(named), text.count(page))
+                    self.assertLessEqual(set(named), set(sections))
 
-    @unittest.skipUnless(shutil.which("promtool"), "promtool is not installed")
     def test_promtool_accepts_the_rules_and_the_queries_of_the_dashboard(self):
         self.promtool("check", "rules", os.path.join(ROOT, "monitoring/alerts.yml"))
         self.promtool("test", "rules", os.path.join(ROOT, "monitoring/alerts_test.yml"))
@@ -149,6 +152,9 @@ class MonitoringTest(unittest.TestCase):
         self.promtool("check", "rules", path)
 
     def promtool(self, *arguments):
+        if shutil.which("promtool") is None:
+            self.fail("promtool is not installed. Install the package prometheus (Debian 12) or "
+                      "promtool (Debian 13).")
         result = subprocess.run(["promtool", *arguments], text=True, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, check=False)
         self.assertEqual(result.returncode, 0, result.stdout)

@@ -6,16 +6,16 @@
 #include "common/record/batch_filter.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 CompactionFilter::CompactionFilter(const Options& options,
-                                   const ProducerState::Producers& producers)
+                                   const log::ProducerState::Producers& producers)
     : tombstones_end_(options.tombstones_end),
       keys_(options.key_bytes),
       keys_end_(options.dirty_start) {
   for (const auto& [id, producer] : producers) {
     if (producer.batches.empty()) continue;
-    const RememberedBatch& oldest = producer.batches.front();
+    const log::RememberedBatch& oldest = producer.batches.front();
     const bool is_committed = oldest.last_offset < options.high_watermark;
     producers_[id] = {is_committed ? oldest.first_offset : Offset(), !is_committed};
   }
@@ -74,4 +74,4 @@ absl::StatusOr<bool> CompactionFilter::Apply(StoredBatch& batch) {
   return true;
 }
 
-}  // namespace conclave
+}  // namespace conclave::compaction

@@ -13,7 +13,7 @@
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 // Decides which records one pass of compaction removes. First pass the dirty batches to AddKeys(),
 // then all batches to Apply(). It has no I/O. Not thread-safe.
@@ -30,7 +30,7 @@ class CompactionFilter {
   };
 
   // `producers` is the current state of the log's idempotent producers.
-  CompactionFilter(const Options& options, const ProducerState::Producers& producers);
+  CompactionFilter(const Options& options, const log::ProducerState::Producers& producers);
 
   // Remembers the keys of the next dirty batch. Returns false if the memory is full; do not add
   // more batches then. Returns the errors of BatchReader.
@@ -69,6 +69,6 @@ class CompactionFilter {
   std::map<ProducerId, Producer> producers_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::compaction
 
 #endif  // CONCLAVE_BROKER_COMPACTION_COMPACTION_FILTER_H_

@@ -7,7 +7,7 @@
 
 #include "broker/log/testing/keyed_records.h"
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 using log_testing::RecordsOf;
@@ -39,7 +39,7 @@ TEST(CompactionFilter, KeepsTheRecordsAfterTheLastKeyThatFits) {
 }
 
 TEST(CompactionFilter, KeepsTheLastCommittedSequenceIfAllLaterBatchesMayBeTruncated) {
-  ProducerState producers;
+  log::ProducerState producers;
   for (int offset = 3; offset < 8; ++offset) producers.AddBatch(Batch(offset, "a=4", 7).header);
   CompactionFilter filter({Offset(0), Offset(0), Offset(3), 1024}, producers.producers());
   std::vector<StoredBatch> batches = {Batch(0, "a=1", 7), Batch(1, "a=2", 7), Batch(2, "a=3")};
@@ -51,4 +51,4 @@ TEST(CompactionFilter, KeepsTheLastCommittedSequenceIfAllLaterBatchesMayBeTrunca
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::compaction

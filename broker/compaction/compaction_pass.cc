@@ -4,19 +4,20 @@
 #include <utility>
 
 #include "broker/log/compaction_state.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
-absl::StatusOr<std::unique_ptr<CompactionPass>> CompactionPass::Begin(PartitionLog& log,
+absl::StatusOr<std::unique_ptr<CompactionPass>> CompactionPass::Begin(log::PartitionLog& log,
                                                                       const CompactionPlan& plan,
                                                                       Offset high_watermark,
                                                                       size_t key_bytes,
                                                                       WallTime now) {
-  if (absl::Status status = log.DiscardReplacement(); !status.ok()) return status;
-  CompactionState state = log.compaction();
+  RETURN_IF_ERROR(log.DiscardReplacement());
+  log::CompactionState state = log.compaction();
   state.end = plan.end;
   state.tombstones_removed_below = std::max(state.tombstones_removed_below, plan.tombstones_end);
-  if (absl::Status status = log.StoreCompaction(state); !status.ok()) return status;
+  RETURN_IF_ERROR(log.StoreCompaction(state));
   std::unique_ptr<CompactionPass> pass(new CompactionPass(
       log, plan, {state.clean_end, plan.tombstones_end, high_watermark, key_bytes}));
   pass->BeginReadingKeys(log, now);
@@ -40,11 +41,9 @@ absl::Status CompactionPass::ReadBatches(size_t max_bytes) {
   const uint64_t decoded_limit = filter_.decoded_bytes() + 4 * max_bytes;
   while (!is_phase_complete_ && statistics_.read_bytes < limit &&
          filter_.decoded_bytes() < decoded_limit) {
-    auto batch = reader_->Next();
-    if (!batch.ok()) return batch.status();
-    const auto needs_more = *batch ? HandleBatch(**batch) : false;
-    if (!needs_more.ok()) return needs_more.status();
-    is_phase_complete_ = !*needs_more;
+    ASSIGN_OR_RETURN(auto batch, reader_->Next());
+    ASSIGN_OR_RETURN(const auto needs_more, batch ? HandleBatch(*batch) : false);
+    is_phase_complete_ = !needs_more;
   }
   return absl::OkStatus();
 }
@@ -66,7 +65,7 @@ absl::StatusOr<bool> CompactionPass::HandleBatch(StoredBatch& batch) {
 
 // --- On the thread of the log
 
-absl::StatusOr<bool> CompactionPass::Advance(PartitionLog& log, WallTime now) {
+absl::StatusOr<bool> CompactionPass::Advance(log::PartitionLog& log, WallTime now) {
   if (log.resets() != resets_) return false;
   if (!segments_.empty() && segments_.front().base < log.oldest_segment()) {
     // Retention has deleted a segment of this phase. Continue with the remaining ones.
@@ -75,59 +74,59 @@ absl::StatusOr<bool> CompactionPass::Advance(PartitionLog& log, WallTime now) {
       return true;
     }
     writer_.reset();
-    if (absl::Status status = log.DiscardReplacement(); !status.ok()) return status;
+    RETURN_IF_ERROR(log.DiscardReplacement());
     return ContinueAt(log.oldest_segment(), log, now);
   }
   if (!status_.ok()) return status_;
   return is_phase_complete_ ? FinishPhase(log, now) : true;
 }
 
-absl::StatusOr<bool> CompactionPass::FinishPhase(PartitionLog& log, WallTime now) {
+absl::StatusOr<bool> CompactionPass::FinishPhase(log::PartitionLog& log, WallTime now) {
   if (phase_ == Phase::kReadKeys) return ContinueAt(log.oldest_segment(), log, now);
   if (has_found_change_) {
-    if (absl::Status status = BeginWriting(log, segments_); !status.ok()) return status;
+    RETURN_IF_ERROR(BeginWriting(log, segments_));
     return true;
   }
   if (is_writing()) {
-    if (absl::Status status = log.Replace(writer_->TakeSegment()); !status.ok()) return status;
-    for (const ClosedSegment& old : segments_) statistics_.replaced_bytes += old.size_bytes;
+    RETURN_IF_ERROR(log.Replace(writer_->TakeSegment()));
+    for (const log::ClosedSegment& old : segments_) statistics_.replaced_bytes += old.size_bytes;
   }
   return ContinueAt(segments_.back().end, log, now);
 }
 
-void CompactionPass::BeginPhase(Phase phase, std::vector<ClosedSegment> segments) {
+void CompactionPass::BeginPhase(Phase phase, std::vector<log::ClosedSegment> segments) {
   phase_ = phase;
   segments_to_close_ = std::exchange(segments_, std::move(segments));
   reader_.emplace(segments_);
   is_phase_complete_ = has_found_change_ = false;
 }
 
-void CompactionPass::BeginReadingKeys(const PartitionLog& log, WallTime now) {
-  std::vector<ClosedSegment> dirty = log.ClosedSegments(plan_.end, now);
+void CompactionPass::BeginReadingKeys(const log::PartitionLog& log, WallTime now) {
+  std::vector<log::ClosedSegment> dirty = log.ClosedSegments(plan_.end, now);
   std::erase_if(dirty, [this](const auto& segment) { return segment.end <= filter_.keys_end(); });
   BeginPhase(Phase::kReadKeys, std::move(dirty));
 }
 
-absl::Status CompactionPass::BeginWriting(PartitionLog& log, std::vector<ClosedSegment> segments) {
-  auto replacement = log.CreateReplacement(segments.front().base);
-  if (!replacement.ok()) return replacement.status();
-  writer_.emplace(*std::move(replacement));
+absl::Status CompactionPass::BeginWriting(log::PartitionLog& log,
+                                          std::vector<log::ClosedSegment> segments) {
+  ASSIGN_OR_RETURN(auto replacement, log.CreateReplacement(segments.front().base));
+  writer_.emplace(std::move(replacement));
   BeginPhase(Phase::kWrite, std::move(segments));
   return absl::OkStatus();
 }
 
-absl::StatusOr<bool> CompactionPass::ContinueAt(Offset from, PartitionLog& log, WallTime now) {
-  std::vector<ClosedSegment> next = log.ClosedSegments(plan_.end, now);
-  std::erase_if(next, [this, from](const ClosedSegment& segment) {
+absl::StatusOr<bool> CompactionPass::ContinueAt(Offset from, log::PartitionLog& log, WallTime now) {
+  std::vector<log::ClosedSegment> next = log.ClosedSegments(plan_.end, now);
+  std::erase_if(next, [this, from](const log::ClosedSegment& segment) {
     return segment.base < from || segment.base >= filter_.keys_end();
   });
   if (next.empty()) {
-    if (absl::Status status = StoreResult(log, now); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreResult(log, now));
     return false;
   }
   // Retention deletes a segment by the age of its newest record. If old records were always merged
   // with new ones, they would never expire.
-  const LogConfig& config = log.config();
+  const log::LogConfig& config = log.config();
   std::optional<Duration> max_span;
   if (config.retention_age) max_span = std::min(*config.retention_age, config.segment_age);
   const uint64_t max_bytes =
@@ -141,13 +140,14 @@ absl::StatusOr<bool> CompactionPass::ContinueAt(Offset from, PartitionLog& log, 
   return true;
 }
 
-absl::Status CompactionPass::StoreResult(PartitionLog& log, WallTime now) const {
-  CompactionState state = log.compaction();
+absl::Status CompactionPass::StoreResult(log::PartitionLog& log, WallTime now) const {
+  log::CompactionState state = log.compaction();
   state.clean_end = filter_.keys_end();
-  std::erase_if(state.tombstones,
-                [this](const TombstoneRange& range) { return range.end <= plan_.tombstones_end; });
-  if (const auto end = filter_.new_tombstones_end()) AddTombstoneRange({*end, now}, state);
+  std::erase_if(state.tombstones, [this](const log::TombstoneRange& range) {
+    return range.end <= plan_.tombstones_end;
+  });
+  if (const auto end = filter_.new_tombstones_end()) log::AddTombstoneRange({*end, now}, state);
   return log.StoreCompaction(state);
 }
 
-}  // namespace conclave
+}  // namespace conclave::compaction

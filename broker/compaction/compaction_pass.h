@@ -18,7 +18,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 // One pass of compaction over a log. It reads the keys of the dirty records, and then replaces the
 // segments, the oldest first.
@@ -30,7 +30,7 @@ class CompactionPass {
  public:
   // Stores in the log that the pass begins. From now on, the log treats the tombstones of the plan
   // as removed. `key_bytes` limits the memory for keys.
-  static absl::StatusOr<std::unique_ptr<CompactionPass>> Begin(PartitionLog& log,
+  static absl::StatusOr<std::unique_ptr<CompactionPass>> Begin(log::PartitionLog& log,
                                                                const CompactionPlan& plan,
                                                                Offset high_watermark,
                                                                size_t key_bytes, WallTime now);
@@ -39,7 +39,7 @@ class CompactionPass {
   void Work(size_t max_bytes);
   // Applies the result of Work() to the log. Returns false if the pass has ended, which a reset of
   // the log also causes. Returns the errors of the disk, and a DamageError for damaged batches.
-  absl::StatusOr<bool> Advance(PartitionLog& log, WallTime now);
+  absl::StatusOr<bool> Advance(log::PartitionLog& log, WallTime now);
 
   struct Statistics {
     uint64_t read_bytes = 0;
@@ -62,7 +62,7 @@ class CompactionPass {
     kWrite,
   };
 
-  CompactionPass(const PartitionLog& log, const CompactionPlan& plan,
+  CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan,
                  const CompactionFilter::Options& filter)
       : plan_(plan), resets_(log.resets()), filter_(filter, log.producers().producers()) {}
 
@@ -70,23 +70,23 @@ class CompactionPass {
   // Returns false if the current phase needs no more batches.
   absl::StatusOr<bool> HandleBatch(StoredBatch& batch);
 
-  void BeginPhase(Phase phase, std::vector<ClosedSegment> segments);
-  void BeginReadingKeys(const PartitionLog& log, WallTime now);
-  absl::Status BeginWriting(PartitionLog& log, std::vector<ClosedSegment> segments);
+  void BeginPhase(Phase phase, std::vector<log::ClosedSegment> segments);
+  void BeginReadingKeys(const log::PartitionLog& log, WallTime now);
+  absl::Status BeginWriting(log::PartitionLog& log, std::vector<log::ClosedSegment> segments);
   // Continues with the segments from offset `from` on. Returns false if there are none left.
-  absl::StatusOr<bool> ContinueAt(Offset from, PartitionLog& log, WallTime now);
-  absl::StatusOr<bool> FinishPhase(PartitionLog& log, WallTime now);
-  absl::Status StoreResult(PartitionLog& log, WallTime now) const;
+  absl::StatusOr<bool> ContinueAt(Offset from, log::PartitionLog& log, WallTime now);
+  absl::StatusOr<bool> FinishPhase(log::PartitionLog& log, WallTime now);
+  absl::Status StoreResult(log::PartitionLog& log, WallTime now) const;
 
   const CompactionPlan plan_;
   const uint64_t resets_;
   CompactionFilter filter_;
   Phase phase_ = Phase::kReadKeys;
   // The segments of the current phase.
-  std::vector<ClosedSegment> segments_;
+  std::vector<log::ClosedSegment> segments_;
   // The segments of the previous phase. Work() closes them, because it takes long to close a large
   // file that was deleted.
-  std::vector<ClosedSegment> segments_to_close_;
+  std::vector<log::ClosedSegment> segments_to_close_;
   std::optional<SegmentReader> reader_;
   std::optional<SegmentWriter> writer_;
   // The results of Work().
@@ -96,6 +96,6 @@ class CompactionPass {
   Statistics statistics_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::compaction
 
 #endif  // CONCLAVE_BROKER_COMPACTION_COMPACTION_PASS_H_

@@ -14,7 +14,7 @@
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_scheduler.h"
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 using namespace log_testing;
@@ -45,7 +45,7 @@ class CompactionPassTest : public testing::Test {
     log_.reset();
     log_ = Open(*fs_, config_);
   }
-  absl::StatusOr<AppendResult> Add(const std::string& records, const BatchSpec& spec = {}) {
+  absl::StatusOr<log::AppendResult> Add(const std::string& records, const BatchSpec& spec = {}) {
     const Buffer batch = KeyedBatch(records, spec);
     return log_->AppendAsLeader(batch, HeaderOf(batch), LeaderEpoch(1), kNow);
   }
@@ -84,14 +84,14 @@ class CompactionPassTest : public testing::Test {
     }
   }
 
-  LogConfig config_;
+  log::LogConfig config_;
   CompactionConfig compaction_;
   size_t key_bytes_ = 1024;
   int step_ = -1;
   std::function<void()> meanwhile_;
   uint64_t written_bytes_ = 0;
   std::unique_ptr<SimFileSystem> fs_;
-  std::unique_ptr<PartitionLog> log_;
+  std::unique_ptr<log::PartitionLog> log_;
 };
 
 TEST_F(CompactionPassTest, KeepsTheLatestRecordsAtTheirOffsets) {
@@ -160,7 +160,7 @@ TEST_F(CompactionPassTest, ProducersCanBeRebuiltFromBatchesWithoutRecords) {
   for (int i = 0; i < 8; ++i) AddSegment("e=1", {.producer_id = 7, .sequence = i});
   AddSegment("e=2");
   ASSERT_TRUE(Compact().ok());
-  ASSERT_FALSE(*fs_->Exists(JoinPath(kDirectory, kProducersFile)));
+  ASSERT_FALSE(*fs_->Exists(JoinPath(kDirectory, log::kProducersFile)));
   Reopen();
   EXPECT_EQ(RecordsOf(*log_), std::string(kAfter) + " 15:e=2");
   EXPECT_EQ(Add("e=1", {.producer_id = 7, .sequence = 3})->base_offset, Offset(10));
@@ -238,19 +238,19 @@ TEST_F(CompactionPassTest, ATruncationOfCompactedRecordsEmptiesTheLog) {
   ASSERT_TRUE(log_->TruncateTo(Offset(5)).ok());
   Reopen();
   EXPECT_EQ(log_->log_end(), Offset(0));
-  EXPECT_EQ(log_->compaction(), CompactionState());
+  EXPECT_EQ(log_->compaction(), log::CompactionState());
 }
 
 TEST_F(CompactionPassTest, DamageInACompactedSegmentIsNeverTakenForATornWrite) {
   ASSERT_TRUE(Compact().ok());
   fs_->FlipBits(PathOf(Offset(0), ".log"), 7);
-  EXPECT_TRUE(DamageOf(TryOpen(*fs_, config_, Offset(0), false).status()));
+  EXPECT_TRUE(log::DamageOf(TryOpen(*fs_, config_, Offset(0), false).status()));
 }
 
 TEST_F(CompactionPassTest, ADamagedStateFileIsRebuiltFromTheLog) {
   ASSERT_TRUE(Compact().ok());
   ASSERT_TRUE(Compact(kLater).ok());
-  fs_->FlipBits(JoinPath(kDirectory, kCompactionFile), 9);
+  fs_->FlipBits(JoinPath(kDirectory, log::kCompactionFile), 9);
   Reopen();
   EXPECT_EQ(log_->tombstones_removed_below(), Offset(5));
 }
@@ -265,4 +265,4 @@ TEST_F(CompactionPassTest, ALeaderWithAnUnfinishedCopyLacksNoTombstonesAfterItsE
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::compaction

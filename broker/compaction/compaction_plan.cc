@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 bool HasAge(WallTime time, Duration age, WallTime now) {
@@ -10,14 +10,14 @@ bool HasAge(WallTime time, Duration age, WallTime now) {
 }
 
 // Returns the end of the dirty segments if they must be compacted now.
-std::optional<Offset> DueDirtyEnd(std::span<const ClosedSegment> segments,
-                                  const CompactionState& state, const CompactionConfig& config,
+std::optional<Offset> DueDirtyEnd(std::span<const log::ClosedSegment> segments,
+                                  const log::CompactionState& state, const CompactionConfig& config,
                                   WallTime now) {
   double clean_bytes = 0;
   double dirty_bytes = 0;
   bool is_urgent = false;
   std::optional<Offset> end;
-  for (const ClosedSegment& segment : segments) {
+  for (const log::ClosedSegment& segment : segments) {
     if (segment.end <= state.clean_end) {
       clean_bytes += static_cast<double>(segment.size_bytes);
       continue;
@@ -37,12 +37,12 @@ std::optional<Offset> DueDirtyEnd(std::span<const ClosedSegment> segments,
 
 }  // namespace
 
-std::optional<CompactionPlan> PlanCompaction(std::span<const ClosedSegment> segments,
-                                             const CompactionState& state,
+std::optional<CompactionPlan> PlanCompaction(std::span<const log::ClosedSegment> segments,
+                                             const log::CompactionState& state,
                                              const CompactionConfig& config, Offset tombstone_limit,
                                              WallTime now) {
   Offset tombstones_end;
-  for (const TombstoneRange& range : state.tombstones) {
+  for (const log::TombstoneRange& range : state.tombstones) {
     if (!HasAge(range.compacted_at, config.delete_retention, now)) break;
     if (range.end > tombstone_limit) break;
     tombstones_end = range.end;
@@ -52,13 +52,13 @@ std::optional<CompactionPlan> PlanCompaction(std::span<const ClosedSegment> segm
   return CompactionPlan{std::max(dirty_end.value_or(Offset()), state.end), tombstones_end};
 }
 
-size_t SegmentsToMerge(std::span<const ClosedSegment> segments, uint64_t max_bytes,
+size_t SegmentsToMerge(std::span<const log::ClosedSegment> segments, uint64_t max_bytes,
                        std::optional<Duration> max_span) {
-  const ClosedSegment& first = segments.front();
+  const log::ClosedSegment& first = segments.front();
   uint64_t bytes = first.size_bytes;
   size_t count = 1;
   for (; count < segments.size(); ++count) {
-    const ClosedSegment& next = segments[count];
+    const log::ClosedSegment& next = segments[count];
     bytes += next.size_bytes;
     // Index entries and batches store relative offsets in 31 bits.
     if (bytes > max_bytes || next.end - first.base > INT32_MAX) break;
@@ -67,4 +67,4 @@ size_t SegmentsToMerge(std::span<const ClosedSegment> segments, uint64_t max_byt
   return count;
 }
 
-}  // namespace conclave
+}  // namespace conclave::compaction

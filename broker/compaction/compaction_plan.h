@@ -13,7 +13,7 @@
 
 // Pure functions that decide when a log is compacted, and which of its segments are merged. *Dirty*
 // records have never been compacted.
-namespace conclave {
+namespace conclave::compaction {
 
 struct CompactionPlan {
   // The pass compacts the segments that end at or below this offset.
@@ -29,16 +29,16 @@ struct CompactionPlan {
 
 // Returns the next pass; nullopt if none is due (KIP-58, KIP-354, KIP-534). `segments` are the
 // committed, closed segments of the log. Tombstones at `tombstone_limit` and later must stay.
-std::optional<CompactionPlan> PlanCompaction(std::span<const ClosedSegment> segments,
-                                             const CompactionState& state,
+std::optional<CompactionPlan> PlanCompaction(std::span<const log::ClosedSegment> segments,
+                                             const log::CompactionState& state,
                                              const CompactionConfig& config, Offset tombstone_limit,
                                              WallTime now);
 
 // Returns how many of the first `segments` become one segment; at least one. Together they have at
 // most `max_bytes`, and their records span at most `max_span` if that is set.
-size_t SegmentsToMerge(std::span<const ClosedSegment> segments, uint64_t max_bytes,
+size_t SegmentsToMerge(std::span<const log::ClosedSegment> segments, uint64_t max_bytes,
                        std::optional<Duration> max_span);
 
-}  // namespace conclave
+}  // namespace conclave::compaction
 
 #endif  // CONCLAVE_BROKER_COMPACTION_COMPACTION_PLAN_H_

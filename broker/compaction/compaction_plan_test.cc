@@ -4,7 +4,7 @@
 
 #include <vector>
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 WallTime At(int64_t seconds) { return WallTime::FromUnixMillis(seconds * 1000); }
@@ -21,8 +21,8 @@ class CompactionPlanTest : public testing::Test {
     return PlanCompaction(segments_, state_, config_, tombstone_limit, At(now));
   }
 
-  std::vector<ClosedSegment> segments_;
-  CompactionState state_;
+  std::vector<log::ClosedSegment> segments_;
+  log::CompactionState state_;
   CompactionConfig config_;
 };
 
@@ -66,7 +66,7 @@ TEST_F(CompactionPlanTest, RemovesExpiredTombstonesThatNoFollowerNeeds) {
 }
 
 TEST_F(CompactionPlanTest, FrequentPassesDelayTombstonesOnlyALittle) {
-  for (int i = 1; i <= 1000; ++i) AddTombstoneRange({Offset(i), At(i)}, state_);
+  for (int i = 1; i <= 1000; ++i) log::AddTombstoneRange({Offset(i), At(i)}, state_);
   EXPECT_LE(state_.tombstones.size(), 32u);
   config_.delete_retention = Duration::Seconds(1000);
   for (int i = 1; i <= 1000; ++i) {
@@ -85,4 +85,4 @@ TEST_F(CompactionPlanTest, MergesSegmentsWithinTheLimitsOfSizeAgeAndOffsets) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::compaction

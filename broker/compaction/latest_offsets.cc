@@ -2,7 +2,7 @@
 
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 constexpr size_t kSizeAt = 8;
@@ -45,4 +45,4 @@ std::optional<Offset> LatestOffsets::Find(std::string_view key) const {
   return Offset(LoadBigEndian<int64_t>(entries_.data() + *found));
 }
 
-}  // namespace conclave
+}  // namespace conclave::compaction

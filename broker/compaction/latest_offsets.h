@@ -10,7 +10,7 @@
 #include "absl/container/flat_hash_set.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 // Maps keys to the offset of their latest record, in a limited amount of memory. It stores whole
 // keys, so that a collision of hash values can never remove a record. Not thread-safe.
@@ -50,6 +50,6 @@ class LatestOffsets {
   absl::flat_hash_set<uint32_t, Keys, Keys> positions_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::compaction
 
 #endif  // CONCLAVE_BROKER_COMPACTION_LATEST_OFFSETS_H_

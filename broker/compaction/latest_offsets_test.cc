@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 TEST(LatestOffsets, StaysWithinItsMemoryAndStillUpdatesKnownKeys) {
@@ -27,4 +27,4 @@ TEST(LatestOffsets, TheFirstKeyAlwaysFits) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::compaction

@@ -3,25 +3,25 @@
 #include <string>
 
 #include "broker/log/log_damage.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 absl::StatusOr<std::optional<StoredBatch>> SegmentReader::Next() {
   if (current_ == segments_.size()) return std::nullopt;
-  const ClosedSegment& segment = segments_[current_];
+  const log::ClosedSegment& segment = segments_[current_];
   if (!scanner_) {
-    scanner_.emplace(*segment.file, 0, segment.size_bytes, BatchScanner::Depth::kWhole);
+    scanner_.emplace(*segment.file, 0, segment.size_bytes, log::BatchScanner::Depth::kWhole);
     next_ = segment.base;
   }
   const uint64_t position = scanner_->position();
-  const auto scanned = scanner_->Next();
-  if (!scanned.ok()) return scanned.status();
-  if (!*scanned || (*scanned)->header.base_offset != next_) {
+  ASSIGN_OR_RETURN(const auto scanned, scanner_->Next());
+  if (!scanned || scanned->header.base_offset != next_) {
     const std::string& why = scanner_->stop_reason();
-    return DamageError({segment.file->path(), position, next_, segment.end,
-                        why.empty() ? "the batch with the next offset is missing" : why});
+    return log::DamageError({segment.file->path(), position, next_, segment.end,
+                             why.empty() ? "the batch with the next offset is missing" : why});
   }
-  StoredBatch batch{(*scanned)->header, Buffer(std::string(scanner_->BytesOf(**scanned)))};
+  StoredBatch batch{scanned->header, Buffer(std::string(scanner_->BytesOf(*scanned)))};
   next_ = batch.header.next_offset();
   if (next_ == segment.end) {
     scanner_.reset();
@@ -30,4 +30,4 @@ absl::StatusOr<std::optional<StoredBatch>> SegmentReader::Next() {
   return batch;
 }
 
-}  // namespace conclave
+}  // namespace conclave::compaction

@@ -13,7 +13,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 struct StoredBatch {
   BatchHeader header;
@@ -24,18 +24,19 @@ struct StoredBatch {
 // use the log, so it can run on another thread. Not thread-safe.
 class SegmentReader {
  public:
-  explicit SegmentReader(std::vector<ClosedSegment> segments) : segments_(std::move(segments)) {}
+  explicit SegmentReader(std::vector<log::ClosedSegment> segments)
+      : segments_(std::move(segments)) {}
 
   // Returns nullopt after the last batch. Returns a DamageError if a batch is invalid or missing.
   absl::StatusOr<std::optional<StoredBatch>> Next();
 
  private:
-  const std::vector<ClosedSegment> segments_;
+  const std::vector<log::ClosedSegment> segments_;
   size_t current_ = 0;
-  std::optional<BatchScanner> scanner_;
+  std::optional<log::BatchScanner> scanner_;
   Offset next_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::compaction
 
 #endif  // CONCLAVE_BROKER_COMPACTION_SEGMENT_READER_H_

@@ -3,9 +3,10 @@
 #include <algorithm>
 
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_filter.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 void SegmentWriter::Add(const StoredBatch& batch) {
   const BatchHeader& header = batch.header;
@@ -48,13 +49,13 @@ absl::Status SegmentWriter::Write() {
 
 absl::Status SegmentWriter::Finish() {
   EndEmptyBatch();
-  if (absl::Status status = Write(); !status.ok()) return status;
-  if (absl::Status status = segment_->FlushIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(Write());
+  RETURN_IF_ERROR(segment_->FlushIndexes());
   segment_->ReleaseReserved();
   for (const auto& file : segment_->Files(/*with_indexes=*/true)) {
-    if (absl::Status status = file->Sync(); !status.ok()) return status;
+    RETURN_IF_ERROR(file->Sync());
   }
   return absl::OkStatus();
 }
 
-}  // namespace conclave
+}  // namespace conclave::compaction

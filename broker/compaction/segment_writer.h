@@ -13,13 +13,13 @@
 #include "common/buffer/buffer.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::compaction {
 
 // Fills a new segment with compacted batches. Consecutive empty batches become one if they have the
 // same leader epoch and no producer. Not thread-safe.
 class SegmentWriter {
  public:
-  explicit SegmentWriter(std::unique_ptr<Segment> segment) : segment_(std::move(segment)) {}
+  explicit SegmentWriter(std::unique_ptr<log::Segment> segment) : segment_(std::move(segment)) {}
 
   // Adds the next batch. It stays in memory until Write().
   void Add(const StoredBatch& batch);
@@ -31,18 +31,18 @@ class SegmentWriter {
 
   uint64_t size_bytes() const { return segment_->size_bytes(); }
   // Returns the segment. The writer must not be used afterwards.
-  std::unique_ptr<Segment> TakeSegment() { return std::move(segment_); }
+  std::unique_ptr<log::Segment> TakeSegment() { return std::move(segment_); }
 
  private:
   void EndEmptyBatch();
 
-  std::unique_ptr<Segment> segment_;
+  std::unique_ptr<log::Segment> segment_;
   Buffer unwritten_;
   std::vector<BatchHeader> unwritten_headers_;
   // The empty batch after `unwritten_`, which may still grow.
   std::optional<BatchHeader> empty_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::compaction
 
 #endif  // CONCLAVE_BROKER_COMPACTION_SEGMENT_WRITER_H_

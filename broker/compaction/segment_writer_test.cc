@@ -9,13 +9,13 @@
 #include "common/fs/sim_file_system.h"
 #include "common/record/batch_filter.h"
 
-namespace conclave {
+namespace conclave::compaction {
 namespace {
 
 // Writes six empty batches. The leader epoch changes at offset 2, and offset 4 has a producer.
-ClosedSegment WriteEmptyBatches(SimFileSystem& fs) {
+log::ClosedSegment WriteEmptyBatches(SimFileSystem& fs) {
   EXPECT_TRUE(fs.CreateDirectory("log").ok());
-  SegmentWriter writer(Segment::Create(fs, "log", Offset(0), 4096).value());
+  SegmentWriter writer(log::Segment::Create(fs, "log", Offset(0), 4096).value());
   for (int offset = 0; offset < 6; ++offset) {
     BatchHeader header;
     header.base_offset = Offset(offset);
@@ -43,13 +43,13 @@ TEST(SegmentWriter, MergesEmptyBatchesOfOneEpochWithoutAProducer) {
 TEST(SegmentReader, ReportsAWrongOffsetOrChecksumAsDamage) {
   for (const size_t byte : {size_t{7}, kBatchCrcAt}) {
     SimFileSystem fs;
-    const ClosedSegment segment = WriteEmptyBatches(fs);
+    const log::ClosedSegment segment = WriteEmptyBatches(fs);
     fs.FlipBits(segment.file->path(), kBatchHeaderBytes + byte);
     SegmentReader reader({segment});
     EXPECT_TRUE(reader.Next().ok());
-    EXPECT_EQ(DamageOf(reader.Next().status()).value().first_missing, Offset(2));
+    EXPECT_EQ(log::DamageOf(reader.Next().status()).value().first_missing, Offset(2));
   }
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::compaction

@@ -10,7 +10,9 @@ namespace conclave::group {
 namespace {
 
 TopicId Topic(uint64_t n) { return TopicId::FromRandom(1, n); }
-PartitionId P(uint64_t topic, int32_t index) { return {Topic(topic), PartitionIndex(index)}; }
+PartitionId PartitionOf(uint64_t topic, int32_t index) {
+  return {Topic(topic), PartitionIndex(index)};
+}
 
 // Returns members "m1" to "mN", which all subscribe to all topics.
 AssignmentProblem Alike(int members, const std::vector<int32_t>& topics) {
@@ -87,11 +89,11 @@ TEST(AssignorTest, Names) {
 TEST(AssignorTest, RangeGivesEqualPartitionNumbersToOneMember) {
   const Assignment assignment = Assign(Assignor::kRange, Alike(3, {7, 7}));
   for (uint64_t topic : {0, 1}) {
-    EXPECT_TRUE(assignment.at("m1").contains(P(topic, 0)));
-    EXPECT_TRUE(assignment.at("m1").contains(P(topic, 2)));
-    EXPECT_TRUE(assignment.at("m2").contains(P(topic, 3)));
-    EXPECT_TRUE(assignment.at("m2").contains(P(topic, 4)));
-    EXPECT_TRUE(assignment.at("m3").contains(P(topic, 6)));
+    EXPECT_TRUE(assignment.at("m1").contains(PartitionOf(topic, 0)));
+    EXPECT_TRUE(assignment.at("m1").contains(PartitionOf(topic, 2)));
+    EXPECT_TRUE(assignment.at("m2").contains(PartitionOf(topic, 3)));
+    EXPECT_TRUE(assignment.at("m2").contains(PartitionOf(topic, 4)));
+    EXPECT_TRUE(assignment.at("m3").contains(PartitionOf(topic, 6)));
   }
   EXPECT_EQ(assignment.at("m1").size(), 6u);
 }
@@ -149,12 +151,13 @@ TEST(AssignorTest, StickyAssignsPartitionsWithFewSubscribersFirst) {
 
 TEST(AssignorTest, APartitionWithTwoPreviousOwnersGetsOne) {
   AssignmentProblem problem = Alike(2, {4});
-  problem.members["m1"].before = {P(0, 0), P(0, 1)};
-  problem.members["m2"].before = {P(0, 1), P(0, 2), P(0, 9), P(7, 0)};
+  problem.members["m1"].before = {PartitionOf(0, 0), PartitionOf(0, 1)};
+  problem.members["m2"].before = {PartitionOf(0, 1), PartitionOf(0, 2), PartitionOf(0, 9),
+                                  PartitionOf(7, 0)};
   for (const Assignor assignor : {Assignor::kUniform, Assignor::kSticky}) {
     const Assignment assignment = Assign(assignor, problem);
     CheckSound(problem, assignment);
-    EXPECT_EQ(assignment.at("m1"), (PartitionSet{P(0, 0), P(0, 1)}));
+    EXPECT_EQ(assignment.at("m1"), (PartitionSet{PartitionOf(0, 0), PartitionOf(0, 1)}));
   }
 }
 

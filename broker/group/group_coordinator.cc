@@ -93,34 +93,34 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
 }
 
 void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
-  Transaction transaction(speculative_, now.wall);
-  StartNewPartitionsAtZero(transaction, group, topics_);
+  RecordWriter writer(speculative_, now.wall);
+  StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<PartitionId> gone;
   for (const auto& [partition, offset] : speculative_.Find(group)->offsets) {
     if (deleted_topics_.Contains(partition.topic)) gone.push_back(partition);
   }
-  for (const PartitionId& partition : gone) transaction.Put(OffsetTombstone(group, partition));
+  for (const PartitionId& partition : gone) writer.Put(OffsetTombstone(group, partition));
   if (!gone.empty()) {
     AddAction(LogLine{absl::StrCat("group ", group, ": dropped ", gone.size(),
                                    " committed offsets of deleted topics")});
   }
   const Group* now_group = speculative_.Find(group);
   if (now_group != nullptr && now_group->members.empty()) {
-    if (!now_group->empty_since) transaction.IncreaseEpoch(group);
+    if (!now_group->empty_since) writer.IncreaseEpoch(group);
   } else if (now_group != nullptr) {
     if (TargetsAreOutdated(speculative_, group, topics_)) {
-      Rebalance(transaction, group, topics_, "its topics have changed");
+      Rebalance(writer, group, topics_, "its topics have changed");
     } else {
-      Reconcile(transaction, group);
+      Reconcile(writer, group);
     }
   }
-  Finish(transaction, {}, now);
+  Finish(writer, {}, now);
 }
 
 // --- The log ---
 
-void GroupCoordinator::Finish(Transaction& transaction, std::vector<Deferred> then, Now now) {
-  for (const auto& [group, members] : transaction.changed()) {
+void GroupCoordinator::Finish(RecordWriter& writer, std::vector<Deferred> then, Now now) {
+  for (const auto& [group, members] : writer.changed()) {
     for (const std::string& member : members) {
       const MemberName name(group, member);
       WatchRevocations(name, now);
@@ -133,9 +133,9 @@ void GroupCoordinator::Finish(Transaction& transaction, std::vector<Deferred> th
       if (!has_update) then.push_back(MemberUpdate{name});
     }
   }
-  if (!transaction.empty()) {
+  if (!writer.empty()) {
     const AppendTicket ticket = ++last_ticket_;
-    std::vector<GroupRecord> records = transaction.TakeRecords();
+    std::vector<GroupRecord> records = writer.TakeRecords();
     AddAction(Append{ticket, records});
     in_flight_.push_back({ticket, std::nullopt, std::move(records), std::move(then)});
     return;
@@ -332,11 +332,11 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
   for (const auto& [name, group] : speculative_.groups()) groups.push_back(name);
   for (const std::string& group : groups) {
     if (Subscribes(*speculative_.Find(group), changed)) {
-      Transaction transaction(speculative_, now.wall);
-      StartNewPartitionsAtZero(transaction, group, topics_);
-      Rebalance(transaction, group, topics_,
+      RecordWriter writer(speculative_, now.wall);
+      StartNewPartitionsAtZero(writer, group, topics_);
+      Rebalance(writer, group, topics_,
                 absl::StrCat("the partitions of ", Names(changed), " have changed"));
-      Finish(transaction, {}, now);
+      Finish(writer, {}, now);
     }
     if (any_deleted) UpdateGroup(group, now);
   }
@@ -366,12 +366,12 @@ void GroupCoordinator::Tick(Now now) {
 
 size_t GroupCoordinator::RemoveGroup(const std::string& group, std::vector<Deferred> then,
                                      Now now) {
-  Transaction transaction(speculative_, now.wall);
+  RecordWriter writer(speculative_, now.wall);
   std::vector<PartitionId> partitions;
   for (const auto& [id, offset] : speculative_.Find(group)->offsets) partitions.push_back(id);
-  for (const PartitionId& id : partitions) transaction.Put(OffsetTombstone(group, id));
-  transaction.Put(GroupTombstone(group));
-  Finish(transaction, std::move(then), now);
+  for (const PartitionId& id : partitions) writer.Put(OffsetTombstone(group, id));
+  writer.Put(GroupTombstone(group));
+  Finish(writer, std::move(then), now);
   return partitions.size();
 }
 

@@ -15,8 +15,8 @@
 #include "absl/status/status.h"
 #include "broker/group/actions.h"
 #include "broker/group/image.h"
+#include "broker/group/record_writer.h"
 #include "broker/group/topic_view.h"
-#include "broker/group/transaction.h"
 #include "broker/group/types.h"
 #include "common/metadata/deleted_topics.h"
 #include "common/random/random.h"
@@ -198,8 +198,8 @@ class GroupCoordinator {
   // Removes a group and returns the number of its committed offsets.
   size_t RemoveGroup(const std::string& group, std::vector<Deferred> then, Now now);
   void SyncSessions(Now now, const absl::Status& why);
-  // Appends the records of the transaction, and executes `then` when they have been committed.
-  void Finish(Transaction& transaction, std::vector<Deferred> then, Now now);
+  // Appends the records of `writer`, and executes `then` when they have been committed.
+  void Finish(RecordWriter& writer, std::vector<Deferred> then, Now now);
   void Execute(Deferred deferred);
   void Fail(Deferred deferred, const absl::Status& why, Now now);
   // Executes `deferred` when all records so far have been committed.

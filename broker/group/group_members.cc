@@ -6,6 +6,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/group/rebalance.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/types/uuid.h"
 
 namespace conclave::group {
@@ -90,13 +91,11 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
   if (!message.has_subscription()) {
     return Invalid("a member must send its subscription when it joins");
   }
-  const auto description = Describe(message, nullptr);
-  if (!description.ok()) return description.status();
+  ASSIGN_OR_RETURN(const auto description, Describe(message, nullptr));
   const std::string& group = message.group();
   const std::string id = message.member_id().empty() ? DrawMemberId() : message.member_id();
-  const auto replaced = IdToReplace(group, message.instance_id(), id);
-  if (!replaced.ok()) return replaced.status();
-  const Member* before = speculative_.FindMember(group, replaced->empty() ? id : *replaced);
+  ASSIGN_OR_RETURN(const auto replaced, IdToReplace(group, message.instance_id(), id));
+  const Member* before = speculative_.FindMember(group, replaced.empty() ? id : replaced);
   const Group* found = speculative_.Find(group);
   if (before == nullptr && found != nullptr &&
       found->members.size() >= config_.max_members_per_group) {
@@ -105,30 +104,30 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
                                   " members, which is the maximum"));
   }
 
-  Transaction transaction(speculative_, now.wall);
+  RecordWriter writer(speculative_, now.wall);
   const Member inherited = before == nullptr ? Member() : *before;
-  StartNewPartitionsAtZero(transaction, group, topics_);
-  if (!replaced->empty()) {
-    RemoveMember(transaction, group, *replaced);
-    RememberRemoval({group, *replaced}, absl::StrCat("instance ", message.instance_id(),
-                                                     " has rejoined as member ", id));
-    sessions_.erase({group, *replaced});
+  StartNewPartitionsAtZero(writer, group, topics_);
+  if (!replaced.empty()) {
+    RemoveMember(writer, group, replaced);
+    RememberRemoval({group, replaced}, absl::StrCat("instance ", message.instance_id(),
+                                                    " has rejoined as member ", id));
+    sessions_.erase({group, replaced});
   }
-  transaction.Put(RecordOfMember(group, id, *description));
-  if (!replaced->empty()) transaction.Put(RecordOfTarget(group, id, inherited.target));
+  writer.Put(RecordOfMember(group, id, description));
+  if (!replaced.empty()) writer.Put(RecordOfTarget(group, id, inherited.target));
   const std::string reason =
       absl::StrCat("member ", id, before == nullptr ? " joined" : " rejoined");
   // The member keeps the partitions that it owned, but as if it had received them now. Late commits
   // of its earlier incarnation have older epochs and are refused.
   Member fresh;
-  fresh.epoch = transaction.IncreaseEpoch(group, reason);
+  fresh.epoch = writer.IncreaseEpoch(group, reason);
   for (const PartitionId& partition : inherited.Assigned()) {
     fresh.held[partition] = {fresh.epoch, GroupEpoch(0)};
   }
-  transaction.Put(RecordOfHolding(group, id, fresh));
-  Rebalance(transaction, group, topics_, reason);
+  writer.Put(RecordOfHolding(group, id, fresh));
+  Rebalance(writer, group, topics_, reason);
   AttachStream(stream, {group, id}, now);
-  Finish(transaction, {MemberWelcome{{group, id}, stream}}, now);
+  Finish(writer, {MemberWelcome{{group, id}, stream}}, now);
   return absl::OkStatus();
 }
 
@@ -136,7 +135,7 @@ absl::Status GroupCoordinator::Resume(StreamId stream, const v1::MemberMessage& 
   const MemberName name(message.group(), message.member_id());
   const Member* member = speculative_.FindMember(name.first, name.second);
   if (member == nullptr) return UnknownMember(name);
-  if (absl::Status good = CheckEpoch(name, message); !good.ok()) return good;
+  RETURN_IF_ERROR(CheckEpoch(name, message));
   if (GroupEpoch(message.member_epoch()) < member->epoch && !message.has_owned()) {
     return MakeError(
         v1::FENCED_MEMBER_EPOCH,
@@ -155,7 +154,7 @@ absl::Status GroupCoordinator::Resume(StreamId stream, const v1::MemberMessage& 
 
 absl::Status GroupCoordinator::HandleNextMessage(StreamId stream, const MemberName& name,
                                                  const v1::MemberMessage& message, Now now) {
-  if (absl::Status good = CheckNames(message); !good.ok()) return good;
+  RETURN_IF_ERROR(CheckNames(message));
   if ((!message.group().empty() && message.group() != name.first) ||
       (!message.member_id().empty() && message.member_id() != name.second)) {
     return Invalid(absl::StrCat("this stream belongs to member ", name.second, " of group ",
@@ -165,7 +164,7 @@ absl::Status GroupCoordinator::HandleNextMessage(StreamId stream, const MemberNa
     Leave(stream, name, message.member_epoch() == kTemporaryLeaveEpoch, now);
     return absl::OkStatus();
   }
-  if (absl::Status good = CheckEpoch(name, message); !good.ok()) return good;
+  RETURN_IF_ERROR(CheckEpoch(name, message));
   return ApplyMessage(name, message, now, {});
 }
 
@@ -201,29 +200,27 @@ absl::Status GroupCoordinator::ApplyMessage(const MemberName& name,
   const MemberDescription before = *speculative_.FindMember(group, id)->description;
   MemberDescription after = before;
   if (message.has_subscription()) {
-    auto description = Describe(message, &before);
-    if (!description.ok()) return description.status();
-    after = *std::move(description);
+    ASSIGN_OR_RETURN(auto description, Describe(message, &before));
+    after = std::move(description);
   }
   Session& session = sessions_.at(name);
   if (message.has_owned()) session.owned = OwnedOf(message.owned());
   session.ends_at = now.mono + after.session_timeout;
   ScheduleTick(session.ends_at);
 
-  Transaction transaction(speculative_, now.wall);
+  RecordWriter writer(speculative_, now.wall);
   const bool changes_targets = after.topics != before.topics || after.assignor != before.assignor;
-  if (changes_targets) StartNewPartitionsAtZero(transaction, group, topics_);
-  if (after != before) transaction.Put(RecordOfMember(group, id, after));
-  if (session.owned && ApplyRevocations(transaction, group, id, GroupEpoch(message.member_epoch()),
-                                        *session.owned)) {
-    Reconcile(transaction, group);
+  if (changes_targets) StartNewPartitionsAtZero(writer, group, topics_);
+  if (after != before) writer.Put(RecordOfMember(group, id, after));
+  if (session.owned &&
+      ApplyRevocations(writer, group, id, GroupEpoch(message.member_epoch()), *session.owned)) {
+    Reconcile(writer, group);
   }
   if (changes_targets) {
-    Rebalance(transaction, group, topics_,
-              absl::StrCat("member ", id, " changed its subscription"));
+    Rebalance(writer, group, topics_, absl::StrCat("member ", id, " changed its subscription"));
   }
   WatchRevocations(name, now);
-  const bool heartbeat = transaction.empty() && then.empty();
+  const bool heartbeat = writer.empty() && then.empty();
   if (heartbeat && session.sent_epoch > GroupEpoch(0)) {
     v1::CoordinatorMessage alive;
     alive.set_member_id(id);
@@ -232,7 +229,7 @@ absl::Status GroupCoordinator::ApplyMessage(const MemberName& name,
         static_cast<int32_t>(config_.heartbeat_interval.milliseconds()));
     AddAction(Send{*session.stream, std::move(alive)});
   }
-  Finish(transaction, std::move(then), now);
+  Finish(writer, std::move(then), now);
   return absl::OkStatus();
 }
 
@@ -250,22 +247,21 @@ absl::StatusOr<MemberDescription> GroupCoordinator::Describe(
         absl::StrCat("unknown assignor ", absl::CHexEscape(asked.assignor().substr(0, 64)),
                      "; use uniform, range or sticky"));
   }
-  const auto rebalance =
+  ASSIGN_OR_RETURN(
+      const auto rebalance,
       Timeout("rebalance timeout", asked.rebalance_timeout_ms(), config_.rebalance_timeout,
-              Duration::Milliseconds(1), config_.rebalance_timeout_max);
-  if (!rebalance.ok()) return rebalance.status();
-  const auto session =
-      Timeout("session timeout", asked.session_timeout_ms(), config_.session_timeout,
-              config_.session_timeout_min, config_.session_timeout_max);
-  if (!session.ok()) return session.status();
+              Duration::Milliseconds(1), config_.rebalance_timeout_max));
+  ASSIGN_OR_RETURN(const auto session,
+                   Timeout("session timeout", asked.session_timeout_ms(), config_.session_timeout,
+                           config_.session_timeout_min, config_.session_timeout_max));
   MemberDescription description;
   description.instance_id = before == nullptr ? message.instance_id() : before->instance_id;
   description.client_id = message.client_id();
   if (before != nullptr && message.client_id().empty()) description.client_id = before->client_id;
   description.topics = {asked.topics().begin(), asked.topics().end()};
   description.assignor = *assignor;
-  description.rebalance_timeout = *rebalance;
-  description.session_timeout = *session;
+  description.rebalance_timeout = rebalance;
+  description.session_timeout = session;
   return description;
 }
 
@@ -393,13 +389,13 @@ void GroupCoordinator::StreamClosed(StreamId stream, Now now) {
 // itself.
 void GroupCoordinator::RemoveMembers(const std::string& group,
                                      const std::map<std::string, std::string>& reasons, Now now) {
-  Transaction transaction(speculative_, now.wall);
-  StartNewPartitionsAtZero(transaction, group, topics_);
+  RecordWriter writer(speculative_, now.wall);
+  StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<Deferred> then;
   std::string all;
   for (const auto& [id, given] : reasons) {
     const std::string reason = given.empty() ? "it left" : given;
-    RemoveMember(transaction, group, id);
+    RemoveMember(writer, group, id);
     RememberRemoval({group, id}, reason);
     absl::StrAppend(&all, all.empty() ? "" : "; ", "member ", id, " was removed: ", reason);
     const auto session = sessions_.find({group, id});
@@ -418,8 +414,8 @@ void GroupCoordinator::RemoveMembers(const std::string& group,
     sessions_.erase(session);
   }
   AddAction(LogLine{absl::StrCat("group ", group, ": ", all)});
-  Rebalance(transaction, group, topics_, all);
-  Finish(transaction, std::move(then), now);
+  Rebalance(writer, group, topics_, all);
+  Finish(writer, std::move(then), now);
 }
 
 void GroupCoordinator::EndSessions(Now now) {

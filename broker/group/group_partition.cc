@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <limits>
 
-#include "common/text/utf8.h"
+#include "common/bytes/utf8.h"
 
 namespace conclave::group {
 namespace {

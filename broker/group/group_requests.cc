@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_coordinator.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::group {
 namespace {
@@ -60,7 +61,7 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
                                      Now now) {
   if (!AcceptRequest(request, now)) return;
   if (absl::Status may = CheckCommitter(commit); !may.ok()) return Refuse(request, may);
-  Transaction transaction(speculative_, now.wall);
+  RecordWriter writer(speculative_, now.wall);
   v1::CommitOffsetsResponse response;
   for (const v1::OffsetCommit& offset : commit.offsets()) {
     v1::OffsetCommitResult& result = *response.add_offsets();
@@ -75,11 +76,11 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
-    transaction.Put(RecordOfOffset(commit.group(), partition,
-                                   {Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
-                                    offset.metadata(), topic, now.wall}));
+    writer.Put(RecordOfOffset(commit.group(), partition,
+                              {Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
+                               offset.metadata(), topic, now.wall}));
   }
-  if (!transaction.empty() && commit.member_id().empty()) {
+  if (!writer.empty() && commit.member_id().empty()) {
     Group header;
     const Group& group = *speculative_.Find(commit.group());
     header.epoch = group.epoch;
@@ -87,16 +88,16 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
     header.empty_since = now.wall;
     if (!group.empty_since ||
         now.wall.unix_millis() - group.empty_since->unix_millis() >= kEmptySinceStepMs) {
-      transaction.Put(RecordOfGroup(commit.group(), header));
+      writer.Put(RecordOfGroup(commit.group(), header));
     }
   }
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
-  Finish(transaction, std::move(then), now);
+  Finish(writer, std::move(then), now);
 }
 
 absl::Status GroupCoordinator::CheckCommitter(const v1::CommitOffsetsRequest& commit) const {
-  if (absl::Status good = CheckGroupId(commit.group()); !good.ok()) return good;
+  RETURN_IF_ERROR(CheckGroupId(commit.group()));
   if (static_cast<size_t>(commit.offsets_size()) > config_.max_items_per_request) {
     return MakeError(
         v1::INVALID_REQUEST,
@@ -131,9 +132,9 @@ absl::Status GroupCoordinator::CheckCommitter(const v1::CommitOffsetsRequest& co
 absl::Status GroupCoordinator::CheckOffset(const v1::CommitOffsetsRequest& commit,
                                            const v1::OffsetCommit& offset, PartitionId& partition,
                                            std::string& topic) const {
-  const auto located = Locate(offset.topic(), offset.topic_id(), offset.partition());
-  if (!located.ok()) return located.status();
-  partition = *located;
+  ASSIGN_OR_RETURN(const auto located,
+                   Locate(offset.topic(), offset.topic_id(), offset.partition()));
+  partition = located;
   const TopicView::Named* named = topics_.Find(partition.topic);
   if (named == nullptr) {
     return MakeError(v1::UNKNOWN_TOPIC_ID,

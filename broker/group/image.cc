@@ -5,6 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include "common/error/status_macros.h"
+
 namespace conclave::group {
 
 PartitionSet Member::Assigned() const {
@@ -34,23 +36,21 @@ bool Group::IsStable() const {
 }
 
 absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_view> value) {
-  const auto name = ParseRecordKey(key);
-  if (!name.ok()) return name.status();
-  if (name->kind == RecordKind::kOffset) {
+  ASSIGN_OR_RETURN(const auto name, ParseRecordKey(key));
+  if (name.kind == RecordKind::kOffset) {
     if (!value) {
-      const auto found = groups_.find(name->group);
-      if (found != groups_.end()) found->second.offsets.erase(name->partition);
+      const auto found = groups_.find(name.group);
+      if (found != groups_.end()) found->second.offsets.erase(name.partition);
     } else {
-      auto offset = ParseOffsetValue(*value);
-      if (!offset.ok()) return offset.status();
-      groups_[name->group].offsets[name->partition] = *std::move(offset);
+      ASSIGN_OR_RETURN(auto offset, ParseOffsetValue(*value));
+      groups_[name.group].offsets[name.partition] = std::move(offset);
     }
-    RemoveIfEmpty(name->group);
+    RemoveIfEmpty(name.group);
     return absl::OkStatus();
   }
   absl::Status parsed;
-  Group& group = groups_[name->group];
-  if (name->kind == RecordKind::kGroup) {
+  Group& group = groups_[name.group];
+  if (name.kind == RecordKind::kGroup) {
     if (value) {
       parsed = ParseGroupValue(*value, group);
     } else {
@@ -58,11 +58,11 @@ absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_v
       group.reason.clear();
       group.empty_since.reset();
     }
-    RemoveIfEmpty(name->group);
+    RemoveIfEmpty(name.group);
     return parsed;
   }
-  Member& member = group.members[name->member];
-  switch (name->kind) {
+  Member& member = group.members[name.member];
+  switch (name.kind) {
     case RecordKind::kMember:
       if (value) {
         parsed = ParseMemberValue(*value, member);
@@ -86,8 +86,8 @@ absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_v
       }
       break;
   }
-  if (member == Member()) group.members.erase(name->member);
-  RemoveIfEmpty(name->group);
+  if (member == Member()) group.members.erase(name.member);
+  RemoveIfEmpty(name.group);
   return parsed;
 }
 

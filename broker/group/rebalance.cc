@@ -55,7 +55,8 @@ Member NextState(const Member& member, const std::map<PartitionId, std::string>&
 
 }  // namespace
 
-GroupEpoch Transaction::IncreaseEpoch(const std::string& group, std::optional<std::string> reason) {
+GroupEpoch RecordWriter::IncreaseEpoch(const std::string& group,
+                                       std::optional<std::string> reason) {
   if (const auto raised = raised_.find(group); raised != raised_.end()) return raised->second;
   Group header;
   if (const Group* now = image_.Find(group); now != nullptr) {
@@ -72,9 +73,9 @@ GroupEpoch Transaction::IncreaseEpoch(const std::string& group, std::optional<st
   return header.epoch;
 }
 
-void StartNewPartitionsAtZero(Transaction& transaction, const std::string& group,
+void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
                               const TopicView& topics) {
-  const Group* now = transaction.image().Find(group);
+  const Group* now = writer.image().Find(group);
   if (now == nullptr) return;
   // Together, the targets contain every partition that existed when they were computed and whose
   // topic a member had subscribed to. A partition that is missing there is newer.
@@ -92,22 +93,22 @@ void StartNewPartitionsAtZero(Transaction& transaction, const std::string& group
       if (drawn.contains(partition) || now->offsets.contains(partition)) continue;
       StoredOffset start;
       start.topic = name;
-      start.committed_at = transaction.wall();
+      start.committed_at = writer.wall();
       records.push_back(RecordOfOffset(group, partition, start));
     }
   }
-  for (GroupRecord& record : records) transaction.Put(std::move(record));
+  for (GroupRecord& record : records) writer.Put(std::move(record));
 }
 
-void Rebalance(Transaction& transaction, const std::string& group, const TopicView& topics,
+void Rebalance(RecordWriter& writer, const std::string& group, const TopicView& topics,
                const std::string& reason) {
-  transaction.IncreaseEpoch(group, reason);
-  const Group& now = *transaction.image().Find(group);
+  writer.IncreaseEpoch(group, reason);
+  const Group& now = *writer.image().Find(group);
   for (auto& [member, target] : DrawTargets(now, topics)) {
     if (now.members.at(member).target == target) continue;
-    transaction.Put(RecordOfTarget(group, member, target));
+    writer.Put(RecordOfTarget(group, member, target));
   }
-  Reconcile(transaction, group);
+  Reconcile(writer, group);
 }
 
 bool TargetsAreOutdated(const GroupImage& image, const std::string& group,
@@ -119,8 +120,8 @@ bool TargetsAreOutdated(const GroupImage& image, const std::string& group,
   return false;
 }
 
-void Reconcile(Transaction& transaction, const std::string& group) {
-  const Group* now = transaction.image().Find(group);
+void Reconcile(RecordWriter& writer, const std::string& group) {
+  const Group* now = writer.image().Find(group);
   std::map<PartitionId, std::string> holders;
   for (const auto& [id, member] : now->members) {
     for (const auto& [partition, held] : member.held) holders.emplace(partition, id);
@@ -133,31 +134,31 @@ void Reconcile(Transaction& transaction, const std::string& group) {
     if (next.held != member.held) steps.emplace(id, std::move(next));
   }
   if (steps.empty()) return;
-  const GroupEpoch epoch = transaction.IncreaseEpoch(group);
+  const GroupEpoch epoch = writer.IncreaseEpoch(group);
   for (const auto& [id, planned] : steps) {
-    const Member& member = transaction.image().Find(group)->members.at(id);
-    transaction.Put(RecordOfHolding(group, id, NextState(member, holders, epoch)));
-    transaction.MarkChanged(group, id);
+    const Member& member = writer.image().Find(group)->members.at(id);
+    writer.Put(RecordOfHolding(group, id, NextState(member, holders, epoch)));
+    writer.MarkChanged(group, id);
   }
 }
 
-bool ApplyRevocations(Transaction& transaction, const std::string& group, const std::string& member,
+bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std::string& member,
                       GroupEpoch epoch, const PartitionSet& owned) {
-  Member next = *transaction.image().FindMember(group, member);
+  Member next = *writer.image().FindMember(group, member);
   for (auto it = next.held.begin(); it != next.held.end();) {
     const auto& [partition, held] = *it;
     const bool given_up = held.IsRevoked() && held.revoked <= epoch && !owned.contains(partition);
     it = given_up ? next.held.erase(it) : std::next(it);
   }
-  if (next.held == transaction.image().FindMember(group, member)->held) return false;
-  transaction.Put(RecordOfHolding(group, member, next));
+  if (next.held == writer.image().FindMember(group, member)->held) return false;
+  writer.Put(RecordOfHolding(group, member, next));
   return true;
 }
 
-void RemoveMember(Transaction& transaction, const std::string& group, const std::string& member) {
-  transaction.Put(MemberTombstone(group, member));
-  transaction.Put(TargetTombstone(group, member));
-  transaction.Put(HoldingTombstone(group, member));
+void RemoveMember(RecordWriter& writer, const std::string& group, const std::string& member) {
+  writer.Put(MemberTombstone(group, member));
+  writer.Put(TargetTombstone(group, member));
+  writer.Put(HoldingTombstone(group, member));
 }
 
 }  // namespace conclave::group

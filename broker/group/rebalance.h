@@ -3,26 +3,26 @@
 
 #include <string>
 
+#include "broker/group/record_writer.h"
 #include "broker/group/topic_view.h"
-#include "broker/group/transaction.h"
 #include "broker/group/types.h"
 
 // Computes how a group changes (KIP-848): first the target assignment from the members, then the
-// next steps of each member towards its target. All changes are added to a transaction as records.
+// next steps of each member towards its target. All changes are added to a RecordWriter.
 namespace conclave::group {
 
 // Commits offset 0 for partitions that are newer than the current targets: partitions that were
 // added to a topic, and topics that were created, or deleted and created again, after a member had
 // subscribed to them. The group existed before the first record of these partitions, so it must
 // read them from the beginning. The reset policy is only for groups that start later. Call this
-// before any other change of the transaction, while the targets are still the old ones.
-void StartNewPartitionsAtZero(Transaction& transaction, const std::string& group,
+// before any other change is added to `writer`, while the targets are still the old ones.
+void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
                               const TopicView& topics);
 
 // Computes a new target assignment and moves the members towards it. Also increases the group
 // epoch. Call this when the members, a subscription or the number of partitions have changed.
 // `reason` is for operators.
-void Rebalance(Transaction& transaction, const std::string& group, const TopicView& topics,
+void Rebalance(RecordWriter& writer, const std::string& group, const TopicView& topics,
                const std::string& reason);
 
 // Returns true if a new computation of the targets would give another result. This happens if
@@ -32,16 +32,16 @@ bool TargetsAreOutdated(const GroupImage& image, const std::string& group, const
 // Moves every member as far towards its target as is possible now. Asks members to revoke
 // partitions that are not in their target, and assigns partitions that nobody owns. A member whose
 // partitions change gets the new group epoch; all others stay unchanged.
-void Reconcile(Transaction& transaction, const std::string& group);
+void Reconcile(RecordWriter& writer, const std::string& group);
 
 // Applies a member's report that it owns `owned`. The member has sent it after it had received its
 // assignment of `epoch`. Partitions that it had been asked to revoke by then, and that it does not
 // own any more, become free. Returns false if no partition becomes free.
-bool ApplyRevocations(Transaction& transaction, const std::string& group, const std::string& member,
+bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std::string& member,
                       GroupEpoch epoch, const PartitionSet& owned);
 
 // Adds tombstones for all records of a member. Call Rebalance() afterwards.
-void RemoveMember(Transaction& transaction, const std::string& group, const std::string& member);
+void RemoveMember(RecordWriter& writer, const std::string& group, const std::string& member);
 
 }  // namespace conclave::group
 

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/image.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "conclave/v1/group_records.pb.h"
 
 namespace conclave::group {
@@ -195,15 +196,14 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
     case v1::GroupRecordKey::kHolding:
       return NameOfMember(RecordKind::kHolding, key.holding());
     case v1::GroupRecordKey::kOffset: {
-      const auto topic = ParseTopicId(key.offset().topic_id());
-      if (!topic.ok()) return topic.status();
+      ASSIGN_OR_RETURN(const auto topic, ParseTopicId(key.offset().topic_id()));
       if (key.offset().group().empty() || key.offset().partition() < 0) {
         return Corrupt("an offset has no group id or no partition");
       }
       return RecordName{RecordKind::kOffset,
                         key.offset().group(),
                         {},
-                        {*topic, PartitionIndex(key.offset().partition())}};
+                        {topic, PartitionIndex(key.offset().partition())}};
     }
     case v1::GroupRecordKey::KEY_NOT_SET:
       break;
@@ -212,9 +212,8 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
 }
 
 absl::Status ParseGroupValue(std::string_view bytes, Group& group) {
-  const auto value = ParseValue(bytes, v1::GroupRecordValue::kGroup);
-  if (!value.ok()) return value.status();
-  const v1::GroupValue& in = value->group();
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kGroup));
+  const v1::GroupValue& in = value.group();
   group.epoch = GroupEpoch(in.epoch());
   group.reason = in.reason();
   group.empty_since.reset();
@@ -225,9 +224,8 @@ absl::Status ParseGroupValue(std::string_view bytes, Group& group) {
 }
 
 absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
-  const auto value = ParseValue(bytes, v1::GroupRecordValue::kMember);
-  if (!value.ok()) return value.status();
-  const v1::GroupMemberValue& in = value->member();
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kMember));
+  const v1::GroupMemberValue& in = value.member();
   const auto assignor = ParseAssignor(in.assignor());
   if (!assignor) return WrittenByNewerVersion(absl::StrCat("the assignor ", in.assignor(), ","));
   member.description = MemberDescription{
@@ -242,14 +240,12 @@ absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
 }
 
 absl::Status ParseTargetValue(std::string_view bytes, Member& member) {
-  const auto value = ParseValue(bytes, v1::GroupRecordValue::kTarget);
-  if (!value.ok()) return value.status();
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kTarget));
   PartitionSet target;
-  for (const v1::GroupTargetTopic& topic : value->target().topics()) {
-    const auto id = ParseTopicId(topic.topic_id());
-    if (!id.ok()) return id.status();
+  for (const v1::GroupTargetTopic& topic : value.target().topics()) {
+    ASSIGN_OR_RETURN(const auto id, ParseTopicId(topic.topic_id()));
     for (const int32_t partition : topic.partitions()) {
-      target.insert({*id, PartitionIndex(partition)});
+      target.insert({id, PartitionIndex(partition)});
     }
   }
   member.target = std::move(target);
@@ -257,26 +253,23 @@ absl::Status ParseTargetValue(std::string_view bytes, Member& member) {
 }
 
 absl::Status ParseHoldingValue(std::string_view bytes, Member& member) {
-  const auto value = ParseValue(bytes, v1::GroupRecordValue::kHolding);
-  if (!value.ok()) return value.status();
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kHolding));
   std::map<PartitionId, OwnedPartition> held;
-  for (const v1::GroupHeldTopic& topic : value->holding().topics()) {
-    const auto id = ParseTopicId(topic.topic_id());
-    if (!id.ok()) return id.status();
+  for (const v1::GroupHeldTopic& topic : value.holding().topics()) {
+    ASSIGN_OR_RETURN(const auto id, ParseTopicId(topic.topic_id()));
     for (const v1::GroupHeldPartition& partition : topic.partitions()) {
-      held[{*id, PartitionIndex(partition.partition())}] = {GroupEpoch(partition.since_epoch()),
-                                                            GroupEpoch(partition.revoked_epoch())};
+      held[{id, PartitionIndex(partition.partition())}] = {GroupEpoch(partition.since_epoch()),
+                                                           GroupEpoch(partition.revoked_epoch())};
     }
   }
-  member.epoch = GroupEpoch(value->holding().member_epoch());
+  member.epoch = GroupEpoch(value.holding().member_epoch());
   member.held = std::move(held);
   return absl::OkStatus();
 }
 
 absl::StatusOr<StoredOffset> ParseOffsetValue(std::string_view bytes) {
-  const auto value = ParseValue(bytes, v1::GroupRecordValue::kOffset);
-  if (!value.ok()) return value.status();
-  const v1::GroupOffsetValue& in = value->offset();
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kOffset));
+  const v1::GroupOffsetValue& in = value.offset();
   StoredOffset offset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
                       in.topic(), WallTime::FromUnixMillis(in.committed_unix_ms())};
   if (in.has_unread_since_unix_ms())

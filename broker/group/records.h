@@ -53,7 +53,8 @@ struct StoredOffset {
   // The name of the topic when the offset was committed, for operators.
   std::string topic;
   WallTime committed_at;
-  // Since when the group has had members of which none reads the topic. A commit clears it.
+  // When the coordinator noticed that the group has members, but none of them reads this topic. The
+  // offset expires one retention time later. A commit clears this field.
   std::optional<WallTime> unread_since = std::nullopt;
 
   friend bool operator==(const StoredOffset&, const StoredOffset&) = default;

@@ -54,9 +54,9 @@ void GroupCoordinator::ExpireUnreadOffsets(const std::string& name, Now now) {
       ++expired;
     }
   }
-  Transaction transaction(speculative_, now.wall);
-  for (GroupRecord& record : records) transaction.Put(std::move(record));
-  Finish(transaction, {}, now);
+  RecordWriter writer(speculative_, now.wall);
+  for (GroupRecord& record : records) writer.Put(std::move(record));
+  Finish(writer, {}, now);
   if (expired == 0) return;
   AddAction(LogLine{absl::StrCat(
       "group ", name, ": removed ", expired,
@@ -100,13 +100,13 @@ void GroupCoordinator::DeleteOffsets(RequestId request, const v1::DeleteOffsetsR
   for (const PartitionId& partition : *partitions) {
     *response.add_offsets() = OffsetToProto(partition, &group->offsets.at(partition));
   }
-  Transaction transaction(speculative_, now.wall);
+  RecordWriter writer(speculative_, now.wall);
   for (const PartitionId& partition : *partitions) {
-    transaction.Put(OffsetTombstone(asked.group(), partition));
+    writer.Put(OffsetTombstone(asked.group(), partition));
   }
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
-  Finish(transaction, std::move(then), now);
+  Finish(writer, std::move(then), now);
 }
 
 }  // namespace conclave::group

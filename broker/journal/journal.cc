@@ -5,9 +5,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/random/entropy.h"
 
-namespace conclave {
+namespace conclave::journal {
 namespace {
 
 constexpr size_t kMaxFiles = 3;
@@ -35,10 +36,9 @@ absl::Status Extend(File& file, uint64_t size) {
   const Slice zeros = Slice::FromString(std::string(kZerosBytes, '\0'));
   while (file.size() < size) {
     const size_t more = std::min<uint64_t>(size - file.size(), kZerosBytes);
-    absl::Status status = file.Append(Buffer(zeros.Sub(0, more)));
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(file.Append(Buffer(zeros.Sub(0, more))));
   }
-  if (absl::Status status = file.WriteBackInPieces(); !status.ok()) return status;
+  RETURN_IF_ERROR(file.WriteBackInPieces());
   return file.Sync();
 }
 
@@ -58,18 +58,17 @@ absl::Status Journal::StoreKey(JournalKey key, const JournalFileSizes& sizes) {
 }
 
 absl::Status Journal::ListFile(int number, uint64_t size) {
-  const std::lock_guard list_lock(list_mutex_);
+  const MutexLock list_lock(list_mutex_);
   listed_[number] = size;
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   const JournalKey key = key_;
-  lock.unlock();
+  lock.Unlock();
   return StoreKey(key, listed_);
 }
 
 absl::Status Journal::RemoveOldFiles() {
-  const auto entries = fs_.List(directory_);
-  if (!entries.ok()) return entries.status();
-  for (const DirectoryEntry& entry : *entries) {
+  ASSIGN_OR_RETURN(const auto entries, fs_.List(directory_));
+  for (const DirectoryEntry& entry : entries) {
     if (entry.is_directory || entry.name == kJournalKeyFile) continue;
     absl::Status removed = fs_.RemoveFile(JoinPath(directory_, entry.name));
     if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
@@ -79,7 +78,7 @@ absl::Status Journal::RemoveOldFiles() {
 }
 
 absl::Status Journal::Start() {
-  if (absl::Status made = CreateDirectories(fs_, directory_); !made.ok()) return made;
+  RETURN_IF_ERROR(CreateDirectories(fs_, directory_));
   // The new key makes all old files void at once. A crash could otherwise leave some of them, which
   // contain records, without the others, which contain truncations of these records.
   const JournalKey key = EntropySeed();
@@ -91,8 +90,8 @@ absl::Status Journal::Start() {
   }
   if (status.ok()) status = RemoveOldFiles();
   if (!status.ok()) return status;
-  const std::lock_guard write_lock(write_mutex_);
-  const std::lock_guard lock(mutex_);
+  const MutexLock write_lock(write_mutex_);
+  const MutexLock lock(mutex_);
   key_ = key;
   is_started_ = true;
   return absl::OkStatus();
@@ -101,7 +100,7 @@ absl::Status Journal::Start() {
 // --- Groups
 
 absl::StatusOr<bool> Journal::Write(std::vector<Records> records) {
-  const std::lock_guard write_lock(write_mutex_);
+  const MutexLock write_lock(write_mutex_);
   if (!failure_.ok()) return failure_;
   std::erase_if(records, [](const Records& log) { return log.is_void->load(); });
   if (records.empty()) return true;
@@ -116,16 +115,16 @@ absl::StatusOr<bool> Journal::Write(std::vector<Records> records) {
   }
   auto written = WriteGroup(group, ends);
   if (!written.ok() || !*written) return written;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const Records& log : records) active_->contents.Add(log.log, log.end);
   return true;
 }
 
 absl::Status Journal::Truncate(const PartitionId& log, Offset end) {
-  const std::lock_guard write_lock(write_mutex_);
+  const MutexLock write_lock(write_mutex_);
   if (!failure_.ok()) return failure_;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (std::none_of(files_.begin(), files_.end(),
                      [&](const auto& file) { return file->contents.HasRecordsFrom(log, end); })) {
       return absl::OkStatus();
@@ -136,9 +135,8 @@ absl::Status Journal::Truncate(const PartitionId& log, Offset end) {
   auto written = WriteGroup(group, {});
   if (written.ok() && !*written) {
     // A truncation cannot wait until there is space.
-    auto file = CreateFile(options_.min_file_bytes);
-    if (!file.ok()) return file.status();
-    if (absl::Status added = Add(*std::move(file)); !added.ok()) return added;
+    ASSIGN_OR_RETURN(auto file, CreateFile(options_.min_file_bytes));
+    RETURN_IF_ERROR(Add(std::move(file)));
     written = WriteGroup(group, {});
   }
   if (!written.ok()) return written.status();
@@ -146,7 +144,7 @@ absl::Status Journal::Truncate(const PartitionId& log, Offset end) {
     return MakeError(v1::OUT_OF_RESOURCES,
                      absl::StrCat(directory_, ": no file of the journal has free space"));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& file : files_) file->contents.Truncated(log, end);
   return absl::OkStatus();
 }
@@ -155,7 +153,7 @@ void Journal::FillIn(v1::JournalGroup& group) const {
   group.set_sequence(next_sequence_);
   *group.mutable_previous_ends() = previous_.previous_ends();
   *group.mutable_previous_truncations() = previous_.previous_truncations();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   group.set_first_needed(FirstNeeded());
 }
 
@@ -189,7 +187,7 @@ absl::StatusOr<bool> Journal::WriteToActive(const v1::JournalGroup& group,
   *previous_.mutable_previous_truncations() = group.truncations();
   stored_first_needed_ = group.first_needed();
   next_sequence_ = group.sequence() + 1;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (std::exchange(active_->is_reused, false)) {
     active_->contents.Clear();
     active_->first_sequence = active_->used_bytes = 0;
@@ -221,15 +219,16 @@ bool Journal::CanReuse(const JournalFile& file) const {
 }
 
 Journal::JournalFile* Journal::FindUsableFile() const {
-  const auto found = std::find_if(files_.begin(), files_.end(),
-                                  [this](const auto& file) { return CanReuse(*file); });
-  return found == files_.end() ? nullptr : found->get();
+  for (const auto& file : files_) {
+    if (CanReuse(*file)) return file.get();
+  }
+  return nullptr;
 }
 
 absl::StatusOr<bool> Journal::UseNextFile(uint64_t bytes) {
   JournalFile* next = nullptr;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     next = FindUsableFile();
     if (next == nullptr || next->size < kJournalBlockBytes + bytes) return false;
     next->is_taken = true;
@@ -242,13 +241,13 @@ absl::StatusOr<bool> Journal::UseNextFile(uint64_t bytes) {
     FillIn(closing);
     auto written = WriteToActive(closing, {});
     if (!written.ok() || !*written) {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       next->is_taken = false;
       return written;
     }
   }
   UpdateMaxBytes();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   next->position = kJournalBlockBytes;
   next->is_reused = true;
   next->is_taken = false;
@@ -272,12 +271,12 @@ uint64_t Journal::WantedFileBytes() const {
 void Journal::UpdateMaxBytes() {
   const auto free = fs_.FreeBytes(directory_);
   if (!free.ok()) return;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   max_bytes_ = std::max(options_.min_file_bytes, *free / kMinFreeFiles);
 }
 
 bool Journal::NeedsFile() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!is_started_ || options_.min_file_bytes == 0) return false;
   if (files_.empty()) return true;
   if (const JournalFile* next = FindUsableFile()) return next->size < WantedFileBytes();
@@ -288,15 +287,14 @@ absl::StatusOr<std::unique_ptr<Journal::JournalFile>> Journal::CreateFile(uint64
   int number = 0;
   JournalKey key = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     number = ++last_file_number_;
     key = key_;
   }
   const std::string path = JoinPath(directory_, absl::StrCat(number));
-  auto file = fs_.Open(path, FileSystem::OpenMode::kCreateNew);
-  if (!file.ok()) return file.status();
-  absl::Status status = (*file)->Append(Buffer(EncodeJournalKey(key)));
-  if (status.ok()) status = Extend(**file, size);
+  ASSIGN_OR_RETURN(auto file, fs_.Open(path, FileSystem::OpenMode::kCreateNew));
+  absl::Status status = file->Append(Buffer(EncodeJournalKey(key)));
+  if (status.ok()) status = Extend(*file, size);
   if (status.ok()) status = fs_.SyncDirectory(directory_);
   if (!status.ok()) {
     // An incomplete file contains no groups, so it does no harm if it cannot be removed.
@@ -304,7 +302,7 @@ absl::StatusOr<std::unique_ptr<Journal::JournalFile>> Journal::CreateFile(uint64
     return status;
   }
   auto created = std::make_unique<JournalFile>();
-  created->file = *std::move(file);
+  created->file = std::move(file);
   created->number = number;
   created->size = size;
   return created;
@@ -315,7 +313,7 @@ absl::Status Journal::AddFile() {
   JournalFile* grown = nullptr;
   uint64_t size = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     size = WantedFileBytes();
     grown = FindUsableFile();
     if (grown != nullptr) grown->is_taken = true;
@@ -323,7 +321,7 @@ absl::Status Journal::AddFile() {
   if (grown != nullptr) {
     absl::Status status = Extend(*grown->file, size);
     if (status.ok()) status = ListFile(grown->number, size);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     grown->is_taken = false;
     if (status.ok()) grown->size = size;
     return status;
@@ -335,18 +333,18 @@ absl::Status Journal::AddFile() {
 // The file is kept and used even after an error, because the list on disk may contain it.
 absl::Status Journal::Add(std::unique_ptr<JournalFile> file) {
   absl::Status listed = ListFile(file->number, file->size);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   files_.push_back(std::move(file));
   return listed;
 }
 
 void Journal::SegmentsSynced(const PartitionId& log, Offset end) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& file : files_) file->contents.SegmentsSynced(log, end);
 }
 
 std::optional<PartitionId> Journal::NextLogToSync() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (active_ == nullptr) return std::nullopt;
   const double filled = static_cast<double>(active_->position) / static_cast<double>(active_->size);
   for (const auto& file : files_) {
@@ -356,4 +354,4 @@ std::optional<PartitionId> Journal::NextLogToSync() {
   return std::nullopt;
 }
 
-}  // namespace conclave
+}  // namespace conclave::journal

@@ -5,20 +5,21 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal_contents.h"
 #include "broker/journal/journal_format.h"
+#include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::journal {
 
 // The journal of a data directory. It makes new records of many logs durable with one sync: the
 // records are written to the segments of their logs and to the journal, and only the journal is
@@ -97,60 +98,63 @@ class Journal {
     JournalContents contents;
   };
 
-  // Replaces the file `key` durably. All groups with another key are void then.
+  // Replaces the file `key` durably. Recovery then ignores everything that was written to the
+  // journal with another key.
   absl::Status StoreKey(JournalKey key, const JournalFileSizes& sizes = {});
   // Adds the durable size of a file to the file `key`. Call this before the new space is used.
   absl::Status ListFile(int number, uint64_t size);
   absl::Status RemoveOldFiles();
 
-  // These functions need `write_mutex_`.
   absl::StatusOr<bool> WriteGroup(v1::JournalGroup& group,
-                                  const std::vector<v1::JournalOffset>& ends);
+                                  const std::vector<v1::JournalOffset>& ends)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mutex_);
   absl::StatusOr<bool> WriteToActive(const v1::JournalGroup& group,
-                                     const std::vector<v1::JournalOffset>& ends);
-  void FillIn(v1::JournalGroup& group) const;
-  absl::StatusOr<bool> UseNextFile(uint64_t bytes);
+                                     const std::vector<v1::JournalOffset>& ends)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mutex_);
+  void FillIn(v1::JournalGroup& group) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mutex_);
+  absl::StatusOr<bool> UseNextFile(uint64_t bytes) ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mutex_);
 
   absl::StatusOr<std::unique_ptr<JournalFile>> CreateFile(uint64_t size);
   absl::Status Add(std::unique_ptr<JournalFile> file);
   void UpdateMaxBytes();
 
-  // These functions need `mutex_`.
-  uint64_t FirstNeeded() const;
-  bool CanReuse(const JournalFile& file) const;
-  JournalFile* FindUsableFile() const;
-  uint64_t WantedFileBytes() const;
+  uint64_t FirstNeeded() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mutex_, mutex_);
+  bool CanReuse(const JournalFile& file) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  JournalFile* FindUsableFile() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  uint64_t WantedFileBytes() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   FileSystem& fs_;
   const std::string directory_;
   const Options options_;
 
   // Held while a group is written and synced.
-  std::mutex write_mutex_;
+  Mutex write_mutex_;
+  // Written under both `write_mutex_` and `mutex_`, and read under either. No annotation can
+  // express that.
   JournalKey key_ = 0;
-  uint64_t next_sequence_ = 1;
+  uint64_t next_sequence_ ABSL_GUARDED_BY(write_mutex_) = 1;
   // `first_needed` of the last group.
-  uint64_t stored_first_needed_ = 0;
+  uint64_t stored_first_needed_ ABSL_GUARDED_BY(write_mutex_) = 0;
   // The log end offsets and the truncations of the last group.
-  v1::JournalGroup previous_;
-  absl::Status failure_;
+  v1::JournalGroup previous_ ABSL_GUARDED_BY(write_mutex_);
+  absl::Status failure_ ABSL_GUARDED_BY(write_mutex_);
 
   // Held while ListFile() writes.
-  std::mutex list_mutex_;
-  JournalFileSizes listed_;
+  Mutex list_mutex_;
+  JournalFileSizes listed_ ABSL_GUARDED_BY(list_mutex_);
 
   // Held only for a short time. Protects the files, except for their bytes.
-  mutable std::mutex mutex_;
-  bool is_started_ = false;
-  std::vector<std::unique_ptr<JournalFile>> files_;
-  // The file to which groups are written; nullptr at first. Changes only while both mutexes are
-  // held.
+  mutable Mutex mutex_;
+  bool is_started_ ABSL_GUARDED_BY(mutex_) = false;
+  std::vector<std::unique_ptr<JournalFile>> files_ ABSL_GUARDED_BY(mutex_);
+  // The file to which groups are written; nullptr at first. Like `key_`, it is written under
+  // both mutexes and read under either, so it has no annotation.
   JournalFile* active_ = nullptr;
-  int last_file_number_ = 0;
+  int last_file_number_ ABSL_GUARDED_BY(mutex_) = 0;
   // The greatest size of a file. Depends on the free space of the disk.
-  uint64_t max_bytes_ = options_.max_file_bytes;
+  uint64_t max_bytes_ ABSL_GUARDED_BY(mutex_) = options_.max_file_bytes;
 };
 
-}  // namespace conclave
+}  // namespace conclave::journal
 
 #endif  // CONCLAVE_BROKER_JOURNAL_JOURNAL_H_

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace conclave {
+namespace conclave::journal {
 
 void JournalContents::SetNeedsFile(Log& log, bool needs_file) {
   if (log.needs_file == needs_file) return;
@@ -51,4 +51,4 @@ std::optional<PartitionId> JournalContents::NextToSync(double share) {
   return std::nullopt;
 }
 
-}  // namespace conclave
+}  // namespace conclave::journal

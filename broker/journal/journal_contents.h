@@ -9,7 +9,7 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::journal {
 
 // The logs that have records in one file of the journal. The file is needed until all these records
 // are also synced in the segments of their logs. Not thread-safe.
@@ -50,6 +50,6 @@ class JournalContents {
   size_t visited_ = 0;
 };
 
-}  // namespace conclave
+}  // namespace conclave::journal
 
 #endif  // CONCLAVE_BROKER_JOURNAL_JOURNAL_CONTENTS_H_

@@ -5,76 +5,76 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::journal {
 namespace {
 
-PartitionId Log(int32_t number) { return {TopicId::FromRandom(1, 1), PartitionIndex(number)}; }
+PartitionId LogId(int32_t number) { return {TopicId::FromRandom(1, 1), PartitionIndex(number)}; }
 
 TEST(JournalContentsTest, TheFileIsNeededUntilAllItsRecordsAreSynced) {
   JournalContents contents;
   EXPECT_FALSE(contents.IsNeeded());
-  contents.Add(Log(0), Offset(10));
-  contents.Add(Log(1), Offset(5));
-  contents.Add(Log(0), Offset(20));
-  contents.SegmentsSynced(Log(0), Offset(19));
-  contents.SegmentsSynced(Log(1), Offset(5));
+  contents.Add(LogId(0), Offset(10));
+  contents.Add(LogId(1), Offset(5));
+  contents.Add(LogId(0), Offset(20));
+  contents.SegmentsSynced(LogId(0), Offset(19));
+  contents.SegmentsSynced(LogId(1), Offset(5));
   EXPECT_TRUE(contents.IsNeeded());
-  contents.SegmentsSynced(Log(0), Offset(20));
+  contents.SegmentsSynced(LogId(0), Offset(20));
   EXPECT_FALSE(contents.IsNeeded());
   EXPECT_EQ(contents.logs(), 2u);
 }
 
 TEST(JournalContentsTest, SyncedRecordsAreStillInTheFile) {
   JournalContents contents;
-  contents.Add(Log(0), Offset(10));
-  contents.SegmentsSynced(Log(0), Offset(10));
-  EXPECT_TRUE(contents.HasRecordsFrom(Log(0), Offset(9)));
-  EXPECT_FALSE(contents.HasRecordsFrom(Log(0), Offset(10)));
-  EXPECT_FALSE(contents.HasRecordsFrom(Log(1), Offset(0)));
+  contents.Add(LogId(0), Offset(10));
+  contents.SegmentsSynced(LogId(0), Offset(10));
+  EXPECT_TRUE(contents.HasRecordsFrom(LogId(0), Offset(9)));
+  EXPECT_FALSE(contents.HasRecordsFrom(LogId(0), Offset(10)));
+  EXPECT_FALSE(contents.HasRecordsFrom(LogId(1), Offset(0)));
   contents.Clear();
-  EXPECT_FALSE(contents.HasRecordsFrom(Log(0), Offset(0)));
+  EXPECT_FALSE(contents.HasRecordsFrom(LogId(0), Offset(0)));
 }
 
 TEST(JournalContentsTest, AfterATruncationOnlyTheRestMustBeSynced) {
   JournalContents contents;
-  contents.Add(Log(0), Offset(10));
-  contents.Truncated(Log(0), Offset(6));
+  contents.Add(LogId(0), Offset(10));
+  contents.Truncated(LogId(0), Offset(6));
   EXPECT_TRUE(contents.IsNeeded());
-  EXPECT_FALSE(contents.HasRecordsFrom(Log(0), Offset(6)));
-  contents.SegmentsSynced(Log(0), Offset(6));
+  EXPECT_FALSE(contents.HasRecordsFrom(LogId(0), Offset(6)));
+  contents.SegmentsSynced(LogId(0), Offset(6));
   EXPECT_FALSE(contents.IsNeeded());
 }
 
 TEST(JournalContentsTest, ALogWithoutRecordsDoesNotNeedTheFile) {
   JournalContents contents;
-  contents.Add(Log(0), Offset(10));
-  contents.Truncated(Log(0), Offset(0));
+  contents.Add(LogId(0), Offset(10));
+  contents.Truncated(LogId(0), Offset(0));
   EXPECT_FALSE(contents.IsNeeded());
 }
 
 TEST(JournalContentsTest, SpreadsTheSyncsOverTheShare) {
   JournalContents contents;
-  for (int i = 0; i < 10; ++i) contents.Add(Log(i), Offset(1));
+  for (int i = 0; i < 10; ++i) contents.Add(LogId(i), Offset(1));
   EXPECT_EQ(contents.NextToSync(0.05), std::nullopt);
-  EXPECT_EQ(contents.NextToSync(0.25), Log(0));
-  EXPECT_EQ(contents.NextToSync(0.25), Log(1));
+  EXPECT_EQ(contents.NextToSync(0.25), LogId(0));
+  EXPECT_EQ(contents.NextToSync(0.25), LogId(1));
   EXPECT_EQ(contents.NextToSync(0.25), std::nullopt);
   // Logs that were synced for another reason are skipped.
-  contents.SegmentsSynced(Log(2), Offset(1));
-  EXPECT_EQ(contents.NextToSync(0.4), Log(3));
+  contents.SegmentsSynced(LogId(2), Offset(1));
+  EXPECT_EQ(contents.NextToSync(0.4), LogId(3));
   EXPECT_EQ(contents.NextToSync(0.4), std::nullopt);
 }
 
 TEST(JournalContentsTest, RequestsLogsAgainWhoseSyncHasFailed) {
   JournalContents contents;
-  for (int i = 0; i < 2; ++i) contents.Add(Log(i), Offset(1));
-  EXPECT_EQ(contents.NextToSync(1), Log(0));
-  EXPECT_EQ(contents.NextToSync(1), Log(1));
-  contents.SegmentsSynced(Log(0), Offset(1));
-  EXPECT_EQ(contents.NextToSync(1), Log(1));
-  contents.SegmentsSynced(Log(1), Offset(1));
+  for (int i = 0; i < 2; ++i) contents.Add(LogId(i), Offset(1));
+  EXPECT_EQ(contents.NextToSync(1), LogId(0));
+  EXPECT_EQ(contents.NextToSync(1), LogId(1));
+  contents.SegmentsSynced(LogId(0), Offset(1));
+  EXPECT_EQ(contents.NextToSync(1), LogId(1));
+  contents.SegmentsSynced(LogId(1), Offset(1));
   EXPECT_EQ(contents.NextToSync(1), std::nullopt);
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::journal

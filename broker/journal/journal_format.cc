@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::journal {
 namespace {
 
 constexpr std::string_view kFileMagic = "CJF1";
@@ -111,4 +111,4 @@ std::optional<StoredJournalGroup> DecodeJournalGroup(std::string_view bytes, Jou
   return stored;
 }
 
-}  // namespace conclave
+}  // namespace conclave::journal

@@ -10,12 +10,12 @@
 
 #include "conclave/v1/journal.pb.h"
 
-// The bytes of a journal file (docs/formats-log.md): one block with the key of the journal, and
-// then groups. The file `key` has only the first block, in which it also lists the other
-// files. Files with another key belong to earlier
-// processes. Each group begins at a new block, so that writing it never changes a block of an
-// earlier group.
-namespace conclave {
+// The format of a journal file (docs/formats-log.md). The first block contains the key, a number
+// that identifies the journal; files with another key belong to earlier processes. Groups follow,
+// one for each write. Each group begins at a new block, so that writing it never changes a block of
+// an earlier group. The file `key` has only the first block, in which it also lists the other
+// files.
+namespace conclave::journal {
 
 inline constexpr size_t kJournalBlockBytes = 4096;
 
@@ -30,8 +30,8 @@ std::string EncodeJournalKey(JournalKey key);
 // Returns nullopt if `file` does not begin with a valid first block.
 std::optional<JournalKey> DecodeJournalKey(std::string_view file);
 
-// The sizes in bytes that the files of a journal have at least, by their numbers. The list shows
-// whether a file is missing or too short.
+// The minimum size in bytes of each journal file, by file number. Recovery uses it to detect a file
+// that is missing or too short.
 using JournalFileSizes = std::map<int, uint64_t>;
 // Returns the contents of the file `key`. All data lies in the first sector, which a disk writes
 // completely or not at all. It has room for the first 40 files.
@@ -52,6 +52,6 @@ std::optional<StoredJournalGroup> DecodeJournalGroup(std::string_view bytes, Jou
 // Returns the number of bytes that whole blocks need for a message of this size.
 size_t JournalGroupBytes(size_t message_bytes);
 
-}  // namespace conclave
+}  // namespace conclave::journal
 
 #endif  // CONCLAVE_BROKER_JOURNAL_JOURNAL_FORMAT_H_

@@ -18,7 +18,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::journal {
 namespace {
 
 constexpr char kDirectory[] = "journal";
@@ -373,4 +373,4 @@ TEST_F(JournalTest, FilesGrowWithTheNumberOfLogs) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::journal

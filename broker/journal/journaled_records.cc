@@ -11,9 +11,10 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::journal {
 namespace {
 
 constexpr size_t kReadBytes = 1 << 20;
@@ -132,25 +133,23 @@ void VisitBatches(std::string_view batches, Visit visit) {
 absl::StatusOr<JournaledRecords> JournaledRecords::Read(FileSystem& fs,
                                                         const std::string& directory) {
   JournaledRecords records;
-  const auto files = OpenFiles(fs, directory);
-  if (!files.ok()) return files.status();
+  ASSIGN_OR_RETURN(const auto files, OpenFiles(fs, directory));
   const auto stored = ReadWholeFile(fs, JoinPath(directory, kJournalKeyFile), kJournalBlockBytes);
   if (ErrorCodeOf(stored.status()) == v1::OUT_OF_RESOURCES) return stored.status();
   const std::string key_file = stored.value_or("");
-  const auto key = FindKey(key_file, *files);
+  const auto key = FindKey(key_file, files);
   if (!key) {
     records.SetDamage(directory + " is missing or has no valid file");
     return records;
   }
   const JournalFileSizes listed = DecodeJournalFileSizes(key_file);
-  records.SetDamage(CheckSizes(listed, *files, directory));
+  records.SetDamage(CheckSizes(listed, files, directory));
   Groups groups;
-  for (const auto& [number, file] : *files) {
+  for (const auto& [number, file] : files) {
     absl::Status unreadable;
-    const auto contents = ReadReadable(*file, unreadable);
-    if (!contents.ok()) return contents.status();
+    ASSIGN_OR_RETURN(const auto contents, ReadReadable(*file, unreadable));
     records.SetDamage(std::string(unreadable.message()));
-    if (!AddGroups(*contents, *key, groups) && listed.contains(number)) {
+    if (!AddGroups(contents, *key, groups) && listed.contains(number)) {
       records.SetDamage(file->path() + " has other contents than the broker has written");
     }
   }
@@ -218,4 +217,4 @@ void JournaledRecords::Truncate(const v1::JournalOffset& truncation) {
   if (end == Offset(0)) logs_.erase(found);
 }
 
-}  // namespace conclave
+}  // namespace conclave::journal

@@ -13,7 +13,7 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::journal {
 
 // The records that the journal of an earlier process contains. A log must append those that its
 // segments do not have. Read only: several threads may use it.
@@ -38,16 +38,17 @@ class JournaledRecords {
     return found == logs_.end() ? nullptr : &found->second;
   }
 
-  // Not empty if groups may be lost, and it is unknown which logs they concern: the journal or one
-  // of its files is missing, too short or unreadable, or several groups in a row are damaged.
-  // Describes that to an operator. A damaged last group is not detected, because a power loss
-  // during its write has the same effect.
+  // Returns a message for operators if the journal is so damaged that any log may have lost
+  // records; otherwise an empty string. This is the case if the journal or one of its files is
+  // missing, too short or unreadable, or if several consecutive writes (JournalGroup) are damaged.
+  // Damage of the last write is not detected, because it looks like a write that a power loss has
+  // interrupted.
   const std::string& damage() const { return damage_; }
 
  private:
   using Groups = std::map<uint64_t, v1::JournalGroup>;
 
-  // Keeps the first description.
+  // Sets damage(), unless it is set already.
   void SetDamage(const std::string& what) {
     if (damage_.empty()) damage_ = what;
   }
@@ -59,6 +60,6 @@ class JournaledRecords {
   std::string damage_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::journal
 
 #endif  // CONCLAVE_BROKER_JOURNAL_JOURNALED_RECORDS_H_

@@ -7,10 +7,11 @@
 #include "broker/journal/journal_format.h"
 #include "common/buffer/buffer.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::journal {
 namespace {
 
 constexpr uint64_t kMaxBytes = uint64_t{1} << 30;
@@ -31,12 +32,10 @@ absl::Status KeepRecords(FileSystem& fs, const std::string& directory,
 absl::StatusOr<std::optional<JournaledRecords::Log>> ReadKeptRecords(FileSystem& fs,
                                                                      const std::string& directory) {
   const std::string path = JoinPath(directory, kKeptRecordsFile);
-  const auto exists = fs.Exists(path);
-  if (!exists.ok()) return exists.status();
-  if (!*exists) return std::nullopt;
-  const auto bytes = ReadWholeFile(fs, path, kMaxBytes);
-  if (!bytes.ok()) return bytes.status();
-  auto stored = DecodeJournalGroup(*bytes, kNoKey);
+  ASSIGN_OR_RETURN(const auto exists, fs.Exists(path));
+  if (!exists) return std::nullopt;
+  ASSIGN_OR_RETURN(const auto bytes, ReadWholeFile(fs, path, kMaxBytes));
+  auto stored = DecodeJournalGroup(bytes, kNoKey);
   if (!stored || stored->group.previous_ends().empty()) {
     return MakeError(v1::STORAGE_ERROR,
                      absl::StrCat(path,
@@ -80,4 +79,4 @@ uint64_t BytesFrom(const JournaledRecords::Log& records, Offset from) {
   return bytes;
 }
 
-}  // namespace conclave
+}  // namespace conclave::journal

@@ -11,7 +11,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::journal {
 
 // The name of the file with the records that the journal had of a log that could not be opened. The
 // journal is deleted when all other logs are open, but an operator may still repair this one. The
@@ -33,6 +33,6 @@ Offset FirstOffset(const JournaledRecords::Log& records);
 // batch that begins there.
 uint64_t BytesFrom(const JournaledRecords::Log& records, Offset from);
 
-}  // namespace conclave
+}  // namespace conclave::journal
 
 #endif  // CONCLAVE_BROKER_JOURNAL_KEPT_RECORDS_H_

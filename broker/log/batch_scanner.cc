@@ -6,9 +6,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr uint64_t kHeaderWindowBytes = 4096;
@@ -49,9 +50,8 @@ absl::StatusOr<std::optional<ScannedBatch>> BatchScanner::Next() {
     unfinished_ = true;
     return std::nullopt;
   }
-  const auto has_header = Fill(kBatchHeaderBytes);
-  if (!has_header.ok()) return has_header.status();
-  if (!*has_header) return std::nullopt;
+  ASSIGN_OR_RETURN(const auto has_header, Fill(kBatchHeaderBytes));
+  if (!has_header) return std::nullopt;
   if (Window().size() < kBatchHeaderBytes) {
     stop_reason_ = "the file was truncated while it was read";
     return std::nullopt;
@@ -68,9 +68,8 @@ absl::StatusOr<std::optional<ScannedBatch>> BatchScanner::Next() {
     return std::nullopt;
   }
   if (depth_ == Depth::kWhole) {
-    const auto has_batch = Fill(size);
-    if (!has_batch.ok()) return has_batch.status();
-    if (!*has_batch) return std::nullopt;
+    ASSIGN_OR_RETURN(const auto has_batch, Fill(size));
+    if (!has_batch) return std::nullopt;
     const std::string_view bytes = Window().substr(0, size);
     if (bytes.size() < size) {
       stop_reason_ = "the file was truncated while it was read";
@@ -89,4 +88,4 @@ absl::StatusOr<std::optional<ScannedBatch>> BatchScanner::Next() {
   return batch;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -10,7 +10,7 @@
 #include "common/fs/file_system.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::log {
 
 struct ScannedBatch {
   uint64_t position = 0;
@@ -73,6 +73,6 @@ class BatchScanner {
   bool unreadable_ = false;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_BATCH_SCANNER_H_

@@ -6,16 +6,16 @@
 
 #include "broker/log/sealed_json.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kBootFileVersion = 1;
 
 }  // namespace
 
 absl::Status WriteBoot(FileSystem& fs, const std::string& data_directory, BrokerEpoch epoch) {
   if (ReadEpochOfThisBoot(fs, data_directory) == epoch) return absl::OkStatus();
-  return WriteSealedJson(fs, JoinPath(data_directory, kBootFile), kVersion,
+  return WriteSealedJson(fs, JoinPath(data_directory, kBootFile), kBootFileVersion,
                          {{"boot_id", fs.BootId()}, {"broker_epoch", epoch.value()}});
 }
 
@@ -28,7 +28,7 @@ void ForgetBoot(FileSystem& fs, const std::string& data_directory) {
 
 std::optional<BrokerEpoch> ReadEpochOfThisBoot(FileSystem& fs, const std::string& data_directory) {
   const std::string now = fs.BootId();
-  const auto json = ReadSealedJson(fs, JoinPath(data_directory, kBootFile), kVersion);
+  const auto json = ReadSealedJson(fs, JoinPath(data_directory, kBootFile), kBootFileVersion);
   if (!json.ok()) {
     if (!absl::IsNotFound(json.status())) {
       LOG(WARNING) << "logs are recovered like after a power loss: " << json.status().message();
@@ -42,4 +42,4 @@ std::optional<BrokerEpoch> ReadEpochOfThisBoot(FileSystem& fs, const std::string
                                                                         : 0);
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

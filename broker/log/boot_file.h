@@ -8,7 +8,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr char kBootFile[] = "boot";
 
@@ -30,6 +30,6 @@ void ForgetBoot(FileSystem& fs, const std::string& data_directory);
 // nullopt if this is not certain, for example because the file is missing.
 std::optional<BrokerEpoch> ReadEpochOfThisBoot(FileSystem& fs, const std::string& data_directory);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_BOOT_FILE_H_

@@ -6,20 +6,20 @@
 
 #include "broker/log/sealed_json.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kCleanStopVersion = 1;
 
 }  // namespace
 
 absl::Status WriteCleanStop(FileSystem& fs, const std::string& data_directory, BrokerEpoch epoch) {
-  return WriteSealedJson(fs, JoinPath(data_directory, kCleanStopFile), kVersion,
+  return WriteSealedJson(fs, JoinPath(data_directory, kCleanStopFile), kCleanStopVersion,
                          {{"broker_epoch", epoch.value()}});
 }
 
 std::optional<BrokerEpoch> ReadCleanStop(FileSystem& fs, const std::string& data_directory) {
-  const auto json = ReadSealedJson(fs, JoinPath(data_directory, kCleanStopFile), kVersion);
+  const auto json = ReadSealedJson(fs, JoinPath(data_directory, kCleanStopFile), kCleanStopVersion);
   if (absl::IsNotFound(json.status())) return std::nullopt;
   if (!json.ok()) {
     LOG(WARNING) << "the previous stop does not count as clean: " << json.status().message();
@@ -36,4 +36,4 @@ absl::Status RemoveCleanStop(FileSystem& fs, const std::string& data_directory) 
   return removed.ok() ? fs.SyncDirectory(data_directory) : removed;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

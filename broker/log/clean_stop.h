@@ -9,7 +9,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr char kCleanStopFile[] = "clean-stop";
 
@@ -28,6 +28,6 @@ std::optional<BrokerEpoch> ReadCleanStop(FileSystem& fs, const std::string& data
 // before the first log is opened.
 absl::Status RemoveCleanStop(FileSystem& fs, const std::string& data_directory);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_CLEAN_STOP_H_

@@ -8,7 +8,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // Describes a segment that is synced and receives no more batches.
 struct ClosedSegment {
@@ -25,6 +25,6 @@ struct ClosedSegment {
   std::shared_ptr<const File> file;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_CLOSED_SEGMENT_H_

@@ -4,11 +4,12 @@
 #include <utility>
 
 #include "broker/log/sealed_json.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kCompactionStateVersion = 1;
 constexpr size_t kMaxTombstoneRanges = 32;
 
 }  // namespace
@@ -34,7 +35,7 @@ absl::Status StoreCompactionState(FileSystem& fs, const std::string& directory,
   for (const TombstoneRange& range : state.tombstones) {
     tombstones.push_back({range.end.value(), range.compacted_at.unix_millis()});
   }
-  return WriteSealedJson(fs, JoinPath(directory, kCompactionFile), kVersion,
+  return WriteSealedJson(fs, JoinPath(directory, kCompactionFile), kCompactionStateVersion,
                          {{"end", state.end.value()},
                           {"clean_end", state.clean_end.value()},
                           {"tombstones_removed_below", state.tombstones_removed_below.value()},
@@ -43,14 +44,13 @@ absl::Status StoreCompactionState(FileSystem& fs, const std::string& directory,
 
 absl::StatusOr<CompactionState> ReadCompactionState(FileSystem& fs, const std::string& directory) {
   const std::string path = JoinPath(directory, kCompactionFile);
-  const auto json = ReadSealedJson(fs, path, kVersion);
-  if (!json.ok()) return json.status();
+  ASSIGN_OR_RETURN(const auto json, ReadSealedJson(fs, path, kCompactionStateVersion));
   CompactionState state;
   try {
-    state.end = Offset(json->at("end").get<int64_t>());
-    state.clean_end = Offset(json->at("clean_end").get<int64_t>());
-    state.tombstones_removed_below = Offset(json->at("tombstones_removed_below").get<int64_t>());
-    for (const auto& range : json->at("tombstones")) {
+    state.end = Offset(json.at("end").get<int64_t>());
+    state.clean_end = Offset(json.at("clean_end").get<int64_t>());
+    state.tombstones_removed_below = Offset(json.at("tombstones_removed_below").get<int64_t>());
+    for (const auto& range : json.at("tombstones")) {
       state.tombstones.push_back({Offset(range.at(0).get<int64_t>()),
                                   WallTime::FromUnixMillis(range.at(1).get<int64_t>())});
     }
@@ -60,4 +60,4 @@ absl::StatusOr<CompactionState> ReadCompactionState(FileSystem& fs, const std::s
   return state;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

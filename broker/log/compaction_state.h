@@ -10,7 +10,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr char kCompactionFile[] = "compaction";
 
@@ -48,6 +48,6 @@ absl::Status StoreCompactionState(FileSystem& fs, const std::string& directory,
 // Returns NotFound if the log was never compacted, and STORAGE_ERROR if the file is damaged.
 absl::StatusOr<CompactionState> ReadCompactionState(FileSystem& fs, const std::string& directory);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_COMPACTION_STATE_H_

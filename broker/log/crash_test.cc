@@ -18,7 +18,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::AllBatches;
@@ -147,12 +147,12 @@ class DoomedLog {
       return opened.status();
     }
     const PartitionId id{TopicId::FromRandom(1, 1), PartitionIndex(0)};
-    absl::StatusOr<JournaledRecords> journaled = JournaledRecords();
-    if (!clean) journaled = JournaledRecords::Read(fs_, kJournalDirectory);
+    absl::StatusOr<journal::JournaledRecords> journaled = journal::JournaledRecords();
+    if (!clean) journaled = journal::JournaledRecords::Read(fs_, kJournalDirectory);
     if (!journaled.ok()) return journaled.status();
-    journal_ = std::make_shared<Journal>(
+    journal_ = std::make_shared<journal::Journal>(
         fs_, kJournalDirectory,
-        Journal::Options{.min_file_bytes = 24 << 10, .max_file_bytes = 48 << 10});
+        journal::Journal::Options{.min_file_bytes = 24 << 10, .max_file_bytes = 48 << 10});
     PartitionLog::OpenOptions options;
     options.config = config_;
     options.recovery_point = recovery_point_;
@@ -243,7 +243,7 @@ class DoomedLog {
 
   bool StoreRecoveryPoint() {
     if (!log_->Checkpoint().ok()) return false;
-    recovery_point_ = log_->durable_offset();
+    recovery_point_ = log_->synced_offset();
     return log_->RecoveryPointStored(recovery_point_).ok();
   }
 
@@ -288,7 +288,7 @@ class DoomedLog {
       case 6:
         if (random_.Chance(0.7)) return true;
         if (!Close()) return false;
-        recovery_point_ = durable_ = log_->durable_offset();
+        recovery_point_ = durable_ = log_->synced_offset();
         log_.reset();
         return Open(/*clean=*/true);
       case 7:
@@ -302,7 +302,7 @@ class DoomedLog {
   FaultFileSystem fs_;
   LogConfig config_;
   const bool has_journal_;
-  std::shared_ptr<Journal> journal_;
+  std::shared_ptr<journal::Journal> journal_;
   std::unique_ptr<PartitionLog> log_;
   bool must_sync_segments_ = false;
   // Every batch that was ever written, with the batch before it. After a crash, the log must
@@ -359,4 +359,4 @@ TEST_P(CrashTest, SurvivesPowerLossesAtRandomOperations) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

@@ -9,11 +9,12 @@
 #include "broker/log/producer_json.h"
 #include "broker/log/sealed_json.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kDerivedStateVersion = 1;
 
 // Returns true if `status` means that the file is missing, is damaged, or has another version. The
 // file is then rebuilt from the batches that are still in the log.
@@ -42,7 +43,7 @@ nlohmann::json ProducersJson(const ProducerState& producers, Offset through) {
 
 absl::Status WriteTemporary(FileSystem& fs, const std::string& path, nlohmann::json contents,
                             std::vector<std::shared_ptr<File>>& files) {
-  auto file = WriteTemporaryFile(fs, path, SealJson(kVersion, std::move(contents)));
+  auto file = WriteTemporaryFile(fs, path, SealJson(kDerivedStateVersion, std::move(contents)));
   if (file.ok()) files.push_back(*std::move(file));
   return file.status();
 }
@@ -53,7 +54,7 @@ absl::Status DerivedState::LoadEpochs() {
   epochs_.Clear();
   epochs_through_ = Offset(0);
   const std::string path = JoinPath(directory_, kLeaderEpochsFile);
-  const auto json = ReadSealedJson(fs_, path, kVersion);
+  const auto json = ReadSealedJson(fs_, path, kDerivedStateVersion);
   if (!json.ok()) return MeansRebuild(json.status(), path) ? absl::OkStatus() : json.status();
   try {
     EpochCache read;
@@ -73,7 +74,7 @@ absl::Status DerivedState::LoadProducers() {
   producers_.Clear();
   producers_through_ = Offset(0);
   const std::string path = JoinPath(directory_, kProducersFile);
-  const auto json = ReadSealedJson(fs_, path, kVersion);
+  const auto json = ReadSealedJson(fs_, path, kDerivedStateVersion);
   if (!json.ok()) return MeansRebuild(json.status(), path) ? absl::OkStatus() : json.status();
   try {
     for (auto& [id, producer] : ProducersFromJson(json->at("producers"))) {
@@ -88,24 +89,23 @@ absl::Status DerivedState::LoadProducers() {
 }
 
 absl::Status DerivedState::StoreEpochs(Offset through) {
-  absl::Status status = WriteSealedJson(fs_, JoinPath(directory_, kLeaderEpochsFile), kVersion,
-                                        EpochsJson(epochs_, through));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(WriteSealedJson(fs_, JoinPath(directory_, kLeaderEpochsFile),
+                                  kDerivedStateVersion, EpochsJson(epochs_, through)));
   epochs_through_ = through;
   epochs_changed_ = !epochs_.starts().empty() && epochs_.starts().back().start >= through;
   return absl::OkStatus();
 }
 
 absl::Status DerivedState::StoreProducers(Offset through) {
-  absl::Status status = WriteSealedJson(fs_, JoinPath(directory_, kProducersFile), kVersion,
-                                        ProducersJson(producers_, through));
+  absl::Status status = WriteSealedJson(fs_, JoinPath(directory_, kProducersFile),
+                                        kDerivedStateVersion, ProducersJson(producers_, through));
   if (status.ok()) producers_through_ = through;
   return status;
 }
 
 absl::Status DerivedState::Load(Offset log_start, Offset log_end) {
-  if (absl::Status status = LoadEpochs(); !status.ok()) return status;
-  if (absl::Status status = LoadProducers(); !status.ok()) return status;
+  RETURN_IF_ERROR(LoadEpochs());
+  RETURN_IF_ERROR(LoadProducers());
   const bool epochs_too_far = epochs_through_ > log_end;
   const bool producers_too_far = producers_through_ > log_end;
   if (epochs_.TruncateTo(std::min(epochs_through_, log_end))) epochs_changed_ = true;
@@ -116,10 +116,10 @@ absl::Status DerivedState::Load(Offset log_start, Offset log_end) {
   epochs_noted_ = std::min(epochs_through_, log_end);
   producers_noted_ = std::min(producers_through_, log_end);
   if (epochs_too_far) {
-    if (absl::Status status = StoreEpochs(epochs_noted_); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreEpochs(epochs_noted_));
   }
   if (producers_too_far) {
-    if (absl::Status status = StoreProducers(producers_noted_); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreProducers(producers_noted_));
   }
   epochs_noted_ = std::max(epochs_noted_, log_start);
   producers_noted_ = std::max(producers_noted_, log_start);
@@ -160,12 +160,12 @@ absl::StatusOr<bool> DerivedState::TruncateTo(Offset end) {
   epochs_noted_ = std::min(epochs_noted_, end);
   producers_noted_ = std::min(producers_noted_, end);
   if (epochs_through_ > end) {
-    if (absl::Status status = StoreEpochs(end); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreEpochs(end));
   }
   if (producers_through_ > end) {
     // If the producers must be rebuilt, store that the file is complete up to offset 0. A crash may
     // come before the rebuild.
-    if (absl::Status status = StoreProducers(replay ? Offset(0) : end); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreProducers(replay ? Offset(0) : end));
   }
   return replay;
 }
@@ -179,7 +179,7 @@ void DerivedState::Forget(Offset start, const ProducerState::Producers& producer
 
 absl::Status DerivedState::Reset(Offset start, const ProducerState::Producers& producers) {
   Forget(start, producers);
-  if (absl::Status status = StoreEpochs(start); !status.ok()) return status;
+  RETURN_IF_ERROR(StoreEpochs(start));
   return StoreProducers(start);
 }
 
@@ -189,16 +189,15 @@ Offset DerivedState::stored_through() const {
 
 absl::Status DerivedState::StoreAll() {
   if (!AreEpochsStored()) {
-    if (absl::Status status = StoreEpochs(epochs_noted_); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreEpochs(epochs_noted_));
   }
   return AreProducersStored() ? absl::OkStatus() : StoreProducers(producers_noted_);
 }
 
 absl::Status DerivedState::BeginStore(std::vector<std::shared_ptr<File>>& files) {
   if (!AreEpochsStored()) {
-    absl::Status status = WriteTemporary(fs_, JoinPath(directory_, kLeaderEpochsFile),
-                                         EpochsJson(epochs_, epochs_noted_), files);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(WriteTemporary(fs_, JoinPath(directory_, kLeaderEpochsFile),
+                                   EpochsJson(epochs_, epochs_noted_), files));
   }
   if (AreProducersStored()) return absl::OkStatus();
   return WriteTemporary(fs_, JoinPath(directory_, kProducersFile),
@@ -207,17 +206,15 @@ absl::Status DerivedState::BeginStore(std::vector<std::shared_ptr<File>>& files)
 
 absl::Status DerivedState::FinishStore() {
   if (!AreEpochsStored()) {
-    absl::Status status = UseTemporaryFile(fs_, JoinPath(directory_, kLeaderEpochsFile));
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(UseTemporaryFile(fs_, JoinPath(directory_, kLeaderEpochsFile)));
     epochs_through_ = epochs_noted_;
     epochs_changed_ = false;
   }
   if (!AreProducersStored()) {
-    absl::Status status = UseTemporaryFile(fs_, JoinPath(directory_, kProducersFile));
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(UseTemporaryFile(fs_, JoinPath(directory_, kProducersFile)));
     producers_through_ = producers_noted_;
   }
   return absl::OkStatus();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -13,7 +13,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr char kLeaderEpochsFile[] = "leader-epochs";
 inline constexpr char kProducersFile[] = "producers";
@@ -90,6 +90,6 @@ class DerivedState {
   bool epochs_changed_ = false;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_DERIVED_STATE_H_

@@ -12,13 +12,14 @@
 #include "broker/log/segment.h"
 #include "broker/log/segment_index.h"
 #include "common/buffer/buffer.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_header.h"
 #include "common/record/batch_reader.h"
 #include "common/record/record_view.h"
-#include "common/text/utf8.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 void Put(nlohmann::json& object, const std::string& name,
@@ -104,18 +105,15 @@ absl::StatusOr<Offset> BaseOf(const std::string& path, std::string_view suffix) 
 
 absl::Status DumpSegment(FileSystem& fs, const std::string& path, bool records,
                          const EmitLine& emit) {
-  const auto file = fs.Open(path, FileSystem::OpenMode::kReadOnly);
-  if (!file.ok()) return file.status();
-  BatchScanner scanner(**file, 0, (*file)->size(), BatchScanner::Depth::kHeaders);
+  ASSIGN_OR_RETURN(const auto file, fs.Open(path, FileSystem::OpenMode::kReadOnly));
+  BatchScanner scanner(*file, 0, file->size(), BatchScanner::Depth::kHeaders);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) break;
-    auto bytes =
-        (*file)->ReadAt((*batch)->position, static_cast<size_t>((*batch)->header.size_bytes()));
-    if (!bytes.ok()) return bytes.status();
-    const Buffer buffer(*std::move(bytes));
-    nlohmann::json json = BatchJson(**batch, buffer);
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) break;
+    ASSIGN_OR_RETURN(
+        auto bytes, file->ReadAt(batch->position, static_cast<size_t>(batch->header.size_bytes())));
+    const Buffer buffer(std::move(bytes));
+    nlohmann::json json = BatchJson(*batch, buffer);
     if (records) AddRecords(json, buffer);
     emit(json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   }
@@ -128,26 +126,24 @@ absl::Status DumpSegment(FileSystem& fs, const std::string& path, bool records,
 
 absl::Status DumpIndex(FileSystem& fs, const std::string& path, const EmitLine& emit) {
   const bool by_time = path.ends_with(".timeindex");
-  const auto base = BaseOf(path, by_time ? ".timeindex" : ".index");
-  if (!base.ok()) return base.status();
-  const auto bytes = ReadWholeFile(fs, path, kMaxSegmentBytes);
-  if (!bytes.ok()) return bytes.status();
+  ASSIGN_OR_RETURN(const auto base, BaseOf(path, by_time ? ".timeindex" : ".index"));
+  ASSIGN_OR_RETURN(const auto bytes, ReadWholeFile(fs, path, kMaxSegmentBytes));
   const size_t entry_bytes = by_time ? kTimeIndexEntryBytes : kIndexEntryBytes;
-  for (size_t at = 0; at + entry_bytes <= bytes->size(); at += entry_bytes) {
-    const std::string_view entry_view = std::string_view(*bytes).substr(at, entry_bytes);
+  for (size_t at = 0; at + entry_bytes <= bytes.size(); at += entry_bytes) {
+    const std::string_view entry_view = std::string_view(bytes).substr(at, entry_bytes);
     if (by_time) {
       const TimeIndexEntry entry = ParseTimeIndexEntry(entry_view);
       emit(nlohmann::json({{"timestamp", entry.timestamp_ms},
-                           {"offset", base->value() + entry.relative_offset}})
+                           {"offset", base.value() + entry.relative_offset}})
                .dump());
     } else {
       const IndexEntry entry = ParseIndexEntry(entry_view);
       emit(nlohmann::json(
-               {{"offset", base->value() + entry.relative_offset}, {"position", entry.position}})
+               {{"offset", base.value() + entry.relative_offset}, {"position", entry.position}})
                .dump());
     }
   }
   return absl::OkStatus();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -9,7 +9,7 @@
 
 // Writes the files of a log as JSON, one object per line, for operators and tools. Files are only
 // read. The log may be in use; its last batch may then be incomplete.
-namespace conclave {
+namespace conclave::log {
 
 using EmitLine = std::function<void(const std::string& json)>;
 
@@ -25,6 +25,6 @@ absl::Status DumpSegment(FileSystem& fs, const std::string& path, bool records,
 // INVALID_REQUEST if the file name has another form.
 absl::Status DumpIndex(FileSystem& fs, const std::string& path, const EmitLine& emit);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_DUMP_H_

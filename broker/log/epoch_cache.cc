@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace conclave {
+namespace conclave::log {
 
 bool EpochCache::AddBatch(LeaderEpoch epoch, Offset start) {
   if (epoch.value() < 0) return false;
@@ -56,4 +56,4 @@ bool EpochCache::TrimTo(Offset start) {
   return changed;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -6,7 +6,7 @@
 
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 struct EpochStart {
   LeaderEpoch epoch;
@@ -62,6 +62,6 @@ class EpochCache {
   std::vector<EpochStart> starts_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_EPOCH_CACHE_H_

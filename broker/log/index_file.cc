@@ -7,8 +7,9 @@
 #include "absl/strings/str_cat.h"
 #include "common/buffer/buffer.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr size_t kTailBytes = 4096;
@@ -35,9 +36,7 @@ absl::StatusOr<std::unique_ptr<IndexFile>> IndexFile::Open(FileSystem& fs, const
   }
   const uint64_t stray = (*file)->size() % entry_bytes;
   if (stray != 0) {
-    if (absl::Status status = (*file)->Truncate((*file)->size() - stray); !status.ok()) {
-      return status;
-    }
+    RETURN_IF_ERROR((*file)->Truncate((*file)->size() - stray));
   }
   return std::unique_ptr<IndexFile>(new IndexFile(*std::move(file), entry_bytes));
 }
@@ -60,9 +59,8 @@ absl::StatusOr<std::optional<size_t>> IndexFile::LastWhere(
   size_t high = count();
   while (low < high) {
     const size_t middle = low + (high - low) / 2;
-    const auto entry = Entry(middle);
-    if (!entry.ok()) return entry.status();
-    if (before(*entry)) {
+    ASSIGN_OR_RETURN(const auto entry, Entry(middle));
+    if (before(entry)) {
       low = middle + 1;
     } else {
       high = middle;
@@ -84,7 +82,7 @@ void IndexFile::Append(std::string_view entry) {
 
 absl::Status IndexFile::Flush() {
   if (tail_.empty()) return absl::OkStatus();
-  if (absl::Status status = file_->Append(Buffer(tail_)); !status.ok()) return status;
+  RETURN_IF_ERROR(file_->Append(Buffer(tail_)));
   tail_.clear();
   return absl::OkStatus();
 }
@@ -99,4 +97,4 @@ absl::Status IndexFile::TruncateTo(size_t count) {
   return file_->Truncate(bytes);
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "common/fs/file_system.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // A file of sorted entries, which all have the same size. The newest entries stay in memory and are
 // written together. A crash may lose them. This is harmless, because a segment checks its indexes
@@ -55,6 +55,6 @@ class IndexFile {
   std::string tail_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_INDEX_FILE_H_

@@ -3,10 +3,11 @@
 #include <string>
 #include <string_view>
 
+#include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 // The greatest value of max.message.bytes. An interrupted batch cannot be longer.
@@ -27,19 +28,18 @@ absl::StatusOr<bool> IsInterruptedWrite(const File& file, uint64_t from) {
   const uint64_t left = file.size() - from;
   if (left < kBatchHeaderBytes) return true;
   if (left > kLargestBatch) return false;
-  const auto bytes = file.ReadAt(from, left);
-  if (!bytes.ok()) return bytes.status();
-  const BatchHeader header = ParseBatchHeader(*bytes);
+  ASSIGN_OR_RETURN(const auto bytes, file.ReadAt(from, left));
+  const BatchHeader header = ParseBatchHeader(bytes);
   // The CRC does not cover the length field. If the CRC is correct, the batch is complete and only
   // its length is damaged.
-  if (ComputeBatchCrc(*bytes) == header.crc) return false;
+  if (ComputeBatchCrc(bytes) == header.crc) return false;
   std::string next(sizeof(int64_t), '\0');
   StoreBigEndian(header.next_offset().value(), next.data());
-  for (size_t at = bytes->find(next, kBatchHeaderBytes); at != std::string::npos;
-       at = bytes->find(next, at + 1)) {
-    if (BeginsWithBatch(std::string_view(*bytes).substr(at))) return false;
+  for (size_t at = bytes.find(next, kBatchHeaderBytes); at != std::string::npos;
+       at = bytes.find(next, at + 1)) {
+    if (BeginsWithBatch(std::string_view(bytes).substr(at))) return false;
   }
   return true;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

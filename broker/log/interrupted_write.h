@@ -6,7 +6,7 @@
 #include "absl/status/statusor.h"
 #include "common/fs/file_system.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // Decides whether the write of the last batch of a file was interrupted. The header of the batch at
 // `from` says that the batch is longer than the rest of the file. Returns true if the rest can be
@@ -14,6 +14,6 @@ namespace conclave {
 // it, because then the length in its header is damaged. An error means that the disk has failed.
 absl::StatusOr<bool> IsInterruptedWrite(const File& file, uint64_t from);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_INTERRUPTED_WRITE_H_

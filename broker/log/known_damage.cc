@@ -5,10 +5,10 @@
 
 #include "broker/log/sealed_json.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kKnownDamageVersion = 1;
 
 }  // namespace
 
@@ -22,12 +22,12 @@ absl::Status StoreKnownDamage(FileSystem& fs, const std::string& directory,
   }
   nlohmann::json offsets = nlohmann::json::array();
   for (const Offset offset : at) offsets.push_back(offset.value());
-  return WriteSealedJson(fs, path, kVersion, {{"offsets", std::move(offsets)}});
+  return WriteSealedJson(fs, path, kKnownDamageVersion, {{"offsets", std::move(offsets)}});
 }
 
 absl::StatusOr<std::vector<Offset>> ReadKnownDamage(FileSystem& fs, const std::string& directory) {
   const std::string path = JoinPath(directory, kKnownDamageFile);
-  const auto json = ReadSealedJson(fs, path, kVersion);
+  const auto json = ReadSealedJson(fs, path, kKnownDamageVersion);
   std::vector<Offset> at;
   if (absl::IsNotFound(json.status())) return at;
   if (!json.ok()) return json.status();
@@ -39,4 +39,4 @@ absl::StatusOr<std::vector<Offset>> ReadKnownDamage(FileSystem& fs, const std::s
   return at;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -9,7 +9,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // The name of the file with the offsets at which a read or a start has found damage. The next start
 // reads the log there, because it does not check closed segments. It also needs the offsets to
@@ -24,6 +24,6 @@ absl::Status StoreKnownDamage(FileSystem& fs, const std::string& directory,
 // Returns an empty list if there is no file. Returns an error if the file cannot be read.
 absl::StatusOr<std::vector<Offset>> ReadKnownDamage(FileSystem& fs, const std::string& directory);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_KNOWN_DAMAGE_H_

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr char kPayloadUrl[] = "conclave.log.Damage";
@@ -76,4 +76,4 @@ bool IsReadFailure(const absl::Status& status) {
   return ErrorCodeOf(status) == v1::STORAGE_ERROR && !DamageOf(status);
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -8,7 +8,7 @@
 #include "absl/status/status.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // Explains why a log cannot be opened or read. Records that were on disk are lost (a wrong
 // checksum, a truncated file, a missing segment), segments overlap, or a small file such as
@@ -45,6 +45,6 @@ std::optional<LogDamage> DamageOf(const absl::Status& status);
 // lost as damaged ones.
 bool IsReadFailure(const absl::Status& status);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_LOG_DAMAGE_H_

@@ -6,7 +6,7 @@
 
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::log {
 
 void LogDurability::Opened(Offset synced, const Segments& segments) {
   synced_ = synced;
@@ -157,4 +157,4 @@ absl::Status LogDurability::FinishSync(const LogSync& sync, const absl::Status& 
   return absl::OkStatus();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -17,7 +17,7 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // Knows which changes of a log a power loss could undo, and creates the syncs that prevent this.
 // Not thread-safe.
@@ -26,7 +26,7 @@ class LogDurability {
   using Segments = std::vector<std::unique_ptr<Segment>>;
 
   // `journal` may be nullptr. `log` identifies the log in the journal.
-  LogDurability(FileSystem& fs, std::string directory, std::shared_ptr<Journal> journal,
+  LogDurability(FileSystem& fs, std::string directory, std::shared_ptr<journal::Journal> journal,
                 const PartitionId& log)
       : fs_(fs), directory_(std::move(directory)), journal_(std::move(journal)), log_(log) {}
   LogDurability(const LogDurability&) = delete;
@@ -104,7 +104,7 @@ class LogDurability {
 
   FileSystem& fs_;
   const std::string directory_;
-  const std::shared_ptr<Journal> journal_;
+  const std::shared_ptr<journal::Journal> journal_;
   const PartitionId log_;
 
   Offset synced_;
@@ -129,6 +129,6 @@ class LogDurability {
   absl::Status failure_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_LOG_DURABILITY_H_

@@ -17,20 +17,21 @@
 #include "broker/log/sealed_json.h"
 #include "broker/log/segment_swap.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kAnnouncementVersion = 1;
 constexpr size_t kCopyBytes = size_t{1} << 20;
 
 absl::Status Announce(FileSystem& fs, const std::string& path, Offset offset) {
-  return WriteSealedJson(fs, path, kVersion, {{"offset", offset.value()}});
+  return WriteSealedJson(fs, path, kAnnouncementVersion, {{"offset", offset.value()}});
 }
 
 // Returns nullopt if the file does not exist.
 absl::StatusOr<std::optional<Offset>> Announced(FileSystem& fs, const std::string& path) {
-  const auto json = ReadSealedJson(fs, path, kVersion);
+  const auto json = ReadSealedJson(fs, path, kAnnouncementVersion);
   if (absl::IsNotFound(json.status())) return std::nullopt;
   if (!json.ok()) return json.status();
   const auto offset = json->find("offset");
@@ -41,10 +42,9 @@ absl::StatusOr<std::optional<Offset>> Announced(FileSystem& fs, const std::strin
 }
 
 absl::StatusOr<ProducerState::Producers> ProducersOfReset(FileSystem& fs, const std::string& path) {
-  const auto json = ReadSealedJson(fs, path, kVersion);
-  if (!json.ok()) return json.status();
-  const auto producers = json->find("producers");
-  if (producers == json->end()) return ProducerState::Producers();
+  ASSIGN_OR_RETURN(const auto json, ReadSealedJson(fs, path, kAnnouncementVersion));
+  const auto producers = json.find("producers");
+  if (producers == json.end()) return ProducerState::Producers();
   try {
     return ProducersFromJson(*producers);
   } catch (const nlohmann::json::exception& e) {
@@ -53,10 +53,9 @@ absl::StatusOr<ProducerState::Producers> ProducersOfReset(FileSystem& fs, const 
 }
 
 absl::StatusOr<std::set<Offset>> SegmentBases(FileSystem& fs, const std::string& directory) {
-  const auto entries = fs.List(directory);
-  if (!entries.ok()) return entries.status();
+  ASSIGN_OR_RETURN(const auto entries, fs.List(directory));
   std::set<Offset> bases;
-  for (const DirectoryEntry& entry : *entries) {
+  for (const DirectoryEntry& entry : entries) {
     const auto base = ParseSegmentName(entry.name);
     if (base && !entry.is_directory) bases.insert(*base);
   }
@@ -150,19 +149,17 @@ absl::StatusOr<std::optional<Offset>> Loader::ReadAnnouncement(const char* file)
 
 absl::Status Loader::ReadAnnouncements() {
   recovery_point_ = options_.recovery_point;
-  const auto reset = ReadAnnouncement(kLogResetFile);
-  if (!reset.ok()) return reset.status();
-  if (*reset) {
-    recovery_point_ = **reset;
+  ASSIGN_OR_RETURN(const auto reset, ReadAnnouncement(kLogResetFile));
+  if (reset) {
+    recovery_point_ = *reset;
     const auto producers = ProducersOfReset(fs_, JoinPath(directory_, kLogResetFile));
     if (!producers.ok()) return Unreadable(kLogResetFile, producers.status());
     const auto done =
-        ApplyReset(fs_, directory_, **reset, options_.index_interval_bytes, *producers);
+        ApplyReset(fs_, directory_, *reset, options_.index_interval_bytes, *producers);
     if (!done.ok()) return done.status();
   }
-  const auto truncated = ReadAnnouncement(kTruncatedToFile);
-  if (!truncated.ok()) return truncated.status();
-  if (*truncated) recovery_point_ = std::min(recovery_point_, **truncated);
+  ASSIGN_OR_RETURN(const auto truncated, ReadAnnouncement(kTruncatedToFile));
+  if (truncated) recovery_point_ = std::min(recovery_point_, *truncated);
   return absl::OkStatus();
 }
 
@@ -179,7 +176,7 @@ absl::Status Loader::RecoverCompaction() {
   }
   // Only synced records are compacted, so invalid bytes among them are damage.
   if (!gives_up()) recovery_point_ = std::max(recovery_point_, log_.compaction.end);
-  if (absl::Status status = FinishSwaps(fs_, directory_); !status.ok()) return status;
+  RETURN_IF_ERROR(FinishSwaps(fs_, directory_));
   return DiscardSwaps(fs_, directory_);
 }
 
@@ -197,8 +194,7 @@ absl::Status Loader::RepairCompactionState() {
     state.tombstones_removed_below = header.next_offset();
   };
   for (const auto& segment : log_.segments) {
-    absl::Status status = segment->VisitHeaders(segment->base_offset(), add);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(segment->VisitHeaders(segment->base_offset(), add));
   }
   return absl::OkStatus();
 }
@@ -234,17 +230,14 @@ absl::Status Loader::BeforeCut(const Segment& segment, const Segment::Tail& tail
   // If the next segment begins here, no records are missing.
   if (next && *next <= end) return absl::OkStatus();
   if (!next && tail.unfinished) {
-    const auto file = fs_.Open(segment.path(), FileSystem::OpenMode::kReadOnly);
-    if (!file.ok()) return file.status();
-    const auto interrupted = IsInterruptedWrite(**file, tail.from);
-    if (!interrupted.ok()) return interrupted.status();
+    ASSIGN_OR_RETURN(const auto file, fs_.Open(segment.path(), FileSystem::OpenMode::kReadOnly));
+    ASSIGN_OR_RETURN(const auto interrupted, IsInterruptedWrite(*file, tail.from));
     // The previous process may have ended during this write.
-    if (*interrupted) return absl::OkStatus();
+    if (interrupted) return absl::OkStatus();
   }
   // A power loss leaves bytes that can be read, so unreadable ones are always damage.
-  const auto damage = tail.unreadable ? true : IsDamage(end);
-  if (!damage.ok()) return damage.status();
-  if (!*damage) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const auto damage, tail.unreadable ? true : IsDamage(end));
+  if (!damage) return absl::OkStatus();
   return DamageError({segment.path(), tail.from, end, std::max(end_missing, end + 1), tail.why});
 }
 
@@ -264,29 +257,27 @@ absl::Status Loader::Recover(Segment& segment, std::optional<Offset> next, Offse
 }
 
 absl::Status Loader::OpenOne(Offset base, std::optional<Offset> next) {
-  auto segment = NeedsScan(next)
-                     ? Segment::OpenToRecover(fs_, directory_, base, options_.index_interval_bytes)
-                     : Segment::Open(fs_, directory_, base, options_.index_interval_bytes);
-  if (!segment.ok()) return segment.status();
+  ASSIGN_OR_RETURN(
+      auto segment,
+      NeedsScan(next) ? Segment::OpenToRecover(fs_, directory_, base, options_.index_interval_bytes)
+                      : Segment::Open(fs_, directory_, base, options_.index_interval_bytes));
   const Offset end_missing = std::max(next.value_or(recovery_point_), recovery_point_);
   const Offset known_durable = std::min(recovery_point_, next.value_or(recovery_point_));
   // If the next segment begins at the end of the last valid batch, no records are missing. The
   // bytes between them do not belong to any batch.
-  const bool may_be_cut = !next || *next > recovery_point_ || (*segment)->next_offset() >= *next;
-  if (!(*segment)->sound() && may_be_cut) {
-    const absl::Status recovered = Recover(**segment, next, known_durable, end_missing);
-    if (!recovered.ok()) return recovered;
-  } else if (!(*segment)->sound()) {
-    return DamageError({(*segment)->path(), (*segment)->size_bytes(), (*segment)->next_offset(),
-                        *next, (*segment)->unsound_reason()});
+  const bool may_be_cut = !next || *next > recovery_point_ || segment->next_offset() >= *next;
+  if (!segment->sound() && may_be_cut) {
+    RETURN_IF_ERROR(Recover(*segment, next, known_durable, end_missing));
+  } else if (!segment->sound()) {
+    return DamageError({segment->path(), segment->size_bytes(), segment->next_offset(), *next,
+                        segment->unsound_reason()});
   }
-  log_.segments.push_back(*std::move(segment));
+  log_.segments.push_back(std::move(segment));
   return absl::OkStatus();
 }
 
 absl::Status Loader::GiveUp(Offset base) {
-  if (absl::Status made = CreateDirectories(fs_, options_.quarantine_directory); !made.ok())
-    return made;
+  RETURN_IF_ERROR(CreateDirectories(fs_, options_.quarantine_directory));
   for (const char* suffix : {".log", ".index", ".timeindex"}) {
     const absl::Status moved = fs_.Rename(SegmentPath(directory_, base, suffix),
                                           SegmentPath(options_.quarantine_directory, base, suffix));
@@ -296,17 +287,14 @@ absl::Status Loader::GiveUp(Offset base) {
 }
 
 absl::Status Loader::GiveUpTail(const Segment& segment, uint64_t from) {
-  if (absl::Status made = CreateDirectories(fs_, options_.quarantine_directory); !made.ok())
-    return made;
+  RETURN_IF_ERROR(CreateDirectories(fs_, options_.quarantine_directory));
   const std::string to =
       absl::StrCat(SegmentPath(options_.quarantine_directory, segment.base_offset(), ".log"),
                    ".from-byte-", from);
-  const auto source = fs_.Open(segment.path(), FileSystem::OpenMode::kReadOnly);
-  if (!source.ok()) return source.status();
-  const auto copy = fs_.Open(to, FileSystem::OpenMode::kCreateNew);
-  if (!copy.ok()) return copy.status();
-  for (uint64_t at = from; at < (*source)->size();) {
-    auto bytes = (*source)->ReadAt(at, kCopyBytes);
+  ASSIGN_OR_RETURN(const auto source, fs_.Open(segment.path(), FileSystem::OpenMode::kReadOnly));
+  ASSIGN_OR_RETURN(const auto copy, fs_.Open(to, FileSystem::OpenMode::kCreateNew));
+  for (uint64_t at = from; at < source->size();) {
+    auto bytes = source->ReadAt(at, kCopyBytes);
     if (IsReadFailure(bytes.status())) {
       LOG(WARNING) << to
                    << " contains only the bytes before the first one that the disk cannot read: "
@@ -316,10 +304,9 @@ absl::Status Loader::GiveUpTail(const Segment& segment, uint64_t from) {
     if (!bytes.ok()) return bytes.status();
     if (bytes->empty()) break;
     at += bytes->size();
-    const absl::Status appended = (*copy)->Append(Buffer(*std::move(bytes)));
-    if (!appended.ok()) return appended;
+    RETURN_IF_ERROR(copy->Append(Buffer(*std::move(bytes))));
   }
-  if (absl::Status synced = (*copy)->Sync(); !synced.ok()) return synced;
+  RETURN_IF_ERROR(copy->Sync());
   return fs_.SyncDirectory(options_.quarantine_directory);
 }
 
@@ -333,10 +320,8 @@ absl::Status Loader::DropFrom(std::set<Offset>::const_iterator first) {
     const auto file =
         fs_.Open(SegmentPath(directory_, *it, ".log"), FileSystem::OpenMode::kReadOnly);
     if (file.ok()) log_.bytes_cut += (*file)->size();
-    const absl::Status dropped =
-        gives_up() ? GiveUp(*it) : RemoveSegmentFiles(fs_, directory_, *it);
-    if (!dropped.ok()) return dropped;
-    if (absl::Status status = fs_.SyncDirectory(directory_); !status.ok()) return status;
+    RETURN_IF_ERROR(gives_up() ? GiveUp(*it) : RemoveSegmentFiles(fs_, directory_, *it));
+    RETURN_IF_ERROR(fs_.SyncDirectory(directory_));
   }
   bases_.erase(first, bases_.cend());
   return absl::OkStatus();
@@ -344,22 +329,20 @@ absl::Status Loader::DropFrom(std::set<Offset>::const_iterator first) {
 
 absl::StatusOr<bool> Loader::IsSurplus(std::set<Offset>::const_iterator last, Offset end) {
   if (last != bases_.cend()) return *last == end;
-  const auto newest =
-      Segment::Open(fs_, directory_, *std::prev(last), options_.index_interval_bytes);
-  if (!newest.ok()) return newest.status();
-  return (*newest)->sound() && (*newest)->next_offset() <= end;
+  ASSIGN_OR_RETURN(const auto newest,
+                   Segment::Open(fs_, directory_, *std::prev(last), options_.index_interval_bytes));
+  return newest->sound() && newest->next_offset() <= end;
 }
 
 absl::Status Loader::ResolveOverlap(std::set<Offset>::const_iterator first, Offset end) {
   const auto last = bases_.lower_bound(end);
-  const auto surplus = IsSurplus(last, end);
-  if (!surplus.ok()) return surplus.status();
+  ASSIGN_OR_RETURN(const auto surplus, IsSurplus(last, end));
   if (gives_up()) {
-    if (!*surplus) return DropFrom(first);
+    if (!surplus) return DropFrom(first);
     for (auto it = first; it != last; ++it) {
       LOG(WARNING) << SegmentPath(directory_, *it, ".log") << " is moved to "
                    << options_.quarantine_directory << ": other segments contain all its offsets";
-      if (absl::Status moved = GiveUp(*it); !moved.ok()) return moved;
+      RETURN_IF_ERROR(GiveUp(*it));
     }
     bases_.erase(first, last);
     return fs_.SyncDirectory(directory_);
@@ -371,13 +354,12 @@ absl::Status Loader::ResolveOverlap(std::set<Offset>::const_iterator first, Offs
                                    SegmentPath("", log_.segments.back()->base_offset(), ".log"),
                                    " ends at offset ", end.value(), ", and ",
                                    SegmentPath("", *first, ".log"), " begins before it"),
-                      *surplus ? absl::StrJoin(files, ", ") : "?"});
+                      surplus ? absl::StrJoin(files, ", ") : "?"});
 }
 
 absl::Status Loader::CheckStart() {
-  const auto stored = ReadAnnouncement(kLogStartFile);
-  if (!stored.ok()) return stored.status();
-  const Offset start = stored->value_or(Offset(0));
+  ASSIGN_OR_RETURN(const auto stored, ReadAnnouncement(kLogStartFile));
+  const Offset start = stored.value_or(Offset(0));
   if (bases_.empty()) {
     if (start == Offset(0)) return absl::OkStatus();
     if (gives_up()) return BeginAt(start);
@@ -414,24 +396,24 @@ absl::Status Loader::OpenAll() {
   for (auto it = bases_.cbegin(); it != bases_.cend();) {
     const auto after = std::next(it);
     const auto next = after == bases_.cend() ? std::nullopt : std::optional<Offset>(*after);
-    if (absl::Status status = OpenOne(*it, next); !status.ok()) return status;
+    RETURN_IF_ERROR(OpenOne(*it, next));
     const Offset end = log_.segments.back()->next_offset();
     if (next && end != *next) {
       const bool overlaps = end > *next;
-      const auto damage = std::min(end, *next) < recovery_point_ ? true : IsDamage(end);
-      if (!damage.ok()) return damage.status();
-      if (overlaps && (*damage || gives_up())) {
-        if (absl::Status resolved = ResolveOverlap(after, end); !resolved.ok()) return resolved;
+      ASSIGN_OR_RETURN(const auto damage,
+                       std::min(end, *next) < recovery_point_ ? true : IsDamage(end));
+      if (overlaps && (damage || gives_up())) {
+        RETURN_IF_ERROR(ResolveOverlap(after, end));
         it = std::next(it);
         continue;
       }
-      if (*damage) {
+      if (damage) {
         return DamageError({directory_, 0, end, std::max(*next, end + 1),
                             absl::StrCat(log_.segments.back()->path(), " ends at offset ",
                                          end.value(), ", but the next segment begins at ",
                                          next->value(), ": a segment is missing or truncated")});
       }
-      if (absl::Status status = DropFrom(after); !status.ok()) return status;
+      RETURN_IF_ERROR(DropFrom(after));
     }
     it = std::next(it);
   }
@@ -449,7 +431,7 @@ absl::Status Loader::LoadDerived() {
   const Offset start = log_.segments.front()->base_offset();
   const Offset end = log_.segments.back()->next_offset();
   log_.derived = std::make_unique<DerivedState>(fs_, directory_);
-  if (absl::Status status = log_.derived->Load(start, end); !status.ok()) return status;
+  RETURN_IF_ERROR(log_.derived->Load(start, end));
   const Offset from = log_.derived->incomplete_from();
   for (const auto& segment : log_.segments) {
     if (segment->next_offset() <= from) continue;
@@ -463,23 +445,22 @@ absl::Status Loader::LoadDerived() {
 }
 
 absl::StatusOr<LoadedLog> Loader::Load() {
-  if (absl::Status status = CreateDirectories(fs_, directory_); !status.ok()) return status;
-  if (absl::Status status = ReadAnnouncements(); !status.ok()) return status;
-  if (absl::Status status = RecoverCompaction(); !status.ok()) return status;
-  auto bases = SegmentBases(fs_, directory_);
-  if (!bases.ok()) return bases.status();
-  bases_ = *std::move(bases);
-  if (absl::Status status = CheckStart(); !status.ok()) return status;
+  RETURN_IF_ERROR(CreateDirectories(fs_, directory_));
+  RETURN_IF_ERROR(ReadAnnouncements());
+  RETURN_IF_ERROR(RecoverCompaction());
+  ASSIGN_OR_RETURN(auto bases, SegmentBases(fs_, directory_));
+  bases_ = std::move(bases);
+  RETURN_IF_ERROR(CheckStart());
   if (bases_.empty()) {
     if (recovery_point_ > Offset(0) && !gives_up()) {
       return DamageError({directory_, 0, Offset(0), recovery_point_, "it has no segments"});
     }
-    auto first = Segment::Create(fs_, directory_, Offset(0), options_.index_interval_bytes);
-    if (!first.ok()) return first.status();
+    ASSIGN_OR_RETURN(auto first,
+                     Segment::Create(fs_, directory_, Offset(0), options_.index_interval_bytes));
     // Without this sync, a crash could keep the name of a later segment but lose this one. The log
     // would then look as if its first segment were missing.
-    if (absl::Status status = fs_.SyncDirectory(directory_); !status.ok()) return status;
-    log_.segments.push_back(*std::move(first));
+    RETURN_IF_ERROR(fs_.SyncDirectory(directory_));
+    log_.segments.push_back(std::move(first));
   } else {
     // The log start may be greater than an old recovery point. Everything below the log start was
     // durable.
@@ -488,15 +469,14 @@ absl::StatusOr<LoadedLog> Loader::Load() {
       const auto after = std::next(it);
       if (!NeedsScan(after == bases_.end() ? std::nullopt : std::optional<Offset>(*after)))
         continue;
-      const auto file =
-          fs_.Open(SegmentPath(directory_, *it, ".log"), FileSystem::OpenMode::kReadOnly);
-      if (!file.ok()) return file.status();
-      bytes_total_ += (*file)->size();
+      ASSIGN_OR_RETURN(const auto file, fs_.Open(SegmentPath(directory_, *it, ".log"),
+                                                 FileSystem::OpenMode::kReadOnly));
+      bytes_total_ += file->size();
     }
-    if (absl::Status status = OpenAll(); !status.ok()) return status;
+    RETURN_IF_ERROR(OpenAll());
   }
-  if (absl::Status status = LoadDerived(); !status.ok()) return status;
-  if (absl::Status status = RepairCompactionState(); !status.ok()) return status;
+  RETURN_IF_ERROR(LoadDerived());
+  RETURN_IF_ERROR(RepairCompactionState());
   log_.durable = options_.clean_stop && log_.bytes_cut == 0 ? log_.segments.back()->next_offset()
                                                             : recovery_point_;
   return std::move(log_);
@@ -515,7 +495,7 @@ absl::Status AnnounceTruncation(FileSystem& fs, const std::string& directory, Of
 
 absl::Status AnnounceReset(FileSystem& fs, const std::string& directory, Offset offset,
                            const ProducerState::Producers& producers) {
-  return WriteSealedJson(fs, JoinPath(directory, kLogResetFile), kVersion,
+  return WriteSealedJson(fs, JoinPath(directory, kLogResetFile), kAnnouncementVersion,
                          {{"offset", offset.value()}, {"producers", ProducersToJson(producers)}});
 }
 
@@ -526,25 +506,24 @@ absl::Status StoreLogStart(FileSystem& fs, const std::string& directory, Offset 
 absl::StatusOr<std::unique_ptr<Segment>> ApplyReset(FileSystem& fs, const std::string& directory,
                                                     Offset offset, int64_t index_interval_bytes,
                                                     const ProducerState::Producers& producers) {
-  const auto bases = SegmentBases(fs, directory);
-  if (!bases.ok()) return bases.status();
-  for (auto it = bases->rbegin(); it != bases->rend(); ++it) {
-    if (absl::Status status = RemoveSegmentFiles(fs, directory, *it); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const auto bases, SegmentBases(fs, directory));
+  for (auto it = bases.rbegin(); it != bases.rend(); ++it) {
+    RETURN_IF_ERROR(RemoveSegmentFiles(fs, directory, *it));
   }
-  if (absl::Status status = DiscardSwaps(fs, directory); !status.ok()) return status;
+  RETURN_IF_ERROR(DiscardSwaps(fs, directory));
   const absl::Status forgotten = fs.RemoveFile(JoinPath(directory, kCompactionFile));
   if (!forgotten.ok() && !absl::IsNotFound(forgotten)) return forgotten;
   // The stored leader epochs and producers belong to the deleted batches.
   DerivedState derived(fs, directory);
-  if (absl::Status status = derived.Reset(offset, producers); !status.ok()) return status;
+  RETURN_IF_ERROR(derived.Reset(offset, producers));
   auto segment = Segment::Create(fs, directory, offset, index_interval_bytes);
   if (!segment.ok()) return segment;
-  if (absl::Status status = fs.SyncDirectory(directory); !status.ok()) return status;
-  if (absl::Status status = StoreLogStart(fs, directory, offset); !status.ok()) return status;
+  RETURN_IF_ERROR(fs.SyncDirectory(directory));
+  RETURN_IF_ERROR(StoreLogStart(fs, directory, offset));
   const absl::Status removed = fs.RemoveFile(JoinPath(directory, kLogResetFile));
   if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
-  if (absl::Status status = fs.SyncDirectory(directory); !status.ok()) return status;
+  RETURN_IF_ERROR(fs.SyncDirectory(directory));
   return segment;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

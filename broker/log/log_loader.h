@@ -16,7 +16,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // The name of the marker file for a truncation below the recovery point; see docs/formats-log.md.
 inline constexpr char kTruncatedToFile[] = "truncated-to";
@@ -102,6 +102,6 @@ absl::StatusOr<std::unique_ptr<Segment>> ApplyReset(FileSystem& fs, const std::s
                                                     Offset offset, int64_t index_interval_bytes,
                                                     const ProducerState::Producers& producers);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_LOG_LOADER_H_

@@ -17,7 +17,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::AllBatches;
@@ -25,13 +25,12 @@ using log_testing::Append;
 using log_testing::BatchSpec;
 using log_testing::FirstSegment;
 using log_testing::kDirectory;
+using log_testing::kNow;
 using log_testing::kNowMs;
 using log_testing::Open;
 using log_testing::PathOf;
 using log_testing::SmallSegments;
 using log_testing::TryOpen;
-
-const WallTime kNow = WallTime::FromUnixMillis(kNowMs);
 
 // Thirty batches with three records each: offsets 0 to 89 and leader epochs 1 to 3. All are synced.
 class LogStartTest : public testing::Test {
@@ -53,7 +52,7 @@ class LogStartTest : public testing::Test {
     if (clean) {
       ASSERT_TRUE(log_->Close().ok());
     }
-    const Offset recovery_point = clean ? log_->durable_offset() : Offset(0);
+    const Offset recovery_point = clean ? log_->synced_offset() : Offset(0);
     log_.reset();
     if (!clean) fs_.Crash();
     log_ = Open(fs_, config_, recovery_point, clean);
@@ -272,4 +271,4 @@ TEST_F(OddTimestampsTest, AClockThatGoesBackDeletesNothing) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

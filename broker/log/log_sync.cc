@@ -1,6 +1,8 @@
 #include "broker/log/log_sync.h"
 
-namespace conclave {
+#include "common/error/status_macros.h"
+
+namespace conclave::log {
 namespace {
 
 // The limits for one write to the journal.
@@ -11,17 +13,16 @@ constexpr size_t kMaxBytesPerWrite = 4 << 20;
 
 absl::Status LogSync::RunInJournal(std::span<LogSync* const> syncs) {
   while (!syncs.empty()) {
-    const auto used = RunSomeInJournal(syncs);
-    if (!used.ok()) return used.status();
-    if (*used == 0) break;
-    syncs = syncs.subspan(*used);
+    ASSIGN_OR_RETURN(const auto used, RunSomeInJournal(syncs));
+    if (used == 0) break;
+    syncs = syncs.subspan(used);
   }
   return absl::OkStatus();
 }
 
 absl::StatusOr<size_t> LogSync::RunSomeInJournal(std::span<LogSync* const> syncs) {
-  std::shared_ptr<Journal> journal;
-  std::vector<Journal::Records> records;
+  std::shared_ptr<journal::Journal> journal;
+  std::vector<journal::Journal::Records> records;
   std::vector<LogSync*> chosen;
   size_t bytes = 0;
   size_t used = 0;
@@ -42,7 +43,7 @@ absl::StatusOr<size_t> LogSync::RunSomeInJournal(std::span<LogSync* const> syncs
   return used;
 }
 
-std::optional<Journal::Records> LogSync::ReadNewRecords() {
+std::optional<journal::Journal::Records> LogSync::ReadNewRecords() {
   if (!may_use_journal_ || journal_ == nullptr) return std::nullopt;
   // Include everything that was appended while this sync was waiting for the disk.
   if (appended_ != nullptr) covers_ = appended_->Get();
@@ -51,20 +52,20 @@ std::optional<Journal::Records> LogSync::ReadNewRecords() {
   auto batches = newest_->ReadAt(new_from_, length);
   // If the file cannot be read, or if the log was truncated meanwhile, sync the segments instead.
   if (!batches.ok() || batches->size() != length) return std::nullopt;
-  return Journal::Records{log_, covers_.offset, *std::move(batches), is_void_};
+  return journal::Journal::Records{log_, covers_.offset, *std::move(batches), is_void_};
 }
 
 absl::Status LogSync::Run() {
   if (low_priority_) {
     for (const std::shared_ptr<File>& file : files_) {
-      if (absl::Status status = file->WriteBackInPieces(); !status.ok()) return status;
+      RETURN_IF_ERROR(file->WriteBackInPieces());
     }
   }
   // Include everything that was appended while this sync was waiting for the disk, so that those
   // appends need no sync of their own.
   if (appended_ != nullptr) covers_ = appended_->Get();
   for (const std::shared_ptr<File>& file : files_) {
-    if (absl::Status status = file->Sync(); !status.ok()) return status;
+    RETURN_IF_ERROR(file->Sync());
   }
   return sync_directory_ ? fs_->SyncDirectory(directory_) : absl::OkStatus();
 }
@@ -73,4 +74,4 @@ void LogSync::BeginWriteback() const {
   for (const std::shared_ptr<File>& file : files_) file->BeginWriteback();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -5,21 +5,22 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
+#include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // A position between two batches of a log.
 struct LogPosition {
@@ -35,17 +36,17 @@ class AppendedEnd {
   explicit AppendedEnd(const LogPosition& end) : end_(end) {}
 
   void Set(const LogPosition& end) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     end_ = end;
   }
   LogPosition Get() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return end_;
   }
 
  private:
-  mutable std::mutex mutex_;
-  LogPosition end_;
+  mutable Mutex mutex_;
+  LogPosition end_ ABSL_GUARDED_BY(mutex_);
 };
 
 // One sync of a partition's log. PartitionLog::BeginSync() creates it on the thread of the log.
@@ -96,7 +97,7 @@ class LogSync {
   // their number; 0 if the journal has no space.
   static absl::StatusOr<size_t> RunSomeInJournal(std::span<LogSync* const> syncs);
   // Returns the new records if the journal can have them.
-  std::optional<Journal::Records> ReadNewRecords();
+  std::optional<journal::Journal::Records> ReadNewRecords();
 
   FileSystem* fs_;
   std::string directory_;
@@ -114,7 +115,7 @@ class LogSync {
   std::vector<std::pair<Offset, bool>> segments_;
 
   // nullptr if the log has no journal, or if the journal cannot have its new records.
-  std::shared_ptr<Journal> journal_;
+  std::shared_ptr<journal::Journal> journal_;
   PartitionId log_;
   // The file with the new records, and the position of the first one.
   std::shared_ptr<File> newest_;
@@ -125,6 +126,6 @@ class LogSync {
   bool is_in_journal_ = false;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_LOG_SYNC_H_

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 // Smaller batches are copied. A slice keeps the whole network buffer alive, which may be many times
@@ -84,4 +84,4 @@ std::optional<LogTail::Found> LogTail::Read(Offset from, size_t max_bytes, Offse
   return found;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

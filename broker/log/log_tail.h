@@ -10,7 +10,7 @@
 #include "common/buffer/buffer.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 class LogTail;
 
@@ -90,6 +90,6 @@ class LogTail {
   std::deque<Entry> entries_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_LOG_TAIL_H_

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr size_t kBatchBytes = 100;
@@ -91,4 +91,4 @@ TEST(LogTailTest, ABatchLargerThanTheBudgetIsNotKept) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

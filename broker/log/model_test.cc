@@ -15,15 +15,14 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::BatchSpec;
 using log_testing::HeaderOf;
+using log_testing::kNow;
 using log_testing::kNowMs;
 using log_testing::MakeBatch;
-
-const WallTime kNow = WallTime::FromUnixMillis(kNowMs);
 
 // A simple model of a log: a list of batches. The test compares it with the real log.
 class Model {
@@ -194,25 +193,25 @@ class Model {
     const auto status = log_->TruncateTo(to);
     ASSERT_TRUE(status.ok()) << status;
     while (!entries_.empty() && entries_.back().next > to) entries_.pop_back();
-    EXPECT_LE(log_->durable_offset(), end());
+    EXPECT_LE(log_->synced_offset(), end());
     EXPECT_EQ(log_->log_end(), end());
   }
 
   void Sync() {
     ASSERT_TRUE(log_->SyncNow().ok());
-    EXPECT_EQ(log_->durable_offset(), end());
+    EXPECT_EQ(log_->synced_offset(), end());
     StoreRecoveryPoint();
   }
 
   void StoreRecoveryPoint() {
     ASSERT_TRUE(log_->Checkpoint().ok());
-    recovery_point_ = log_->durable_offset();
+    recovery_point_ = log_->synced_offset();
     ASSERT_TRUE(log_->RecoveryPointStored(recovery_point_).ok());
   }
 
   void RemoveBefore() {
     const Offset to = RandomOffset();
-    start_ = std::max(start_, std::min(to, log_->durable_offset()));
+    start_ = std::max(start_, std::min(to, log_->synced_offset()));
     ASSERT_TRUE(log_->RemoveBefore(to).ok());
     EXPECT_EQ(log_->log_start(), start_);
     EXPECT_LE(log_testing::FirstSegment(fs_), start_);
@@ -233,7 +232,7 @@ class Model {
   void Reopen(bool clean) {
     if (clean) {
       ASSERT_TRUE(log_->Close().ok());
-      recovery_point_ = log_->durable_offset();
+      recovery_point_ = log_->synced_offset();
     }
     const auto epochs = log_->epochs().starts();
     log_.reset();
@@ -266,4 +265,4 @@ TEST(ModelTest, RandomOperationsAgreeWithAList) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

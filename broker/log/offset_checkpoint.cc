@@ -5,10 +5,10 @@
 
 #include "broker/log/sealed_json.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kCheckpointVersion = 1;
 
 }  // namespace
 
@@ -21,11 +21,11 @@ absl::Status OffsetCheckpoint::Write(const Offsets& offsets) const {
   for (const auto& [key, offset] : offsets) {
     entries.push_back({key.topic_id.ToString(), key.partition.value(), offset.value()});
   }
-  return WriteSealedJson(fs_, path_, kVersion, {{"offsets", std::move(entries)}});
+  return WriteSealedJson(fs_, path_, kCheckpointVersion, {{"offsets", std::move(entries)}});
 }
 
 absl::StatusOr<OffsetCheckpoint::Offsets> OffsetCheckpoint::Read() const {
-  const auto json = ReadSealedJson(fs_, path_, kVersion);
+  const auto json = ReadSealedJson(fs_, path_, kCheckpointVersion);
   if (absl::IsNotFound(json.status())) return Offsets();
   if (!json.ok()) return json.status();
   Offsets offsets;
@@ -42,4 +42,4 @@ absl::StatusOr<OffsetCheckpoint::Offsets> OffsetCheckpoint::Read() const {
   return offsets;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

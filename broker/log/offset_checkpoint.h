@@ -10,7 +10,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // The names of the two checkpoint files in a data directory. All records of a log below its
 // recovery point are durable. All records below its high watermark are committed.
@@ -43,6 +43,6 @@ class OffsetCheckpoint {
   const std::string path_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_OFFSET_CHECKPOINT_H_

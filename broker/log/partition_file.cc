@@ -6,11 +6,12 @@
 #include "absl/strings/str_cat.h"
 #include "broker/log/sealed_json.h"
 #include "common/buffer/buffer.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
-constexpr int kVersion = 1;
+constexpr int kPartitionFileVersion = 1;
 
 nlohmann::json ToJson(const PartitionIdentity& identity) {
   return {{"topic", identity.topic},
@@ -41,28 +42,27 @@ absl::StatusOr<std::unique_ptr<File>> CreatePartitionFile(FileSystem& fs,
                                                           const PartitionIdentity& identity) {
   auto file = fs.Open(JoinPath(directory, kPartitionFile), FileSystem::OpenMode::kCreateBriefly);
   if (!file.ok()) return file;
-  const absl::Status written = (*file)->Append(Buffer(SealJson(kVersion, ToJson(identity))));
-  if (!written.ok()) return written;
+  RETURN_IF_ERROR((*file)->Append(Buffer(SealJson(kPartitionFileVersion, ToJson(identity)))));
   return file;
 }
 
 absl::Status ReplacePartitionFile(FileSystem& fs, const std::string& directory,
                                   const PartitionIdentity& identity) {
-  return WriteSealedJson(fs, JoinPath(directory, kPartitionFile), kVersion, ToJson(identity));
+  return WriteSealedJson(fs, JoinPath(directory, kPartitionFile), kPartitionFileVersion,
+                         ToJson(identity));
 }
 
 absl::StatusOr<PartitionIdentity> ReadPartitionFile(FileSystem& fs, const std::string& directory) {
   const std::string path = JoinPath(directory, kPartitionFile);
-  const auto json = ReadSealedJson(fs, path, kVersion);
-  if (!json.ok()) return json.status();
+  ASSIGN_OR_RETURN(const auto json, ReadSealedJson(fs, path, kPartitionFileVersion));
   try {
-    const auto topic_id = TopicId::Parse(json->at("topic_id").get<std::string>());
+    const auto topic_id = TopicId::Parse(json.at("topic_id").get<std::string>());
     if (!topic_id) return BadSealedJson(path, "topic_id is invalid");
-    return PartitionIdentity{json->at("topic").get<std::string>(), *topic_id,
-                             PartitionIndex(json->at("partition").get<int32_t>())};
+    return PartitionIdentity{json.at("topic").get<std::string>(), *topic_id,
+                             PartitionIndex(json.at("partition").get<int32_t>())};
   } catch (const nlohmann::json::exception& e) {
     return BadSealedJson(path, e.what());
   }
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

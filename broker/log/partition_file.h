@@ -11,7 +11,7 @@
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr char kPartitionFile[] = "partition.json";
 
@@ -46,6 +46,6 @@ absl::Status ReplacePartitionFile(FileSystem& fs, const std::string& directory,
 // Returns NotFound if there is no file, and STORAGE_ERROR if it is damaged.
 absl::StatusOr<PartitionIdentity> ReadPartitionFile(FileSystem& fs, const std::string& directory);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_PARTITION_FILE_H_

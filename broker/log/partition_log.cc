@@ -11,8 +11,9 @@
 #include "broker/log/log_loader.h"
 #include "broker/log/segment_swap.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 // March 1973. A smaller number is probably a timestamp in seconds, or not a timestamp at all.
@@ -36,7 +37,7 @@ absl::StatusOr<std::unique_ptr<PartitionLog>> PartitionLog::Open(FileSystem& fs,
                                                                  std::string directory,
                                                                  OpenOptions options) {
   std::unique_ptr<PartitionLog> log(new PartitionLog(fs, std::move(directory), options));
-  if (absl::Status loaded = log->Load(options); !loaded.ok()) return loaded;
+  RETURN_IF_ERROR(log->Load(options));
   log->FindKnownDamage();
   // Delete segments that a crash has kept from being deleted. If this fails, they stay but are not
   // read.
@@ -48,15 +49,14 @@ absl::StatusOr<std::unique_ptr<PartitionLog>> PartitionLog::Open(FileSystem& fs,
 }
 
 absl::Status PartitionLog::Load(const OpenOptions& options) {
-  const auto kept = ReadKeptRecords(fs_, directory_);
-  if (!kept.ok()) return kept.status();
-  std::vector<const JournaledRecords::Log*> journaled;
-  if (*kept) journaled.push_back(&**kept);
+  ASSIGN_OR_RETURN(const auto kept, journal::ReadKeptRecords(fs_, directory_));
+  std::vector<const journal::JournaledRecords::Log*> journaled;
+  if (kept) journaled.push_back(&*kept);
   if (options.journaled != nullptr) journaled.push_back(options.journaled);
   LoadOptions load;
   // Committed records before the first journaled one were synced in the segments.
   Offset synced = options.committed;
-  for (const auto* records : journaled) synced = std::min(synced, FirstOffset(*records));
+  for (const auto* records : journaled) synced = std::min(synced, journal::FirstOffset(*records));
   load.recovery_point = std::max(options.recovery_point, synced);
   load.clean_stop = options.clean_stop;
   load.no_torn_writes = options.no_torn_writes;
@@ -65,54 +65,51 @@ absl::Status PartitionLog::Load(const OpenOptions& options) {
   load.progress = options.progress;
   load.can_restore = [&journaled](Offset from, uint64_t bytes) {
     return std::any_of(journaled.begin(), journaled.end(), [from, bytes](const auto* records) {
-      return BytesFrom(*records, from) >= bytes;
+      return journal::BytesFrom(*records, from) >= bytes;
     });
   };
-  auto loaded = LoadLog(fs_, directory_, load);
-  if (!loaded.ok()) return loaded.status();
-  segments_ = std::move(loaded->segments);
-  derived_ = std::move(loaded->derived);
-  compaction_ = std::move(loaded->compaction);
-  log_start_ = loaded->start;
-  bytes_cut_ = loaded->bytes_cut;
-  durability_.Opened(loaded->durable, segments_);
+  ASSIGN_OR_RETURN(auto loaded, LoadLog(fs_, directory_, load));
+  segments_ = std::move(loaded.segments);
+  derived_ = std::move(loaded.derived);
+  compaction_ = std::move(loaded.compaction);
+  log_start_ = loaded.start;
+  bytes_cut_ = loaded.bytes_cut;
+  durability_.Opened(loaded.durable, segments_);
   // The previous process may have created or deleted files without syncing the directory.
   if (!options.clean_stop) durability_.DirectoryChanged();
-  const auto announced = fs_.Exists(JoinPath(directory_, kTruncatedToFile));
-  if (!announced.ok()) return announced.status();
-  truncation_announced_ = *announced;
+  ASSIGN_OR_RETURN(const auto announced, fs_.Exists(JoinPath(directory_, kTruncatedToFile)));
+  truncation_announced_ = announced;
   for (const auto& segment : segments_) {
     const bool newest = segment == segments_.back();
-    if (segment->next_offset() > durable_offset() || (newest && !options.clean_stop)) {
+    if (segment->next_offset() > synced_offset() || (newest && !options.clean_stop)) {
       durability_.SegmentChanged(segment->base_offset(), /*with_indexes=*/!newest);
     }
   }
-  for (const JournaledRecords::Log* records : journaled) {
-    absl::Status applied = ApplyJournal(*records, !options.quarantine_directory.empty());
-    if (!applied.ok()) return applied;
+  for (const journal::JournaledRecords::Log* records : journaled) {
+    RETURN_IF_ERROR(ApplyJournal(*records, !options.quarantine_directory.empty()));
   }
-  return *kept ? RemoveAppliedRecords(**kept, options.quarantine_directory) : absl::OkStatus();
+  return kept ? RemoveAppliedRecords(*kept, options.quarantine_directory) : absl::OkStatus();
 }
 
-absl::Status PartitionLog::RemoveAppliedRecords(const JournaledRecords::Log& kept,
+absl::Status PartitionLog::RemoveAppliedRecords(const journal::JournaledRecords::Log& kept,
                                                 const std::string& quarantine_directory) {
-  if (kept.end <= log_end()) return RemoveKeptRecords(fs_, directory_);
+  if (kept.end <= log_end()) return journal::RemoveKeptRecords(fs_, directory_);
   absl::Status status = CreateDirectories(fs_, quarantine_directory);
   if (status.ok()) {
-    status = fs_.Rename(JoinPath(directory_, kKeptRecordsFile),
-                        JoinPath(quarantine_directory, kKeptRecordsFile));
+    status = fs_.Rename(JoinPath(directory_, journal::kKeptRecordsFile),
+                        JoinPath(quarantine_directory, journal::kKeptRecordsFile));
   }
   if (status.ok()) status = fs_.SyncDirectory(quarantine_directory);
   return status.ok() ? fs_.SyncDirectory(directory_) : status;
 }
 
-absl::Status PartitionLog::ApplyJournal(const JournaledRecords::Log& journaled, bool accepts_loss) {
+absl::Status PartitionLog::ApplyJournal(const journal::JournaledRecords::Log& journaled,
+                                        bool accepts_loss) {
   const Offset before = log_end();
   for (const std::string& batches : journaled.batches) {
     const Buffer run{std::string(batches)};
-    const auto checked = CheckBatchRun(run);
-    if (!checked.ok()) return checked.status();
-    std::span<const PlacedBatch> missing = *checked;
+    ASSIGN_OR_RETURN(const auto checked, CheckBatchRun(run));
+    std::span<const PlacedBatch> missing = checked;
     while (!missing.empty() && missing.front().header.next_offset() <= log_end()) {
       missing = missing.subspan(1);
     }
@@ -143,7 +140,7 @@ absl::Status PartitionLog::ApplyJournal(const JournaledRecords::Log& journaled, 
     LOG(WARNING) << Describe(damage);
   }
   // The segments must have the records durably, because the journal will be deleted.
-  return durable_offset() < std::min(journaled.end, log_end()) ? SyncNow() : absl::OkStatus();
+  return synced_offset() < std::min(journaled.end, log_end()) ? SyncNow() : absl::OkStatus();
 }
 
 // Checks whether known damage still exists. An operator may have restored the file from a copy, or
@@ -206,18 +203,18 @@ absl::Status PartitionLog::CheckWritable() {
     const Reset reset = *unfinished_reset_;
     return ResetTo(reset.to, reset.producers);
   }
-  if (absl::Status status = FinishReplacement(); !status.ok()) return status;
+  RETURN_IF_ERROR(FinishReplacement());
   return unfinished_cut_ ? TruncateTo(*unfinished_cut_) : absl::OkStatus();
 }
 
 absl::Status PartitionLog::Roll() {
-  if (absl::Status status = active().FlushIndexes(); !status.ok()) return status;
-  auto next = Segment::Create(fs_, directory_, log_end(), config_.index_interval_bytes);
-  if (!next.ok()) return next.status();
+  RETURN_IF_ERROR(active().FlushIndexes());
+  ASSIGN_OR_RETURN(auto next,
+                   Segment::Create(fs_, directory_, log_end(), config_.index_interval_bytes));
   ReleaseReserved();
   durability_.SegmentChanged(active().base_offset(), /*with_indexes=*/true);
   durability_.EndOfRunningSync();
-  segments_.push_back(*std::move(next));
+  segments_.push_back(std::move(next));
   durability_.SegmentChanged(active().base_offset(), /*with_indexes=*/false);
   durability_.DirectoryChanged();
   return absl::OkStatus();
@@ -234,7 +231,7 @@ absl::Status PartitionLog::RollFor(const BatchHeader& header, size_t bytes, Wall
 }
 
 absl::Status PartitionLog::RollIfAged(WallTime now) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   return IsActiveAged(now) ? Roll() : absl::OkStatus();
 }
 
@@ -257,7 +254,7 @@ absl::Status PartitionLog::AppendToActive(const Buffer& bytes, std::span<const B
 absl::StatusOr<AppendResult> PartitionLog::AppendAsLeader(const Buffer& batch,
                                                           const BatchHeader& header,
                                                           LeaderEpoch epoch, WallTime now) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   if (epoch < last_epoch()) {
     return MakeError(
         v1::FENCED_LEADER_EPOCH,
@@ -271,13 +268,13 @@ absl::StatusOr<AppendResult> PartitionLog::AppendAsLeader(const Buffer& batch,
   }
   // An unclean election can make a replica the leader while it copies a compacted log. No tombstone
   // is missing among the records that it appends from now on.
-  if (absl::Status status = ExpectRemovedTombstones(Offset()); !status.ok()) return status;
+  RETURN_IF_ERROR(ExpectRemovedTombstones(Offset()));
   BatchHeader placed = header;
   placed.base_offset = log_end();
   placed.leader_epoch = epoch;
-  if (absl::Status status = RollFor(placed, batch.size(), now); !status.ok()) return status;
+  RETURN_IF_ERROR(RollFor(placed, batch.size(), now));
   const Buffer stored = PatchBatch(batch, placed.base_offset, epoch);
-  if (absl::Status status = AppendToActive(stored, {&placed, 1}, now); !status.ok()) return status;
+  RETURN_IF_ERROR(AppendToActive(stored, {&placed, 1}, now));
   tail_.Append(placed.base_offset, placed.next_offset(), stored);
   return AppendResult{placed.base_offset, placed.next_offset(), false};
 }
@@ -307,8 +304,8 @@ absl::Status PartitionLog::CheckFollows(std::span<const PlacedBatch> batches) co
 
 absl::Status PartitionLog::AppendAsFollower(const Buffer& run, std::span<const PlacedBatch> batches,
                                             WallTime now) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
-  if (absl::Status status = CheckFollows(batches); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
+  RETURN_IF_ERROR(CheckFollows(batches));
   // This replica is a follower. Only a leader keeps recent batches in memory, so remove those from
   // an earlier leadership.
   tail_.Clear();
@@ -316,9 +313,7 @@ absl::Status PartitionLog::AppendAsFollower(const Buffer& run, std::span<const P
   for (size_t i = 0; i < batches.size();) {
     const size_t start = batches[i].position;
     size_t end = start + static_cast<size_t>(batches[i].header.size_bytes());
-    if (absl::Status status = RollFor(batches[i].header, end - start, now); !status.ok()) {
-      return status;
-    }
+    RETURN_IF_ERROR(RollFor(batches[i].header, end - start, now));
     std::vector<BatchHeader> headers = {batches[i].header};
     for (++i; i < batches.size(); ++i) {
       const size_t next_end =
@@ -330,10 +325,7 @@ absl::Status PartitionLog::AppendAsFollower(const Buffer& run, std::span<const P
       end = next_end;
       headers.push_back(batches[i].header);
     }
-    if (absl::Status status = AppendToActive(run.Sub(start, end - start), headers, now);
-        !status.ok()) {
-      return status;
-    }
+    RETURN_IF_ERROR(AppendToActive(run.Sub(start, end - start), headers, now));
   }
   return absl::OkStatus();
 }
@@ -345,7 +337,7 @@ absl::StatusOr<LogRead> PartitionLog::Read(Offset from, size_t max_bytes, Offset
         absl::StrCat("offset ", from.value(), " is outside of the log, which contains offsets ",
                      log_start().value(), " to ", log_end().value()));
   }
-  if (absl::Status status = CheckReadable(from); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckReadable(from));
   limit = std::min(limit, log_end());
   if (auto tail = tail_.Read(from, max_bytes, limit)) {
     return LogRead{std::move(tail->batches), tail->next_offset};
@@ -372,7 +364,7 @@ absl::StatusOr<LogRead> PartitionLog::Read(Offset from, size_t max_bytes, Offset
 
 absl::StatusOr<std::optional<TimestampedOffset>> PartitionLog::FindTimestamp(int64_t timestamp_ms,
                                                                              Offset limit) const {
-  if (absl::Status status = CheckReadable(log_start()); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckReadable(log_start()));
   for (const auto& segment : segments_) {
     if (segment->base_offset() >= limit) break;
     if (segment->next_offset() <= log_start()) continue;
@@ -398,7 +390,7 @@ absl::Status PartitionLog::TruncateTo(Offset offset) {
   // Compaction has removed older values in favour of the records that must be truncated. Only the
   // leader still has these values.
   if (offset < compaction_.end) return ResetTo(Offset(0), {});
-  if (absl::Status status = FinishReplacement(); !status.ok()) return status;
+  RETURN_IF_ERROR(FinishReplacement());
   // If `offset` is in the middle of a batch, remove the whole batch.
   Offset end = offset;
   absl::Status found = segments_[SegmentIndexOf(offset)]->VisitBatchOf(
@@ -411,20 +403,17 @@ absl::Status PartitionLog::TruncateTo(Offset offset) {
   tail_.TruncateTo(end);
   if (end < recoverable_offset()) {
     // After an earlier truncation or reset, the stored recovery point may still be too high.
-    const Offset limit = truncation_announced_ ? std::min(end, durable_offset()) : end;
-    if (absl::Status status = AnnounceTruncation(fs_, directory_, limit); !status.ok()) {
-      return status;
-    }
+    const Offset limit = truncation_announced_ ? std::min(end, synced_offset()) : end;
+    RETURN_IF_ERROR(AnnounceTruncation(fs_, directory_, limit));
     truncation_announced_ = true;
   }
-  if (absl::Status status = durability_.BeginTruncation(end); !status.ok()) return status;
+  RETURN_IF_ERROR(durability_.BeginTruncation(end));
   unfinished_cut_ = end;
-  const auto replay = derived_->TruncateTo(end);
-  if (!replay.ok()) return replay.status();
-  replay_producers_ = replay_producers_ || *replay;
-  if (absl::Status status = Cut(end); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const auto replay, derived_->TruncateTo(end));
+  replay_producers_ = replay_producers_ || replay;
+  RETURN_IF_ERROR(Cut(end));
   if (replay_producers_) {
-    if (absl::Status status = ReplayProducers(); !status.ok()) return status;
+    RETURN_IF_ERROR(ReplayProducers());
     replay_producers_ = false;
   }
   unfinished_cut_.reset();
@@ -449,17 +438,17 @@ absl::Status PartitionLog::Cut(Offset offset) {
   // A segment that compaction reads must never become the newest one again.
   while (segments_.size() > 1 && active().base_offset() >= offset &&
          active().base_offset() > compaction_.end) {
-    if (absl::Status status = active().Remove(fs_); !status.ok()) return status;
+    RETURN_IF_ERROR(active().Remove(fs_));
     durability_.SegmentRemoved(active().base_offset());
     segments_.pop_back();
     active_since_.reset();
     removed = true;
   }
   if (removed) {
-    if (absl::Status status = fs_.SyncDirectory(directory_); !status.ok()) return status;
+    RETURN_IF_ERROR(fs_.SyncDirectory(directory_));
   }
   durability_.SegmentChanged(active().base_offset(), /*with_indexes=*/false);
-  if (absl::Status status = active().TruncateTo(offset); !status.ok()) return status;
+  RETURN_IF_ERROR(active().TruncateTo(offset));
   // Sync the truncation before anything is appended. Otherwise a power loss could restore removed
   // batches below new ones in a later segment, and nothing would detect that.
   for (const auto& file : active().Files(/*with_indexes=*/false)) {
@@ -490,10 +479,10 @@ absl::Status PartitionLog::ResetTo(Offset offset, const ProducerState::Producers
   // The stored recovery point of the log may be beyond the new log end. Also, BeginReset() removes
   // the log's records from the journal. A crash before AnnounceReset() may then lose records that
   // the segments do not have durably.
-  absl::Status announced = AnnounceTruncation(fs_, directory_, std::min(offset, durable_offset()));
+  absl::Status announced = AnnounceTruncation(fs_, directory_, std::min(offset, synced_offset()));
   if (!announced.ok()) return announced;
   truncation_announced_ = true;
-  if (absl::Status status = durability_.BeginReset(offset); !status.ok()) return status;
+  RETURN_IF_ERROR(durability_.BeginReset(offset));
   announced = AnnounceReset(fs_, directory_, offset, producers);
   if (!announced.ok()) return announced;
   ++resets_;
@@ -532,20 +521,20 @@ absl::Status PartitionLog::RemoveOldest(size_t count) {
   const Offset first = segments_[count]->base_offset();
   const Offset start = std::max(first, log_start_);
   if (derived_->stored_through() < first) {
-    if (absl::Status status = StoreDerived(); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreDerived());
   }
   // The next start assumes that everything below the stored log start was durable.
-  if (durable_offset() < start) {
-    if (absl::Status status = SyncAndRequireAnother(); !status.ok()) return status;
+  if (synced_offset() < start) {
+    RETURN_IF_ERROR(SyncAndRequireAnother());
   }
-  if (absl::Status status = StoreLogStart(fs_, directory_, start); !status.ok()) return status;
+  RETURN_IF_ERROR(StoreLogStart(fs_, directory_, start));
   log_start_ = start;
   for (; count > 0; --count) {
     LOG(INFO) << "deletes " << segments_.front()->path();
-    if (absl::Status status = segments_.front()->Remove(fs_); !status.ok()) return status;
+    RETURN_IF_ERROR(segments_.front()->Remove(fs_));
     durability_.SegmentRemoved(segments_.front()->base_offset());
     segments_.erase(segments_.begin());
-    if (absl::Status status = fs_.SyncDirectory(directory_); !status.ok()) return status;
+    RETURN_IF_ERROR(fs_.SyncDirectory(directory_));
   }
   derived_->TrimTo(start);
   return absl::OkStatus();
@@ -560,10 +549,10 @@ Offset PartitionLog::first_batch() const {
 }
 
 absl::Status PartitionLog::RemoveBefore(Offset offset) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
-  offset = std::min(offset, durable_offset());
+  RETURN_IF_ERROR(CheckWritable());
+  offset = std::min(offset, synced_offset());
   if (offset > log_start_) {
-    if (absl::Status status = StoreLogStart(fs_, directory_, offset); !status.ok()) return status;
+    RETURN_IF_ERROR(StoreLogStart(fs_, directory_, offset));
     log_start_ = offset;
     derived_->TrimTo(offset);
   }
@@ -574,7 +563,7 @@ absl::Status PartitionLog::RemoveBefore(Offset offset) {
     ++count;
   }
   if (count == segments_.size()) {
-    if (absl::Status status = Roll(); !status.ok()) return status;
+    RETURN_IF_ERROR(Roll());
   }
   return RemoveOldest(count);
 }
@@ -586,7 +575,7 @@ bool PartitionLog::IsTooOld(const Segment& segment, WallTime now) const {
 }
 
 absl::StatusOr<bool> PartitionLog::ApplyRetention(WallTime now, Offset high_watermark) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   if (SyncInFlight()) return false;
   uint64_t bytes = size_bytes();
   size_t count = 0;
@@ -603,9 +592,9 @@ absl::StatusOr<bool> PartitionLog::ApplyRetention(WallTime now, Offset high_wate
     ++count;
   }
   if (count == segments_.size()) {
-    if (absl::Status status = Roll(); !status.ok()) return status;
+    RETURN_IF_ERROR(Roll());
   }
-  if (absl::Status status = RemoveOldest(count); !status.ok()) return status;
+  RETURN_IF_ERROR(RemoveOldest(count));
   return count > 0;
 }
 
@@ -620,7 +609,7 @@ absl::Status PartitionLog::ExpectRemovedTombstones(Offset offset) {
 }
 
 absl::Status PartitionLog::StoreCompaction(const CompactionState& state) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   // The file may have the new contents even after an error, and a truncation must respect them.
   compaction_.end = state.end;
   absl::Status status = StoreCompactionState(fs_, directory_, state);
@@ -631,7 +620,7 @@ absl::Status PartitionLog::StoreCompaction(const CompactionState& state) {
 std::vector<ClosedSegment> PartitionLog::ClosedSegments(Offset limit, WallTime now) const {
   std::vector<ClosedSegment> closed;
   if (unfinished_reset_) return closed;
-  limit = std::min(limit, std::max(durable_offset(), compaction_.end));
+  limit = std::min(limit, std::max(synced_offset(), compaction_.end));
   for (const auto& segment : segments_) {
     if (segment == segments_.back() || segment->next_offset() > limit) break;
     closed.push_back({segment->base_offset(), segment->next_offset(), segment->size_bytes(),
@@ -654,19 +643,19 @@ absl::StatusOr<std::unique_ptr<Segment>> PartitionLog::CreateReplacement(Offset 
 }
 
 absl::Status PartitionLog::DiscardReplacement() {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   return DiscardSwaps(fs_, directory_);
 }
 
 absl::Status PartitionLog::Replace(std::unique_ptr<Segment> replacement) {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   const Offset base = replacement->base_offset();
   const Offset end = replacement->next_offset();
   CHECK_LE(end, compaction_.end);
   CHECK_EQ(segments_[SegmentIndexOf(base)]->base_offset(), base);
   CHECK_EQ(segments_[SegmentIndexOf(end)]->base_offset(), end);
   replacement.reset();
-  if (absl::Status status = CommitSwap(fs_, directory_, base, end); !status.ok()) return status;
+  RETURN_IF_ERROR(CommitSwap(fs_, directory_, base, end));
   unfinished_replacement_ = {base, end};
   // Otherwise a reader could get an old value from memory after its tombstone has been removed.
   tail_.Clear();
@@ -707,7 +696,7 @@ absl::Status PartitionLog::CheckReadable(Offset from) const {
 // --- Durability
 
 absl::StatusOr<LogSync> PartitionLog::BeginSync() {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   return durability_.BeginSync(segments_);
 }
 
@@ -716,16 +705,15 @@ absl::Status PartitionLog::FinishSync(const LogSync& sync, const absl::Status& r
 }
 
 absl::Status PartitionLog::SyncNow() {
-  auto sync = BeginSync();
-  if (!sync.ok()) return sync.status();
-  return FinishSync(*sync, sync->Run());
+  ASSIGN_OR_RETURN(auto sync, BeginSync());
+  return FinishSync(sync, sync.Run());
 }
 
 absl::Status PartitionLog::SyncBeforeRemoval() const {
   for (const auto& segment : segments_) {
-    if (segment->next_offset() <= durable_offset()) continue;
+    if (segment->next_offset() <= synced_offset()) continue;
     for (const auto& file : segment->Files(/*with_indexes=*/false)) {
-      if (absl::Status status = file->Sync(); !status.ok()) return status;
+      RETURN_IF_ERROR(file->Sync());
     }
   }
   return fs_.SyncDirectory(directory_);
@@ -734,8 +722,8 @@ absl::Status PartitionLog::SyncBeforeRemoval() const {
 // Stores the leader epochs and the producers. Syncs the batches first, because the stored state
 // must not contain batches that a crash could remove.
 absl::Status PartitionLog::StoreDerived() {
-  if (durable_offset() < log_end()) {
-    if (absl::Status status = SyncAndRequireAnother(); !status.ok()) return status;
+  if (synced_offset() < log_end()) {
+    RETURN_IF_ERROR(SyncAndRequireAnother());
   }
   return derived_->StoreAll();
 }
@@ -743,13 +731,13 @@ absl::Status PartitionLog::StoreDerived() {
 // Syncs, but keeps NeedsSync() true. The caller of BeginSync() acknowledges records only after its
 // own sync, so one must still follow.
 absl::Status PartitionLog::SyncAndRequireAnother() {
-  if (absl::Status status = SyncNow(); !status.ok()) return status;
+  RETURN_IF_ERROR(SyncNow());
   durability_.DirectoryChanged();
   return absl::OkStatus();
 }
 
 absl::Status PartitionLog::Checkpoint() {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   // The leader epochs and the producers are stored once for each segment. The newest segment can
   // wait: after a crash, the next start reads it anyway.
   const bool due = derived_->stored_through() < active().base_offset() && !SyncInFlight();
@@ -757,7 +745,7 @@ absl::Status PartitionLog::Checkpoint() {
 }
 
 absl::Status PartitionLog::RecoveryPointStored(Offset recovery_point) {
-  if (!truncation_announced_ || recovery_point > durable_offset()) return absl::OkStatus();
+  if (!truncation_announced_ || recovery_point > synced_offset()) return absl::OkStatus();
   const absl::Status removed = fs_.RemoveFile(JoinPath(directory_, kTruncatedToFile));
   if (!removed.ok() && !absl::IsNotFound(removed)) return removed;
   truncation_announced_ = false;
@@ -771,18 +759,18 @@ void PartitionLog::ReleaseReservedIfIdle() {
 }
 
 absl::Status PartitionLog::FlushForClose() {
-  if (absl::Status status = CheckWritable(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWritable());
   if (!CloseNeedsSync()) return absl::OkStatus();
-  if (absl::Status status = active().FlushIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(active().FlushIndexes());
   ReleaseReserved();
   durability_.SegmentChanged(active().base_offset(), /*with_indexes=*/true);
   return absl::OkStatus();
 }
 
 absl::Status PartitionLog::Close() {
-  if (absl::Status status = FlushForClose(); !status.ok()) return status;
+  RETURN_IF_ERROR(FlushForClose());
   if (NeedsSync()) {
-    if (absl::Status status = SyncNow(); !status.ok()) return status;
+    RETURN_IF_ERROR(SyncNow());
   }
   return derived_->StoreAll();
 }
@@ -791,9 +779,9 @@ absl::Status PartitionLog::Close() {
 // state is used only after that, so it never contains batches that a crash could remove.
 absl::StatusOr<std::vector<std::shared_ptr<File>>> PartitionLog::BeginClose() {
   CHECK(!SyncInFlight()) << directory_ << ": a sync is running";
-  if (absl::Status status = FlushForClose(); !status.ok()) return status;
+  RETURN_IF_ERROR(FlushForClose());
   std::vector<std::shared_ptr<File>> files = durability_.ChangedFiles(segments_);
-  if (absl::Status status = derived_->BeginStore(files); !status.ok()) return status;
+  RETURN_IF_ERROR(derived_->BeginStore(files));
   return files;
 }
 
@@ -802,4 +790,4 @@ absl::Status PartitionLog::FinishClose() {
   return derived_->FinishStore();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -34,7 +34,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // The topic settings that a log needs: when to start a new segment, and how long to keep records.
 // See common/config/topic_config.h.
@@ -70,7 +70,7 @@ struct LogRead {
 // meanwhile. All other calls may block on disk I/O; truncation, reset, retention and Checkpoint()
 // also sync.
 //
-// Offsets: log_start <= durable <= recoverable <= log_end. The log may start in the middle of a
+// Offsets: log_start <= synced <= recoverable <= log_end. The log may start in the middle of a
 // segment, or even of a batch. Records below the log start are not read any more, except for the
 // rest of that batch. The log does not know the high watermark; callers pass it where it matters.
 //
@@ -98,12 +98,12 @@ class PartitionLog {
     TailBudget* tail_budget = nullptr;
     // The journal of the data directory, and the id of this log in the journal. nullptr: every sync
     // writes the segments.
-    std::shared_ptr<Journal> journal;
+    std::shared_ptr<journal::Journal> journal;
     PartitionId id;
     // The records of this log in the journal of the previous process; nullptr if there are none.
     // Open() appends those that the segments have lost, and syncs the segments. Must exist during
     // Open().
-    const JournaledRecords::Log* journaled = nullptr;
+    const journal::JournaledRecords::Log* journaled = nullptr;
   };
 
   // Creates the files of an empty log in a directory that has none. They are durable after the
@@ -135,7 +135,7 @@ class PartitionLog {
   }
   // The segments have all records below this offset durably. After Checkpoint(), this value can be
   // stored in `recovery-points`.
-  Offset durable_offset() const { return durability_.synced(); }
+  Offset synced_offset() const { return durability_.synced(); }
   // The next process has all records below this offset, even after a power loss: they are in synced
   // segments or in the journal. They can be acknowledged.
   Offset recoverable_offset() const { return durability_.recoverable(); }
@@ -217,7 +217,7 @@ class PartitionLog {
   // log start or among compacted records, the log becomes empty and starts at 0. This can happen
   // only after an unclean election, when even committed records differ from the leader's.
   //
-  // durable_offset() decreases to the new log end if it was greater. A follower must not
+  // synced_offset() decreases to the new log end if it was greater. A follower must not
   // acknowledge its new position before the truncation has been synced; NeedsSync() is true until
   // then.
   absl::Status TruncateTo(Offset offset);
@@ -228,7 +228,7 @@ class PartitionLog {
   // full, the log refuses all other changes until the reset could be finished.
   absl::Status ResetTo(Offset offset, const ProducerState::Producers& producers);
 
-  // Moves the log start to `offset`, or to durable_offset() if that is less. Never moves it
+  // Moves the log start to `offset`, or to synced_offset() if that is less. Never moves it
   // backwards. The new log start is durable when this returns. Segments that lie completely below
   // it are deleted; if that includes the newest one, a new segment is started first. While a sync
   // is running, no segment is deleted; call this again later.
@@ -284,7 +284,7 @@ class PartitionLog {
   absl::StatusOr<LogSync> BeginSync();
 
   // Reports the result of a sync. Increases recoverable_offset() to the offset that it covers, and
-  // after LogSync::Run() also durable_offset(). If the log was truncated while the sync was
+  // after LogSync::Run() also synced_offset(). If the log was truncated while the sync was
   // running, the files must be synced again. If the sync has failed, this returns the error, and
   // the log refuses all further changes. After OUT_OF_RESOURCES, however, another sync may succeed.
   absl::Status FinishSync(const LogSync& sync, const absl::Status& result);
@@ -296,7 +296,7 @@ class PartitionLog {
   // will not have its records any more.
   absl::Status SyncBeforeRemoval() const;
 
-  // Call this before storing durable_offset() as the recovery point. If a new segment was started
+  // Call this before storing synced_offset() as the recovery point. If a new segment was started
   // since the last write, writes the leader epochs and producer states to disk. This may include a
   // sync.
   absl::Status Checkpoint();
@@ -332,10 +332,10 @@ class PartitionLog {
   absl::Status Load(const OpenOptions& options);
   // Appends the journaled records that the segments do not have, and makes the log durable without
   // the journal.
-  absl::Status ApplyJournal(const JournaledRecords::Log& journaled, bool accepts_loss);
+  absl::Status ApplyJournal(const journal::JournaledRecords::Log& journaled, bool accepts_loss);
   // Removes kKeptRecordsFile after ApplyJournal() has appended its records. If a gap has prevented
   // this for some of them, moves the file to `quarantine_directory` instead.
-  absl::Status RemoveAppliedRecords(const JournaledRecords::Log& kept,
+  absl::Status RemoveAppliedRecords(const journal::JournaledRecords::Log& kept,
                                     const std::string& quarantine_directory);
   void FindKnownDamage();
   Segment& active() { return *segments_.back(); }
@@ -399,6 +399,6 @@ class PartitionLog {
   std::optional<WallTime> active_since_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_PARTITION_LOG_H_

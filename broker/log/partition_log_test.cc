@@ -25,7 +25,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::AllBatches;
@@ -33,12 +33,11 @@ using log_testing::Append;
 using log_testing::BatchSpec;
 using log_testing::HeaderOf;
 using log_testing::kDirectory;
+using log_testing::kNow;
 using log_testing::kNowMs;
 using log_testing::MakeBatch;
 using log_testing::Open;
 using log_testing::SmallSegments;
-
-const WallTime kNow = WallTime::FromUnixMillis(kNowMs);
 
 BatchSpec Produced(int64_t producer, int32_t sequence, int records = 1, int16_t epoch = 0) {
   BatchSpec spec;
@@ -127,7 +126,7 @@ TEST(PartitionLogTest, R32ProducersSurviveRestartTruncationAndRetention) {
     if (clean) {
       ASSERT_TRUE(log->Close().ok());
     }
-    const Offset recovery_point = log->durable_offset();
+    const Offset recovery_point = log->synced_offset();
     log = Open(fs, config, recovery_point, clean);
     EXPECT_EQ(Kind(*log, Produced(7, 9)), Classification::Kind::kDuplicate);
     EXPECT_EQ(Kind(*log, Produced(8, 58)), Classification::Kind::kDuplicate);
@@ -142,7 +141,7 @@ TEST(PartitionLogTest, R32ATruncatedBatchIsNoDuplicateAfterARestart) {
   auto log = Open(fs, config);
   for (int i = 0; i < 10; ++i) Append(*log, Produced(7, i));
   ASSERT_TRUE(log->Close().ok());
-  log = Open(fs, config, log->durable_offset(), /*clean_stop=*/true);
+  log = Open(fs, config, log->synced_offset(), /*clean_stop=*/true);
   ASSERT_TRUE(log->TruncateTo(Offset(8)).ok());
   ASSERT_TRUE(log->TruncateTo(Offset(0)).ok());
   for (int i = 0; i < 9; ++i) Append(*log, Produced(8, i));
@@ -257,14 +256,14 @@ TEST(PartitionLogTest, ASyncCoversAppendsBeforeItRuns) {
   absl::Status result = sync->Run();
   Append(*log, {});
   ASSERT_TRUE(log->FinishSync(*sync, result).ok());
-  EXPECT_EQ(log->durable_offset(), Offset(2));
+  EXPECT_EQ(log->synced_offset(), Offset(2));
   EXPECT_TRUE(log->NeedsSync());
 
   sync = log->BeginSync();
   ASSERT_TRUE(sync.ok());
   Append(*log, {});
   ASSERT_TRUE(log->FinishSync(*sync, sync->Run()).ok());
-  EXPECT_EQ(log->durable_offset(), Offset(4));
+  EXPECT_EQ(log->synced_offset(), Offset(4));
   EXPECT_FALSE(log->NeedsSync()) << "nothing came after it ran";
 }
 
@@ -277,7 +276,7 @@ TEST(PartitionLogTest, ASyncDoesNotCoverLaterSegments) {
   while (log->segment_count() == 1) Append(*log, {});
   Append(*log, {});
   ASSERT_TRUE(log->FinishSync(*sync, sync->Run()).ok());
-  EXPECT_EQ(log->durable_offset(), log->log_end() - 2) << "the first segment's end";
+  EXPECT_EQ(log->synced_offset(), log->log_end() - 2) << "the first segment's end";
   EXPECT_TRUE(log->NeedsSync());
 }
 
@@ -290,12 +289,12 @@ TEST(PartitionLogTest, ASyncBegunBeforeATruncationDoesNotCountAfterIt) {
   ASSERT_TRUE(log->TruncateTo(Offset(20)).ok());
   for (int i = 0; i < 40; ++i) Append(*log, {}, LeaderEpoch(2));
   ASSERT_TRUE(log->FinishSync(*sync, result).ok());
-  EXPECT_EQ(log->durable_offset(), Offset(0));
+  EXPECT_EQ(log->synced_offset(), Offset(0));
   EXPECT_TRUE(log->NeedsSync());
   ASSERT_TRUE(log->SyncNow().ok());
-  EXPECT_EQ(log->durable_offset(), Offset(60));
+  EXPECT_EQ(log->synced_offset(), Offset(60));
   ASSERT_TRUE(log->TruncateTo(Offset(50)).ok());
-  EXPECT_EQ(log->durable_offset(), Offset(50));
+  EXPECT_EQ(log->synced_offset(), Offset(50));
   EXPECT_TRUE(log->NeedsSync()) << "the cut is synced before the next acknowledgement";
 }
 
@@ -305,7 +304,7 @@ TEST(PartitionLogTest, R12AfterAFailedSyncTheLogRefusesChanges) {
   Append(*log, {});
   fs.FailNextSync();
   EXPECT_FALSE(log->SyncNow().ok());
-  EXPECT_EQ(log->durable_offset(), Offset(0));
+  EXPECT_EQ(log->synced_offset(), Offset(0));
   EXPECT_FALSE(log->SyncNow().ok()) << "never tried again";
   const Buffer batch = MakeBatch({});
   EXPECT_EQ(ErrorCodeOf(log->AppendAsLeader(batch, HeaderOf(batch), LeaderEpoch(1), kNow).status()),
@@ -341,7 +340,7 @@ TEST(PartitionLogTest, AnAppendThatFailsDuringASyncNeedsAnother) {
   EXPECT_FALSE(log->AppendAsLeader(batch, HeaderOf(batch), LeaderEpoch(1), kNow).ok());
   fs.SetDiskFull(false);
   ASSERT_TRUE(log->FinishSync(*sync, sync->Run()).ok());
-  EXPECT_EQ(log->durable_offset(), Offset(1));
+  EXPECT_EQ(log->synced_offset(), Offset(1));
   EXPECT_TRUE(log->NeedsSync()) << "what was written of it may be durable, its cut is not";
 }
 
@@ -399,13 +398,13 @@ TEST(PartitionLogTest, R28ATruncationOnAFullDiskKeepsItsLogEnd) {
       const absl::Status cut = reset ? log->ResetTo(Offset(5), {}) : log->TruncateTo(Offset(5));
       const Offset end = log->log_end();
       EXPECT_EQ(log->EndOfEpoch(LeaderEpoch(9)).end, end);
-      EXPECT_LE(log->durable_offset(), end);
+      EXPECT_LE(log->synced_offset(), end);
       EXPECT_LE(log->log_start(), end);
       EXPECT_TRUE(log->Read(log->log_start(), 1 << 20, end).ok());
       fs.SetAppendsLeft(std::nullopt);
       ASSERT_TRUE(log->SyncNow().ok());
       EXPECT_EQ(log->log_end(), end);
-      EXPECT_EQ(log->durable_offset(), end);
+      EXPECT_EQ(log->synced_offset(), end);
       EXPECT_EQ(Append(*log, {}, LeaderEpoch(9)).base_offset, end);
       if (cut.ok()) {
         EXPECT_GT(appends, 1);
@@ -421,8 +420,8 @@ TEST(PartitionLogTest, ACheckpointThatSyncsRequiresAnotherSync) {
   auto log = Open(fs, SmallSegments());
   while (log->segment_count() < 2) Append(*log, {});
   ASSERT_TRUE(log->Checkpoint().ok());
-  EXPECT_EQ(log->durable_offset(), log->log_end()) << "producers are stored behind their batches";
-  // Callers that acknowledge by durable_offset() read it when a sync ends.
+  EXPECT_EQ(log->synced_offset(), log->log_end()) << "producers are stored behind their batches";
+  // Callers that acknowledge by synced_offset() read it when a sync ends.
   ASSERT_TRUE(log->NeedsSync());
   ASSERT_TRUE(log->SyncNow().ok());
   EXPECT_FALSE(log->NeedsSync());
@@ -457,13 +456,13 @@ TEST(PartitionLogTest, R29ASyncThatFoundNoDescriptorForTheDirectoryIsDoneLater) 
   while (log->segment_count() < 2) Append(*log, {});
   fs.SetOpensLeft(0);
   EXPECT_EQ(ErrorCodeOf(log->SyncNow()), v1::OUT_OF_RESOURCES);
-  EXPECT_EQ(log->durable_offset(), Offset(0));
+  EXPECT_EQ(log->synced_offset(), Offset(0));
   EXPECT_TRUE(log->failure().ok()) << "no sync has failed";
   EXPECT_TRUE(log->NeedsSync());
   EXPECT_EQ(ErrorCodeOf(log->Close()), v1::OUT_OF_RESOURCES) << "this is no clean stop";
   fs.SetOpensLeft(std::nullopt);
   ASSERT_TRUE(log->SyncNow().ok());
-  EXPECT_EQ(log->durable_offset(), log->log_end());
+  EXPECT_EQ(log->synced_offset(), log->log_end());
 }
 
 TEST(PartitionLogTest, ALogThatIsClosedInTwoStepsNeedsOnlyTheSyncsOfTheDisk) {
@@ -475,10 +474,10 @@ TEST(PartitionLogTest, ALogThatIsClosedInTwoStepsNeedsOnlyTheSyncsOfTheDisk) {
   EXPECT_TRUE(log->CloseNeedsSync());
   const uint64_t syncs = fs.syncs();
   ASSERT_TRUE(log->BeginClose().ok());
-  EXPECT_EQ(log->durable_offset(), Offset(0));
+  EXPECT_EQ(log->synced_offset(), Offset(0));
   ASSERT_TRUE(fs.SyncAll(kDirectory).ok());
   ASSERT_TRUE(log->FinishClose().ok());
-  EXPECT_EQ(log->durable_offset(), end);
+  EXPECT_EQ(log->synced_offset(), end);
   EXPECT_EQ(fs.syncs(), syncs + 1);
   ASSERT_TRUE(fs.SyncAll(kDirectory).ok());
   fs.Crash();
@@ -589,7 +588,7 @@ TEST(PartitionLogTest, SyncsRunDuringAppendsTruncationsAndReads) {
     Append(log, {}, LeaderEpoch(round));
     auto sync = log.BeginSync();
     ASSERT_TRUE(sync.ok());
-    const Offset before = log.durable_offset();
+    const Offset before = log.synced_offset();
     absl::Status result;
     std::thread worker([&] { result = sync->Run(); });
     for (int i = 0; i < 20; ++i) Append(log, {}, LeaderEpoch(round));
@@ -600,7 +599,7 @@ TEST(PartitionLogTest, SyncsRunDuringAppendsTruncationsAndReads) {
     EXPECT_TRUE(log.Read(log.log_start(), 1 << 20, log.log_end()).ok());
     worker.join();
     ASSERT_TRUE(log.FinishSync(*sync, result).ok());
-    EXPECT_EQ(log.durable_offset(), cut ? before : sync->covers());
+    EXPECT_EQ(log.synced_offset(), cut ? before : sync->covers());
   }
   const auto contents = AllBatches(log);
   opened->reset();
@@ -661,4 +660,4 @@ TEST(DirectoryFilesTest, ParsesTheNamesOfPartitionDirectories) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace conclave {
+namespace conclave::log {
 
 nlohmann::json ProducersToJson(const ProducerState::Producers& producers) {
   nlohmann::json entries = nlohmann::json::array();
@@ -36,4 +36,4 @@ ProducerState::Producers ProducersFromJson(const nlohmann::json& array) {
   return producers;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

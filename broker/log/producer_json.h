@@ -5,7 +5,7 @@
 
 #include "broker/log/producer_state.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // Converts producers to the JSON array `producers` that several files contain; see
 // docs/formats-log.md.
@@ -13,6 +13,6 @@ nlohmann::json ProducersToJson(const ProducerState::Producers& producers);
 // Throws nlohmann::json::exception if `array` has another form.
 ProducerState::Producers ProducersFromJson(const nlohmann::json& array);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_PRODUCER_JSON_H_

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 Classification Refuse(Classification::Kind kind, v1::ErrorCode code, const BatchHeader& header,
@@ -132,4 +132,4 @@ void ProducerState::Restore(ProducerId id, Producer producer) {
   producers_[id] = std::move(producer);
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -10,7 +10,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // A batch that an idempotent producer has sent and that is in the log.
 struct RememberedBatch {
@@ -90,6 +90,6 @@ class ProducerState {
   Producers before_replay_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_PRODUCER_STATE_H_

@@ -10,7 +10,7 @@
 #include "common/fs/sim_file_system.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::Append;
@@ -112,4 +112,4 @@ TEST_F(ReadFailureTest, OpensWhatIsLeftIfTheLossIsAccepted) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

@@ -20,7 +20,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::AllBatches;
@@ -37,7 +37,7 @@ TEST(RecoveryTest, AfterACleanStopNothingIsScanned) {
   Filled filled(1);
   auto log = Open(filled.fs, filled.config, filled.end, /*clean_stop=*/true);
   EXPECT_EQ(log->log_end(), filled.end);
-  EXPECT_EQ(log->durable_offset(), filled.end);
+  EXPECT_EQ(log->synced_offset(), filled.end);
   EXPECT_GT(log->segment_count(), 3u);
   EXPECT_EQ(AllBatches(*log), filled.contents);
   EXPECT_EQ(log->epochs().starts(), filled.epochs);
@@ -49,10 +49,10 @@ TEST(RecoveryTest, R25AfterAnUncleanStopTheLogIsScannedAndSynced) {
   const Offset recovery_point = filled.starts[10];
   auto log = Open(filled.fs, filled.config, recovery_point);
   EXPECT_EQ(log->log_end(), filled.end);
-  EXPECT_EQ(log->durable_offset(), recovery_point);
+  EXPECT_EQ(log->synced_offset(), recovery_point);
   EXPECT_TRUE(log->NeedsSync());
   ASSERT_TRUE(log->SyncNow().ok());
-  EXPECT_EQ(log->durable_offset(), filled.end);
+  EXPECT_EQ(log->synced_offset(), filled.end);
   EXPECT_EQ(AllBatches(*log), filled.contents);
 }
 
@@ -76,7 +76,7 @@ TEST(RecoveryTest, R12TheNextProcessWritesDataOfAFailedSyncAgain) {
     auto log = Open(fs, SmallSegments());
     append(*log, 1 + static_cast<int>(random.Below(20)));
     ASSERT_TRUE(log->SyncNow().ok());
-    const Offset recovery_point = random.Chance(0.5) ? log->durable_offset() : Offset(0);
+    const Offset recovery_point = random.Chance(0.5) ? log->synced_offset() : Offset(0);
     append(*log, 1 + static_cast<int>(random.Below(20)));
     // Damages one file of several segments.
     fs.FailSync(1 + static_cast<int>(random.Below(3)));
@@ -89,10 +89,10 @@ TEST(RecoveryTest, R12TheNextProcessWritesDataOfAFailedSyncAgain) {
     fs.KillProcess();
 
     log = Open(fs, SmallSegments(), recovery_point);
-    EXPECT_EQ(log->durable_offset(), recovery_point);
+    EXPECT_EQ(log->synced_offset(), recovery_point);
     append(*log, static_cast<int>(random.Below(3)));
     ASSERT_TRUE(log->SyncNow().ok());
-    const Offset durable = log->durable_offset();
+    const Offset durable = log->synced_offset();
     EXPECT_EQ(durable, log->log_end());
     const std::vector<std::string> contents = AllBatches(*log);
     log.reset();
@@ -579,4 +579,4 @@ TEST(RecoveryTest, BatchesWithADecreasingEpochAreRemoved) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

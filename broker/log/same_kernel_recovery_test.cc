@@ -15,7 +15,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 using log_testing::AllBatches;
@@ -170,4 +170,4 @@ TEST(SameKernelRecoveryTest, AClosedSegmentCannotEndEarly) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::log

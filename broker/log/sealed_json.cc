@@ -4,10 +4,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr char kChecksumKey[] = "crc32c";
@@ -40,9 +41,8 @@ absl::Status WriteSealedJson(FileSystem& fs, const std::string& path, int versio
 
 absl::StatusOr<nlohmann::json> ReadSealedJson(FileSystem& fs, const std::string& path,
                                               int version) {
-  const auto text = ReadWholeFile(fs, path, kMaxSealedJsonBytes);
-  if (!text.ok()) return text.status();
-  nlohmann::json object = nlohmann::json::parse(*text, nullptr, /*allow_exceptions=*/false);
+  ASSIGN_OR_RETURN(const auto text, ReadWholeFile(fs, path, kMaxSealedJsonBytes));
+  nlohmann::json object = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
   if (!object.is_object()) return Damaged(path, "it is not a JSON object");
   const auto checksum = object.find(kChecksumKey);
   if (checksum == object.end() || !checksum->is_string()) {
@@ -66,4 +66,4 @@ absl::Status BadSealedJson(const std::string& path, const std::string& what) {
   return Damaged(path, absl::StrCat("its checksum is correct, but ", what));
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

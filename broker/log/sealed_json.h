@@ -12,7 +12,7 @@
 // "version" and "crc32c". The checksum is written as eight hex digits. It covers the compact form
 // of the object with sorted keys and without the checksum itself. The files are always written as a
 // whole.
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr uint64_t kMaxSealedJsonBytes = 256 << 20;
 
@@ -31,6 +31,6 @@ absl::StatusOr<nlohmann::json> ReadSealedJson(FileSystem& fs, const std::string&
 // describes the problem.
 absl::Status BadSealedJson(const std::string& path, const std::string& what);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_SEALED_JSON_H_

@@ -9,8 +9,9 @@
 #include "absl/strings/str_format.h"
 #include "broker/log/segment_index.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr char kLogSuffix[] = ".log";
@@ -43,15 +44,13 @@ std::optional<Offset> ParseSegmentName(const std::string& name) {
 }
 
 absl::Status Segment::OpenFiles(FileSystem& fs, FileSystem::OpenMode log_mode) {
-  auto log = fs.Open(PathOf(kLogSuffix), log_mode);
-  if (!log.ok()) return log.status();
-  log_ = *std::move(log);
-  auto index = IndexFile::Open(fs, PathOf(".index"), kIndexEntryBytes);
-  if (!index.ok()) return index.status();
-  index_ = *std::move(index);
-  auto time_index = IndexFile::Open(fs, PathOf(".timeindex"), kTimeIndexEntryBytes);
-  if (!time_index.ok()) return time_index.status();
-  time_index_ = *std::move(time_index);
+  ASSIGN_OR_RETURN(auto log, fs.Open(PathOf(kLogSuffix), log_mode));
+  log_ = std::move(log);
+  ASSIGN_OR_RETURN(auto index, IndexFile::Open(fs, PathOf(".index"), kIndexEntryBytes));
+  index_ = std::move(index);
+  ASSIGN_OR_RETURN(auto time_index,
+                   IndexFile::Open(fs, PathOf(".timeindex"), kTimeIndexEntryBytes));
+  time_index_ = std::move(time_index);
   return absl::OkStatus();
 }
 
@@ -73,13 +72,11 @@ absl::StatusOr<std::unique_ptr<Segment>> Segment::Create(FileSystem& fs,
 absl::StatusOr<std::unique_ptr<Segment>> Segment::Open(FileSystem& fs, const std::string& directory,
                                                        Offset base, int64_t index_interval_bytes) {
   std::unique_ptr<Segment> segment(new Segment(directory, base, index_interval_bytes));
-  if (absl::Status status = segment->OpenFiles(fs, FileSystem::OpenMode::kExisting); !status.ok()) {
-    return status;
-  }
+  RETURN_IF_ERROR(segment->OpenFiles(fs, FileSystem::OpenMode::kExisting));
   const auto found = segment->FindEnd();
   if (!found.ok() && !IsReadFailure(found.status())) return found.status();
   if (!found.ok() || !*found) {
-    if (absl::Status status = segment->RebuildIndexes(); !status.ok()) return status;
+    RETURN_IF_ERROR(segment->RebuildIndexes());
   }
   return segment;
 }
@@ -89,9 +86,7 @@ absl::StatusOr<std::unique_ptr<Segment>> Segment::OpenToRecover(FileSystem& fs,
                                                                 Offset base,
                                                                 int64_t index_interval_bytes) {
   std::unique_ptr<Segment> segment(new Segment(directory, base, index_interval_bytes));
-  if (absl::Status status = segment->OpenFiles(fs, FileSystem::OpenMode::kExisting); !status.ok()) {
-    return status;
-  }
+  RETURN_IF_ERROR(segment->OpenFiles(fs, FileSystem::OpenMode::kExisting));
   segment->unsound_ = "the segment has not been recovered yet";
   return segment;
 }
@@ -104,25 +99,24 @@ absl::Status Segment::ClearIndexes() {
   last_time_entry_.reset();
   bytes_since_entry_ = 0;
   unsound_.clear();
-  if (absl::Status status = index_->TruncateTo(0); !status.ok()) return status;
+  RETURN_IF_ERROR(index_->TruncateTo(0));
   return time_index_->TruncateTo(0);
 }
 
 absl::Status Segment::RebuildIndexes() {
   if (!empty()) LOG(INFO) << "indexes of " << path() << " are rebuilt";
-  if (absl::Status status = ClearIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(ClearIndexes());
   BatchScanner scanner(*log_, 0, log_->size(), BatchScanner::Depth::kHeaders);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) break;
-    if ((*batch)->header.base_offset != next_offset_) {
-      unsound_ = absl::StrCat("at byte ", (*batch)->position, ": offset ",
-                              (*batch)->header.base_offset.value(), " was found, but offset ",
-                              next_offset_.value(), " was expected");
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) break;
+    if (batch->header.base_offset != next_offset_) {
+      unsound_ =
+          absl::StrCat("at byte ", batch->position, ": offset ", batch->header.base_offset.value(),
+                       " was found, but offset ", next_offset_.value(), " was expected");
       return FlushIndexes();
     }
-    AddBatch((*batch)->position, (*batch)->header);
+    AddBatch(batch->position, batch->header);
   }
   if (!scanner.stop_reason().empty()) {
     unsound_ = absl::StrCat("at byte ", scanner.position(), ": ", scanner.stop_reason());
@@ -134,9 +128,8 @@ absl::StatusOr<bool> Segment::WalkTail() {
   uint64_t start = 0;
   Offset expected_last(-1);
   if (index_->count() > 0) {
-    const auto bytes = index_->Entry(index_->count() - 1);
-    if (!bytes.ok()) return bytes.status();
-    const IndexEntry entry = ParseIndexEntry(*bytes);
+    ASSIGN_OR_RETURN(const auto bytes, index_->Entry(index_->count() - 1));
+    const IndexEntry entry = ParseIndexEntry(bytes);
     if (entry.position <= 0 || entry.relative_offset < 0) return false;
     start = static_cast<uint64_t>(entry.position);
     expected_last = base_offset_ + entry.relative_offset;
@@ -146,10 +139,9 @@ absl::StatusOr<bool> Segment::WalkTail() {
   bool first = true;
   BatchScanner scanner(*log_, start, log_->size(), BatchScanner::Depth::kHeaders);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) break;
-    const BatchHeader& header = (*batch)->header;
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) break;
+    const BatchHeader& header = batch->header;
     if (first && start > 0) {
       if (header.last_offset() != expected_last) return false;
     } else if (header.base_offset != next_offset_ || bytes_since_entry_ > index_interval_bytes_) {
@@ -168,11 +160,10 @@ absl::StatusOr<bool> Segment::FindEnd() {
   if (empty()) return index_->count() == 0 && time_index_->count() == 0;
   if (time_index_->count() == 0) return false;
   BatchScanner scanner(*log_, 0, log_->size(), BatchScanner::Depth::kHeaders);
-  const auto first = scanner.Next();
-  if (!first.ok()) return first.status();
-  if (!*first || (*first)->header.base_offset != base_offset_) return false;
-  first_timestamp_ = (*first)->header.max_timestamp_ms;
-  if (absl::Status status = LoadMaxTimestamp(); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const auto first, scanner.Next());
+  if (!first || first->header.base_offset != base_offset_) return false;
+  first_timestamp_ = first->header.max_timestamp_ms;
+  RETURN_IF_ERROR(LoadMaxTimestamp());
   const auto walked = WalkTail();
   if (!walked.ok() || !*walked) return walked;
   return IsLastTimeEntryValid();
@@ -182,9 +173,8 @@ absl::Status Segment::LoadMaxTimestamp() {
   max_timestamp_.reset();
   last_time_entry_.reset();
   if (time_index_->count() == 0) return absl::OkStatus();
-  const auto bytes = time_index_->Entry(time_index_->count() - 1);
-  if (!bytes.ok()) return bytes.status();
-  const TimeIndexEntry entry = ParseTimeIndexEntry(*bytes);
+  ASSIGN_OR_RETURN(const auto bytes, time_index_->Entry(time_index_->count() - 1));
+  const TimeIndexEntry entry = ParseTimeIndexEntry(bytes);
   last_time_entry_ = max_timestamp_ = entry.timestamp_ms;
   max_timestamp_offset_ = base_offset_ + entry.relative_offset;
   return absl::OkStatus();
@@ -193,15 +183,13 @@ absl::Status Segment::LoadMaxTimestamp() {
 absl::StatusOr<bool> Segment::IsLastTimeEntryValid() {
   if (max_timestamp_ != last_time_entry_) return false;
   if (max_timestamp_offset_ < base_offset_ || max_timestamp_offset_ >= next_offset_) return false;
-  const auto position = TryLookup(max_timestamp_offset_);
-  if (!position.ok()) return position.status();
-  if (!*position) return false;
-  BatchScanner scanner(*log_, **position, log_->size(), BatchScanner::Depth::kHeaders);
+  ASSIGN_OR_RETURN(const auto position, TryLookup(max_timestamp_offset_));
+  if (!position) return false;
+  BatchScanner scanner(*log_, *position, log_->size(), BatchScanner::Depth::kHeaders);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) return false;
-    const BatchHeader& header = (*batch)->header;
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) return false;
+    const BatchHeader& header = batch->header;
     if (header.last_offset() < max_timestamp_offset_) continue;
     return header.last_offset() == max_timestamp_offset_ &&
            header.max_timestamp_ms == *last_time_entry_;
@@ -212,17 +200,16 @@ absl::StatusOr<uint64_t> Segment::Recover(
     Offset recovery_point, Offset end_missing, LeaderEpoch epoch_before,
     const std::function<void(uint64_t bytes)>& progress,
     const std::function<absl::Status(const Tail&)>& before_cut) {
-  if (absl::Status status = ClearIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(ClearIndexes());
   LeaderEpoch epoch = epoch_before;
   std::string why;
   uint64_t good = 0;
   uint64_t known_durable = 0;
   BatchScanner scanner(*log_, 0, log_->size(), BatchScanner::Depth::kWhole);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) break;
-    const BatchHeader& header = (*batch)->header;
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) break;
+    const BatchHeader& header = batch->header;
     if (header.base_offset != next_offset_) {
       why = absl::StrCat("offset ", header.base_offset.value(), " was found, but offset ",
                          next_offset_.value(), " was expected");
@@ -233,7 +220,7 @@ absl::StatusOr<uint64_t> Segment::Recover(
       break;
     }
     epoch = header.leader_epoch;
-    AddBatch((*batch)->position, header);
+    AddBatch(batch->position, header);
     good = scanner.position();
     if (next_offset_ <= recovery_point) known_durable = good;
     progress(good);
@@ -247,19 +234,18 @@ absl::StatusOr<uint64_t> Segment::Recover(
   }
   const uint64_t cut = log_->size() - good;
   if (cut > 0) {
-    if (absl::Status status = before_cut({good, why, unfinished, unreadable}); !status.ok())
-      return status;
+    RETURN_IF_ERROR(before_cut({good, why, unfinished, unreadable}));
     LOG(WARNING) << path() << ": removed " << cut << " bytes from byte " << good << " (offset "
                  << next_offset_.value() << ") on, which are after the recovery point: " << why;
-    if (absl::Status status = log_->Truncate(good); !status.ok()) return status;
+    RETURN_IF_ERROR(log_->Truncate(good));
     // Sync the truncation before anything is appended. Otherwise a power loss could restore the
     // removed bytes below records that have become durable since.
-    if (absl::Status status = log_->Sync(); !status.ok()) return status;
+    RETURN_IF_ERROR(log_->Sync());
   }
   // The bytes that were read may exist only in memory, because the last sync of the previous
   // process may have failed.
-  if (absl::Status status = log_->Rewrite(known_durable); !status.ok()) return status;
-  if (absl::Status status = FlushIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(log_->Rewrite(known_durable));
+  RETURN_IF_ERROR(FlushIndexes());
   // Release the disk space that the previous process has reserved.
   log_->ReleaseReserved();
   return cut;
@@ -287,7 +273,7 @@ void Segment::ReleaseReserved() {
 absl::Status Segment::Append(const Buffer& bytes, std::span<const BatchHeader> headers) {
   uint64_t position = log_->size();
   Reserve(bytes.size());
-  if (absl::Status status = log_->Append(bytes); !status.ok()) return status;
+  RETURN_IF_ERROR(log_->Append(bytes));
   for (const BatchHeader& header : headers) {
     AddBatch(position, header);
     position += static_cast<uint64_t>(header.size_bytes());
@@ -339,13 +325,12 @@ absl::Status Segment::FlushIndexes() {
 
 absl::Status Segment::TruncateTo(Offset offset) {
   if (offset >= next_offset_) return absl::OkStatus();
-  const auto batch = Find(offset);
-  if (!batch.ok()) return batch.status();
+  ASSIGN_OR_RETURN(const auto batch, Find(offset));
   // An earlier attempt has already truncated the log file, but perhaps not the indexes.
-  if (!*batch) return RebuildIndexes();
-  const uint64_t position = (*batch)->position;
-  const Offset end = (*batch)->header.base_offset;
-  if (absl::Status status = log_->Truncate(position); !status.ok()) return status;
+  if (!batch) return RebuildIndexes();
+  const uint64_t position = batch->position;
+  const Offset end = batch->header.base_offset;
+  RETURN_IF_ERROR(log_->Truncate(position));
   reserved_end_ = 0;
   const auto truncated = TruncateIndexes(position, end);
   if (!truncated.ok() && !IsReadFailure(truncated.status())) return truncated.status();
@@ -357,21 +342,17 @@ absl::StatusOr<bool> Segment::TruncateIndexes(uint64_t position, Offset end) {
     return ParseIndexEntry(bytes).position < static_cast<int64_t>(position);
   });
   if (!last.ok()) return last.status();
-  if (absl::Status status = index_->TruncateTo(*last ? **last + 1 : 0); !status.ok()) return status;
+  RETURN_IF_ERROR(index_->TruncateTo(*last ? **last + 1 : 0));
   const auto last_time = time_index_->LastWhere([&](std::string_view bytes) {
     return base_offset_ + ParseTimeIndexEntry(bytes).relative_offset < end;
   });
   if (!last_time.ok()) return last_time.status();
-  if (absl::Status status = time_index_->TruncateTo(*last_time ? **last_time + 1 : 0);
-      !status.ok()) {
-    return status;
-  }
+  RETURN_IF_ERROR(time_index_->TruncateTo(*last_time ? **last_time + 1 : 0));
   if (empty()) return false;
   next_offset_ = base_offset_;
-  if (absl::Status status = LoadMaxTimestamp(); !status.ok()) return status;
-  const auto walked = WalkTail();
-  if (!walked.ok()) return walked.status();
-  return *walked && next_offset_ == end;
+  RETURN_IF_ERROR(LoadMaxTimestamp());
+  ASSIGN_OR_RETURN(const auto walked, WalkTail());
+  return walked && next_offset_ == end;
 }
 
 std::vector<std::shared_ptr<File>> Segment::Files(bool with_indexes) const {
@@ -387,4 +368,4 @@ absl::Status Segment::Remove(FileSystem& fs) {
   return absl::OkStatus();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -21,7 +21,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 
 inline constexpr size_t kIndexEntryBytes = 8;
 inline constexpr size_t kTimeIndexEntryBytes = 12;
@@ -227,6 +227,6 @@ class Segment {
   std::string unsound_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_SEGMENT_H_

@@ -8,7 +8,7 @@
 #include "common/record/batch_header.h"
 
 // The entries of the two index files of a segment, in Kafka's format. Numbers are big-endian.
-namespace conclave {
+namespace conclave::log {
 
 // An entry of 8 bytes: the last offset of a batch relative to the segment's base offset, and the
 // position of the batch in the file.
@@ -46,6 +46,6 @@ inline std::string MakeTimeIndexEntry(TimeIndexEntry entry) {
   return bytes;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_SEGMENT_INDEX_H_

@@ -8,11 +8,12 @@
 #include "broker/log/segment.h"
 #include "broker/log/segment_index.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_reader.h"
 #include "common/record/record_view.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 // The maximum size to which a search by timestamp decompresses a batch. The search runs on the
@@ -33,15 +34,13 @@ absl::StatusOr<std::optional<uint64_t>> Segment::TryLookup(Offset offset) {
   });
   if (!last.ok()) return last.status();
   if (!*last) return 0;
-  const auto bytes = index_->Entry(**last);
-  if (!bytes.ok()) return bytes.status();
-  const IndexEntry entry = ParseIndexEntry(*bytes);
+  ASSIGN_OR_RETURN(const auto bytes, index_->Entry(**last));
+  const IndexEntry entry = ParseIndexEntry(bytes);
   const auto position = static_cast<uint64_t>(entry.position);
   if (entry.position < 0 || position + kBatchHeaderBytes > log_->size()) return std::nullopt;
-  const auto header_bytes = log_->ReadAt(position, kBatchHeaderBytes);
-  if (!header_bytes.ok()) return header_bytes.status();
-  if (header_bytes->size() < kBatchHeaderBytes) return std::nullopt;
-  const BatchHeader header = ParseBatchHeader(*header_bytes);
+  ASSIGN_OR_RETURN(const auto header_bytes, log_->ReadAt(position, kBatchHeaderBytes));
+  if (header_bytes.size() < kBatchHeaderBytes) return std::nullopt;
+  const BatchHeader header = ParseBatchHeader(header_bytes);
   if (!CheckBatchHeader(header).ok() ||
       header.last_offset() != base_offset_ + entry.relative_offset) {
     return std::nullopt;
@@ -71,56 +70,53 @@ absl::StatusOr<uint64_t> Segment::Lookup(Offset offset) {
   if (!position.ok() && !IsReadFailure(position.status())) return position.status();
   if (position.ok() && *position) return **position;
   LOG(WARNING) << "the index of " << path() << " has a wrong entry for offset " << offset.value();
-  if (absl::Status status = RepairIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(RepairIndexes());
   const auto again = TryLookup(offset);
   if (!again.ok() && !IsReadFailure(again.status())) return again.status();
   return again.ok() ? again->value_or(0) : 0;
 }
 
 absl::StatusOr<std::optional<ScannedBatch>> Segment::Find(Offset offset) {
-  const auto start = Lookup(offset);
-  if (!start.ok()) return start.status();
+  ASSIGN_OR_RETURN(const auto start, Lookup(offset));
   std::optional<Offset> expected;
-  if (*start == 0) expected = base_offset_;
-  BatchScanner scanner(*log_, *start, log_->size(), BatchScanner::Depth::kHeaders);
+  if (start == 0) expected = base_offset_;
+  BatchScanner scanner(*log_, start, log_->size(), BatchScanner::Depth::kHeaders);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) {
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) {
       if (scanner.stop_reason().empty()) return std::nullopt;
       return DamageAt(scanner.position(), expected.value_or(offset), scanner.stop_reason());
     }
-    const BatchHeader& header = (*batch)->header;
+    const BatchHeader& header = batch->header;
     if (expected && header.base_offset != *expected) {
-      return DamageAt((*batch)->position, *expected,
+      return DamageAt(batch->position, *expected,
                       absl::StrCat("offset ", header.base_offset.value(), " follows, and ",
                                    expected->value(), " should"));
     }
-    if (header.last_offset() >= offset) return *batch;
+    if (header.last_offset() >= offset) return batch;
     expected = header.next_offset();
   }
 }
 
 absl::StatusOr<Buffer> Segment::Read(Offset from, size_t max_bytes, Offset limit,
                                      bool at_least_one) {
-  const auto first = Find(from);
-  if (!first.ok()) return first.status();
-  if (!*first || (*first)->header.next_offset() > limit) return Buffer();
-  const auto first_size = static_cast<size_t>((*first)->header.size_bytes());
+  ASSIGN_OR_RETURN(const auto first, Find(from));
+  if (!first || first->header.next_offset() > limit) return Buffer();
+  const auto first_size = static_cast<size_t>(first->header.size_bytes());
   const size_t want = at_least_one ? std::max(max_bytes, first_size) : max_bytes;
   if (first_size > want) return Buffer();
-  const uint64_t start = (*first)->position;
+  const uint64_t start = first->position;
   auto read = log_->ReadAt(start, std::min<uint64_t>(want, log_->size() - start));
   // The disk may be able to read the first batch, but not the ones after it.
   if (IsReadFailure(read.status())) read = log_->ReadAt(start, first_size);
   if (IsReadFailure(read.status())) {
-    return DamageError({path(), start, (*first)->header.base_offset, (*first)->header.next_offset(),
+    return DamageError({path(), start, first->header.base_offset, first->header.next_offset(),
                         std::string(read.status().message())});
   }
   if (!read.ok()) return read.status();
   const std::string_view bytes = *read;
   size_t good = 0;
-  Offset expected = (*first)->header.base_offset;
+  Offset expected = first->header.base_offset;
   while (bytes.size() - good >= kBatchHeaderBytes) {
     const BatchHeader header = ParseBatchHeader(bytes.substr(good));
     std::string damage;
@@ -149,23 +145,20 @@ absl::StatusOr<Buffer> Segment::Read(Offset from, size_t max_bytes, Offset limit
 absl::StatusOr<std::optional<TimestampedOffset>> Segment::FindTimestamp(int64_t timestamp_ms,
                                                                         Offset from, Offset limit) {
   if (!max_timestamp_ || *max_timestamp_ < timestamp_ms) return std::nullopt;
-  const auto start = LookupTimestamp(timestamp_ms);
-  if (!start.ok()) return start.status();
-  const auto first = Find(std::max(from, *start));
-  if (!first.ok()) return first.status();
-  if (!*first) return std::nullopt;
-  BatchScanner scanner(*log_, (*first)->position, log_->size(), BatchScanner::Depth::kHeaders);
+  ASSIGN_OR_RETURN(const auto start, LookupTimestamp(timestamp_ms));
+  ASSIGN_OR_RETURN(const auto first, Find(std::max(from, start)));
+  if (!first) return std::nullopt;
+  BatchScanner scanner(*log_, first->position, log_->size(), BatchScanner::Depth::kHeaders);
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) {
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) {
       if (scanner.stop_reason().empty()) return std::nullopt;
-      return DamageAt(scanner.position(), (*first)->header.base_offset, scanner.stop_reason());
+      return DamageAt(scanner.position(), first->header.base_offset, scanner.stop_reason());
     }
-    const BatchHeader& header = (*batch)->header;
+    const BatchHeader& header = batch->header;
     if (header.base_offset >= limit) return std::nullopt;
     if (header.max_timestamp_ms < timestamp_ms) continue;
-    const auto found = FindTimestampIn(**batch, timestamp_ms, from, limit);
+    const auto found = FindTimestampIn(*batch, timestamp_ms, from, limit);
     if (!found.ok() || *found) return found;
   }
 }
@@ -179,16 +172,14 @@ absl::StatusOr<std::optional<Offset>> Segment::TryLookupTimestamp(int64_t timest
   });
   if (!last.ok()) return last.status();
   if (!*last) return base_offset_;
-  const auto bytes = time_index_->Entry(**last);
-  if (!bytes.ok()) return bytes.status();
-  const TimeIndexEntry entry = ParseTimeIndexEntry(*bytes);
+  ASSIGN_OR_RETURN(const auto bytes, time_index_->Entry(**last));
+  const TimeIndexEntry entry = ParseTimeIndexEntry(bytes);
   const Offset offset = base_offset_ + entry.relative_offset;
   if (offset < base_offset_ || offset >= next_offset_) return std::nullopt;
-  const auto batch = Find(offset);
-  if (!batch.ok()) return batch.status();
-  const bool is_right = *batch && (*batch)->header.last_offset() == offset &&
-                        (*batch)->header.max_timestamp_ms == entry.timestamp_ms;
-  return is_right ? std::optional((*batch)->header.base_offset) : std::nullopt;
+  ASSIGN_OR_RETURN(const auto batch, Find(offset));
+  const bool is_right = batch && batch->header.last_offset() == offset &&
+                        batch->header.max_timestamp_ms == entry.timestamp_ms;
+  return is_right ? std::optional(batch->header.base_offset) : std::nullopt;
 }
 
 absl::StatusOr<Offset> Segment::LookupTimestamp(int64_t timestamp_ms) {
@@ -197,7 +188,7 @@ absl::StatusOr<Offset> Segment::LookupTimestamp(int64_t timestamp_ms) {
   if (offset.ok() && *offset) return **offset;
   LOG(WARNING) << "the time index of " << path() << " has a wrong entry for timestamp "
                << timestamp_ms;
-  if (absl::Status status = RepairIndexes(); !status.ok()) return status;
+  RETURN_IF_ERROR(RepairIndexes());
   const auto again = TryLookupTimestamp(timestamp_ms);
   if (!again.ok() && !IsReadFailure(again.status())) return again.status();
   return again.ok() ? again->value_or(base_offset_) : base_offset_;
@@ -245,28 +236,25 @@ absl::StatusOr<std::optional<TimestampedOffset>> Segment::FindTimestampIn(const 
 absl::Status Segment::VisitHeaders(Offset from,
                                    const std::function<void(const BatchHeader&)>& visit) {
   if (from >= next_offset_) return absl::OkStatus();
-  const auto first = Find(from);
-  if (!first.ok()) return first.status();
-  if (!*first) return absl::OkStatus();
-  BatchScanner scanner(*log_, (*first)->position, log_->size(), BatchScanner::Depth::kHeaders);
-  Offset expected = (*first)->header.base_offset;
+  ASSIGN_OR_RETURN(const auto first, Find(from));
+  if (!first) return absl::OkStatus();
+  BatchScanner scanner(*log_, first->position, log_->size(), BatchScanner::Depth::kHeaders);
+  Offset expected = first->header.base_offset;
   for (;;) {
-    const auto batch = scanner.Next();
-    if (!batch.ok()) return batch.status();
-    if (!*batch) {
+    ASSIGN_OR_RETURN(const auto batch, scanner.Next());
+    if (!batch) {
       if (scanner.stop_reason().empty()) return absl::OkStatus();
       return DamageAt(scanner.position(), expected, scanner.stop_reason());
     }
-    visit((*batch)->header);
-    expected = (*batch)->header.next_offset();
+    visit(batch->header);
+    expected = batch->header.next_offset();
   }
 }
 
 absl::Status Segment::VisitBatchOf(Offset offset,
                                    const std::function<void(const BatchHeader&)>& visit) {
-  const auto batch = Find(offset);
-  if (!batch.ok()) return batch.status();
-  if (*batch) visit((*batch)->header);
+  ASSIGN_OR_RETURN(const auto batch, Find(offset));
+  if (batch) visit(batch->header);
   return absl::OkStatus();
 }
 
@@ -280,4 +268,4 @@ Offset Segment::EndOf(const Buffer& batches) {
   return end;
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

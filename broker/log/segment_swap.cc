@@ -6,8 +6,9 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "broker/log/segment.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 constexpr char kSwapInfix[] = ".swap-";
@@ -44,15 +45,13 @@ bool IsReplaced(const std::string& name, const Swap& swap) {
 absl::Status FinishSwap(FileSystem& fs, const std::string& directory, const Swap& swap,
                         const std::vector<DirectoryEntry>& entries) {
   // The name of the swap file must be durable before an old segment is deleted.
-  if (absl::Status status = fs.SyncDirectory(directory); !status.ok()) return status;
+  RETURN_IF_ERROR(fs.SyncDirectory(directory));
   for (const DirectoryEntry& entry : entries) {
     if (!IsReplaced(entry.name, swap)) continue;
-    if (absl::Status status = fs.RemoveFile(JoinPath(directory, entry.name)); !status.ok()) {
-      return status;
-    }
+    RETURN_IF_ERROR(fs.RemoveFile(JoinPath(directory, entry.name)));
   }
   // The deletions must be durable before the swap file loses its name.
-  if (absl::Status status = fs.SyncDirectory(directory); !status.ok()) return status;
+  RETURN_IF_ERROR(fs.SyncDirectory(directory));
   for (const char* suffix : {".index", ".timeindex"}) {
     const std::string path = SegmentPath(directory, swap.base, suffix);
     // If a crash has lost an index file, the segment rebuilds it.
@@ -70,29 +69,23 @@ absl::Status CommitSwap(FileSystem& fs, const std::string& directory, Offset bas
 }
 
 absl::Status FinishSwaps(FileSystem& fs, const std::string& directory) {
-  const auto entries = fs.List(directory);
-  if (!entries.ok()) return entries.status();
-  for (const DirectoryEntry& entry : *entries) {
+  ASSIGN_OR_RETURN(const auto entries, fs.List(directory));
+  for (const DirectoryEntry& entry : entries) {
     const auto swap = ParseSwapName(entry.name);
     if (!swap) continue;
-    if (absl::Status status = FinishSwap(fs, directory, *swap, *entries); !status.ok()) {
-      return status;
-    }
+    RETURN_IF_ERROR(FinishSwap(fs, directory, *swap, entries));
   }
   return absl::OkStatus();
 }
 
 absl::Status DiscardSwaps(FileSystem& fs, const std::string& directory) {
-  const auto entries = fs.List(directory);
-  if (!entries.ok()) return entries.status();
-  for (const DirectoryEntry& entry : *entries) {
+  ASSIGN_OR_RETURN(const auto entries, fs.List(directory));
+  for (const DirectoryEntry& entry : entries) {
     if (entry.is_directory) continue;
     if (!entry.name.ends_with(kCleanedSuffix) && !ParseSwapName(entry.name)) continue;
-    if (absl::Status status = fs.RemoveFile(JoinPath(directory, entry.name)); !status.ok()) {
-      return status;
-    }
+    RETURN_IF_ERROR(fs.RemoveFile(JoinPath(directory, entry.name)));
   }
   return absl::OkStatus();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -10,7 +10,7 @@
 // Functions that replace consecutive segments of a log by one compacted segment. After a crash at
 // any step, the log has either all of the old segments or only the new one. They block on disk I/O
 // and return the errors of FileSystem.
-namespace conclave {
+namespace conclave::log {
 
 // The files of a compacted segment have this additional suffix while they are written.
 inline constexpr char kCleanedSuffix[] = ".cleaned";
@@ -28,6 +28,6 @@ absl::Status FinishSwaps(FileSystem& fs, const std::string& directory);
 // FinishSwaps() has failed, because the old segments may be gone.
 absl::Status DiscardSwaps(FileSystem& fs, const std::string& directory);
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_SEGMENT_SWAP_H_

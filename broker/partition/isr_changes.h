@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "broker/partition/partition_states.h"
-#include "broker/partition/pending_replicas.h"
-#include "broker/partition/replica.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
 #include "common/executor/executor.h"
 #include "common/metadata/partition.h"
 #include "common/rpc/failover_caller.h"

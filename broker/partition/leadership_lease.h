@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "broker/partition/partition_states.h"
-#include "broker/partition/pending_replicas.h"
-#include "broker/partition/replica.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
 #include "common/executor/executor.h"
 #include "common/metadata/partition.h"
 #include "common/types/time.h"

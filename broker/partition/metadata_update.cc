@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::broker {
 namespace {
@@ -24,17 +25,14 @@ absl::Status ApplyUpdate(const v1::WatchMetadataResponse& update, MetadataImage&
           absl::StrCat("the controller sent the metadata of index ", position.index.value(),
                        ", but this broker already has index ", image.position().index.value()));
     }
-    auto newer = MetadataImage::FromProto(update.image(), position);
-    if (!newer.ok()) return newer.status();
-    delta.Merge(DeltaBetween(image, *newer));
-    image = *std::move(newer);
+    ASSIGN_OR_RETURN(auto newer, MetadataImage::FromProto(update.image(), position));
+    delta.Merge(DeltaBetween(image, newer));
+    image = std::move(newer);
   }
   for (const v1::CommittedBatch& batch : update.batches()) {
     const MetadataPosition position = FromProto(batch.position());
     if (position.index <= image.position().index) continue;
-    if (absl::Status applied = image.Apply(position, batch.batch(), &delta); !applied.ok()) {
-      return applied;
-    }
+    RETURN_IF_ERROR(image.Apply(position, batch.batch(), &delta));
   }
   return absl::OkStatus();
 }

@@ -48,14 +48,14 @@ void ReplicaProcessor::StartSync(Replica& replica) {
   if (!sync->low_priority()) disk_.SyncStarted(started);
   syncs_.Run(*std::move(sync), executor_,
              [this, started, id = replica.id(), incarnation = replica.incarnation()](
-                 const LogSync& done, const absl::Status& result) {
+                 const log::LogSync& done, const absl::Status& result) {
                if (!done.low_priority()) disk_.SyncFinished(started, executor_.clock().Now());
                FinishSync(id, incarnation, done, result);
              });
 }
 
-void ReplicaProcessor::FinishSync(const PartitionId& id, uint64_t incarnation, const LogSync& sync,
-                                  const absl::Status& result) {
+void ReplicaProcessor::FinishSync(const PartitionId& id, uint64_t incarnation,
+                                  const log::LogSync& sync, const absl::Status& result) {
   --running_syncs_;
   Replica* replica = partitions_.FindReplica(id);
   if (replica != nullptr && replica->incarnation() == incarnation) {

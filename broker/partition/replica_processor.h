@@ -8,15 +8,15 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/partition/disk_watch.h"
+#include "broker/partition/disk/disk_watch.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/isr_changes.h"
-#include "broker/partition/journal_keeper.h"
-#include "broker/partition/partition_states.h"
-#include "broker/partition/pending_replicas.h"
-#include "broker/partition/replication_receiver.h"
-#include "broker/partition/replication_sender.h"
-#include "broker/partition/run_state.h"
-#include "broker/partition/sync_runner.h"
+#include "broker/partition/lifecycle/journal_keeper.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/streams/replication_receiver.h"
+#include "broker/partition/streams/replication_sender.h"
 #include "common/executor/executor.h"
 #include "common/types/time.h"
 
@@ -60,7 +60,7 @@ class ReplicaProcessor {
  private:
   void ProcessOne(Replica& replica);
   void StartSync(Replica& replica);
-  void FinishSync(const PartitionId& id, uint64_t incarnation, const LogSync& sync,
+  void FinishSync(const PartitionId& id, uint64_t incarnation, const log::LogSync& sync,
                   const absl::Status& result);
   // Returns when to look at the replica again, because of a postponed sync or a leader's deadline.
   static MonotonicTime NextCheck(const Replica& replica, MonotonicTime now);

@@ -4,9 +4,9 @@
 #include <functional>
 #include <utility>
 
-#include "broker/partition/partition_states.h"
-#include "broker/partition/replica_report.h"
-#include "broker/partition/set_aside_store.h"
+#include "broker/partition/disk/replica_report.h"
+#include "broker/partition/disk/set_aside_store.h"
+#include "broker/partition/replica/partition_states.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
 

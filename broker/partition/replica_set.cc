@@ -8,9 +8,9 @@
 
 #include "broker/log/partition_file.h"
 #include "broker/partition/metadata_update.h"
-#include "broker/partition/replica_visitor.h"
-#include "common/config/offsets_topic.h"
+#include "broker/partition/replica/replica_visitor.h"
 #include "common/error/error.h"
+#include "common/metadata/offsets_topic.h"
 #include "common/rpc/replication_methods.h"
 
 namespace conclave::broker {
@@ -201,7 +201,7 @@ void ReplicaSet::WriteBoot() {
 }
 
 void ReplicaSet::StorePartitions() {
-  std::vector<PartitionIdentity> partitions;
+  std::vector<log::PartitionIdentity> partitions;
   for (const PartitionId& id : partitions_.Ids()) {
     partitions.push_back({image_.FindTopic(id.topic)->name, id.topic, id.index});
   }
@@ -312,7 +312,7 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
   return {
       .identity_of = [this](const PartitionId& id) { return IdentityOfNewLog(id); },
       .must_wait = [this](const PartitionId& id) { return checkpointer_.IsStale(id); },
-      .on_created = [this](const PartitionIdentity& identity,
+      .on_created = [this](const log::PartitionIdentity& identity,
                            LogCreator::OpenedLog log) { OnLogCreated(identity, std::move(log)); },
       .on_group_created =
           [this] {
@@ -322,23 +322,23 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
           }};
 }
 
-std::optional<PartitionIdentity> ReplicaSet::IdentityOfNewLog(const PartitionId& id) {
+std::optional<log::PartitionIdentity> ReplicaSet::IdentityOfNewLog(const PartitionId& id) {
   const LogCreation* creation = partitions_.FindCreation(id);
   if (creation == nullptr) return std::nullopt;
   const Partition* partition = image_.FindPartition(id);
   if (partition != nullptr && partition->HasReplica(options_.self)) {
-    return PartitionIdentity{image_.FindTopic(id.topic)->name, id.topic, id.index};
+    return log::PartitionIdentity{image_.FindTopic(id.topic)->name, id.topic, id.index};
   }
   if (!creation->error.ok()) logs_.DeleteUnfinishedLog(id);
   partitions_.Erase(id);
   return std::nullopt;
 }
 
-void ReplicaSet::OnLogCreated(const PartitionIdentity& identity, LogCreator::OpenedLog log) {
+void ReplicaSet::OnLogCreated(const log::PartitionIdentity& identity, LogCreator::OpenedLog log) {
   // The broker is stopping. Its next process will find the new log.
   if (!run_state_.IsRunning()) return;
   const PartitionId id{identity.topic_id, identity.partition};
-  const std::string name = PartitionDirectoryName(identity.topic, identity.partition);
+  const std::string name = log::PartitionDirectoryName(identity.topic, identity.partition);
   const absl::Status added = opener_.Add(JoinPath(directory_->path(), name), identity,
                                          std::move(log), ReplicaOpener::Origin::kCreated);
   if (ErrorCodeOf(added) == v1::OUT_OF_RESOURCES) {

@@ -12,29 +12,29 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/partition/checkpointer.h"
-#include "broker/partition/compactor.h"
-#include "broker/partition/damage_repair.h"
-#include "broker/partition/data_directory.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/replica_report.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/isr_changes.h"
-#include "broker/partition/journal_keeper.h"
 #include "broker/partition/leadership_lease.h"
-#include "broker/partition/log_closer.h"
-#include "broker/partition/log_creator.h"
-#include "broker/partition/log_recovery.h"
-#include "broker/partition/log_remover.h"
-#include "broker/partition/partition_remover.h"
-#include "broker/partition/partition_states.h"
-#include "broker/partition/pending_replicas.h"
-#include "broker/partition/replica.h"
-#include "broker/partition/replica_opener.h"
+#include "broker/partition/lifecycle/checkpointer.h"
+#include "broker/partition/lifecycle/compactor.h"
+#include "broker/partition/lifecycle/damage_repair.h"
+#include "broker/partition/lifecycle/journal_keeper.h"
+#include "broker/partition/lifecycle/log_closer.h"
+#include "broker/partition/lifecycle/log_creator.h"
+#include "broker/partition/lifecycle/log_recovery.h"
+#include "broker/partition/lifecycle/log_remover.h"
+#include "broker/partition/lifecycle/partition_remover.h"
+#include "broker/partition/lifecycle/replica_opener.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_processor.h"
-#include "broker/partition/replica_report.h"
 #include "broker/partition/replica_reporter.h"
-#include "broker/partition/replication_receiver.h"
-#include "broker/partition/replication_sender.h"
-#include "broker/partition/run_state.h"
-#include "broker/partition/sync_runner.h"
+#include "broker/partition/streams/replication_receiver.h"
+#include "broker/partition/streams/replication_sender.h"
 #include "common/executor/executor.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/image.h"
@@ -171,8 +171,8 @@ class ReplicaSet {
   void BecomeFollower(const Partition& partition, Replica& replica);
   void DeletePartitionsOf(TopicId topic);
 
-  std::optional<PartitionIdentity> IdentityOfNewLog(const PartitionId& id);
-  void OnLogCreated(const PartitionIdentity& identity, LogCreator::OpenedLog log);
+  std::optional<log::PartitionIdentity> IdentityOfNewLog(const PartitionId& id);
+  void OnLogCreated(const log::PartitionIdentity& identity, LogCreator::OpenedLog log);
   void RetryFailedCreations();
 
   void EverySecond();

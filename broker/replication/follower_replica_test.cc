@@ -12,7 +12,7 @@ namespace conclave::replication {
 namespace {
 
 // Each record is one byte: its leader epoch as a digit.
-class FakeLog : public FollowerLog {
+class FakeFollowerLog : public FollowerLog {
  public:
   LogPosition position() const override {
     return {Offset(static_cast<int64_t>(epochs.size())), Offset(durable)};
@@ -79,7 +79,7 @@ class FollowerReplicaTest : public ::testing::Test {
     return FollowerReplica(LeaderEpoch(5), FetchSession(7), Offset(high_watermark), log_);
   }
 
-  FakeLog log_;
+  FakeFollowerLog log_;
 };
 
 TEST_F(FollowerReplicaTest, DeletesCommittedRecordsOnlyIfItHasMissedTombstones) {

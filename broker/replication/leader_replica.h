@@ -174,11 +174,13 @@ class LeaderReplica {
   Round round() const { return round_; }
   // Returns the number of the latest leadership check that has succeeded.
   Round ConfirmedRound() const;
-  // Starts a leadership check for WasFollowedSince(), unless such a check is running, or one that
-  // has started at `since` or later has succeeded. Returns true if it has started one.
+  // Starts a leadership check, whose result WasFollowedSince() returns later. Does nothing if such
+  // a check is running, or if WasFollowedSince(since) is true already. Returns true if it has
+  // started a check.
   bool RenewFollowing(MonotonicTime since, MonotonicTime now);
-  // Returns true if no other replica was the leader at some moment since `since`: there is no other
-  // electable replica, or a check that RenewFollowing() has started since then has succeeded.
+  // Returns true if this replica is known to have been the only leader at some time after `since`.
+  // This is the case if RenewFollowing() has started a check at or after `since` and the check has
+  // succeeded, or if no other replica is electable.
   bool WasFollowedSince(MonotonicTime since) const;
 
   // --- Metadata ---
@@ -334,7 +336,8 @@ class LeaderReplica {
   std::optional<MonotonicTime> unfollowed_since_;
 
   Round round_;
-  // The running check of RenewFollowing() with its start, and the start of the last successful one.
+  // The number and the start time of the check that RenewFollowing() is running, and the start time
+  // of the last such check that has succeeded.
   std::optional<std::pair<Round, MonotonicTime>> timed_round_;
   std::optional<MonotonicTime> followed_at_;
   std::multimap<Offset, AppendId> waiting_;

@@ -14,7 +14,7 @@ constexpr Duration kLag = Duration::Seconds(10);
 MonotonicTime At(int64_t ms) { return MonotonicTime() + Duration::Milliseconds(ms); }
 
 // A log with these epochs and their end offsets, in ascending order.
-class FakeLog : public LeaderLog {
+class FakeLeaderLog : public LeaderLog {
  public:
   EpochEnd EndOfEpoch(LeaderEpoch epoch) const override {
     EpochEnd found{kNoEpoch, Offset(0)};
@@ -105,7 +105,7 @@ class LeaderReplicaTest : public ::testing::Test {
 
   PartitionState state_;
   int min_isr_ = 2;
-  FakeLog log_;
+  FakeLeaderLog log_;
   std::unique_ptr<LeaderReplica> leader_;
 };
 

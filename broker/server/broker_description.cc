@@ -2,9 +2,9 @@
 
 #include <string>
 
-#include "broker/partition/replica.h"
+#include "broker/partition/replica/replica.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
-#include "common/text/utf8.h"
 
 namespace conclave::broker {
 

@@ -8,8 +8,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/broker_description.h"
-#include "broker/server/cluster_metadata.h"
+#include "broker/server/services/cluster_metadata.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
@@ -63,11 +64,11 @@ std::string SerializeHistory(const HistoryMark& applied, const MetadataImage& im
 absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfig& config,
                                                                const Identity& identity,
                                                                Environment environment) {
-  auto directory = DataDirectory::Open(environment.fs, config.data_dir, environment.journal);
-  if (!directory.ok()) return directory.status();
+  ASSIGN_OR_RETURN(auto directory,
+                   DataDirectory::Open(environment.fs, config.data_dir, environment.journal));
   std::unique_ptr<BrokerNode> node(
-      new BrokerNode(config, identity, std::move(environment), *std::move(directory)));
-  if (absl::Status loaded = node->stored_metadata_.Load(); !loaded.ok()) return loaded;
+      new BrokerNode(config, identity, std::move(environment), std::move(directory)));
+  RETURN_IF_ERROR(node->stored_metadata_.Load());
   const std::vector<std::string>& voters = node->stored_metadata_.controllers();
   if (!voters.empty()) node->active_controller_->SetLearned(voters);
   return node;

@@ -8,21 +8,21 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/partition/data_directory.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/replica_set.h"
-#include "broker/partition/sync_runner.h"
-#include "broker/server/broker_metrics.h"
-#include "broker/server/cluster_metadata.h"
 #include "broker/server/controller_session.h"
-#include "broker/server/delete_records_service.h"
-#include "broker/server/fetch_service.h"
-#include "broker/server/group_lag.h"
-#include "broker/server/group_service.h"
+#include "broker/server/groups/group_service.h"
 #include "broker/server/metadata_confirmations.h"
 #include "broker/server/metadata_follower.h"
 #include "broker/server/metadata_store.h"
-#include "broker/server/produce_service.h"
-#include "broker/server/producer_ids.h"
+#include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/metrics/group_lag.h"
+#include "broker/server/services/cluster_metadata.h"
+#include "broker/server/services/delete_records_service.h"
+#include "broker/server/services/fetch_service.h"
+#include "broker/server/services/produce_service.h"
+#include "broker/server/services/producer_ids.h"
 #include "broker/server/unreachable_brokers.h"
 #include "common/config/broker_config.h"
 #include "common/executor/executor.h"
@@ -59,7 +59,7 @@ class BrokerNode {
     std::function<void(const absl::Status&)> on_fatal;
     // Called on `executor` when the broker becomes active (true), or fenced or cut off (false).
     std::function<void(bool)> on_serving;
-    Journal::Options journal = Journal::Options();
+    journal::Journal::Options journal = journal::Journal::Options();
   };
 
   // Opens the data directory. The caller must have checked its identity and locked it. Returns

@@ -4,9 +4,9 @@
 
 #include <utility>
 
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/rpc/controller_methods.h"
-#include "common/text/utf8.h"
 
 namespace conclave::broker {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/partition/replica_report.h"
+#include "broker/partition/disk/replica_report.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/server/fake_controller.h"
+#include "broker/server/testing/fake_controller.h"
 #include "common/error/error.h"
 #include "common/random/random.h"
 #include "common/sim/sim_clock.h"

@@ -7,14 +7,15 @@
 #include <string>
 #include <utility>
 
-#include "broker/partition/sync_pool.h"
-#include "broker/server/broker_metrics.h"
+#include "broker/partition/disk/sync_pool.h"
 #include "broker/server/broker_node.h"
-#include "broker/server/partition_metrics.h"
-#include "broker/server/topic_series.h"
+#include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/metrics/partition_metrics.h"
+#include "broker/server/metrics/topic_series.h"
 #include "common/clock/system_clock.h"
 #include "common/config/broker_config.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/executor/thread_executor.h"
 #include "common/fs/posix_file_system.h"
 #include "common/identity/identity.h"
@@ -85,14 +86,13 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
 }
 
 absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
-  auto config = MakeBrokerConfig(settings);
-  if (!config.ok()) return config.status();
+  ASSIGN_OR_RETURN(auto config, MakeBrokerConfig(settings));
   PosixFileSystem fs;
-  auto identity = OpenIdentity(fs, config->data_dir, NodeRole::kBroker, config->broker_id.value());
-  if (!identity.ok()) return identity.status();
-  auto lock = LockDirectory(fs, config->data_dir);
+  ASSIGN_OR_RETURN(auto identity,
+                   OpenIdentity(fs, config.data_dir, NodeRole::kBroker, config.broker_id.value()));
+  auto lock = LockDirectory(fs, config.data_dir);
   if (!lock.ok()) return lock.status();
-  fs.TieBootIdTo(config->data_dir);
+  fs.TieBootIdTo(config.data_dir);
 
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "broker", .takes_lent_threads = true});
@@ -100,10 +100,10 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ThreadExecutor background(clock, {.name = "background"});
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport;
-  std::optional<SyncPool> syncs(std::in_place, config->sync_threads);
+  std::optional<SyncPool> syncs(std::in_place, config.sync_threads);
   Server* health = nullptr;
   auto created =
-      BrokerNode::Create(*config, *identity,
+      BrokerNode::Create(config, identity,
                          {.transport = transport,
                           .executor = executor,
                           .partitions = partitions,
@@ -117,20 +117,20 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   BrokerNode& node = **created;
   MethodTable methods;
   node.AddMethods(methods);
-  auto server = transport.Listen(ToString(config->listener), methods.ServerMethods());
-  if (!server.ok()) return server.status();
-  health = server->get();
+  ASSIGN_OR_RETURN(auto server,
+                   transport.Listen(ToString(config.listener), methods.ServerMethods()));
+  health = server.get();
   health->SetServing(false);
-  const Monitoring monitoring = MonitoringOf(node, methods, fs, config->data_dir,
-                                             (*server)->endpoint(), executor, partitions);
-  auto http = ServeMonitoring(config->http_listener, config->requires_http, monitoring);
-  if (!http.ok()) return http.status();
-  const std::string endpoint = AdvertisedEndpoint(config->advertised_listener, **server);
+  const Monitoring monitoring =
+      MonitoringOf(node, methods, fs, config.data_dir, server->endpoint(), executor, partitions);
+  ASSIGN_OR_RETURN(auto http,
+                   ServeMonitoring(config.http_listener, config.requires_http, monitoring));
+  const std::string endpoint = AdvertisedEndpoint(config.advertised_listener, *server);
   executor.Post([&node, endpoint] { node.Start(endpoint); });
-  LOG(INFO) << "broker " << config->broker_id << " of cluster " << identity->cluster_id
-            << " starts with the data directory " << config->data_dir << " (id "
-            << identity->directory_id << ")";
-  AnnounceAndWait(**server, signals);
+  LOG(INFO) << "broker " << config.broker_id << " of cluster " << identity.cluster_id
+            << " starts with the data directory " << config.data_dir << " (id "
+            << identity.directory_id << ")";
+  AnnounceAndWait(*server, signals);
   MoveLeaderships(node, executor);
   CloseLogs(node);
   executor.Stop();
@@ -139,8 +139,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   // Wait for the threads of the pool before the node is destroyed. If the broker stops during its
   // recovery, they are still opening logs and use memory of the node.
   syncs.reset();
-  http->reset();
-  server->reset();
+  http.reset();
+  server.reset();
   return absl::OkStatus();
 }
 

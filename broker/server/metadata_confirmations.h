@@ -16,15 +16,17 @@ namespace conclave::broker {
 // knows every change that was committed before it sent the heartbeat. Not thread-safe.
 class MetadataConfirmations {
  public:
-  // Reports the reply to a heartbeat that was sent at `sent_at`. Calls must be in this order.
+  // Reports the reply to a heartbeat that was sent at `sent_at`. Report the replies in the order in
+  // which the heartbeats were sent.
   void Add(MonotonicTime sent_at, LogIndex commit_index) {
     if (waiting_.size() >= kMaxWaiting) waiting_.erase(std::prev(waiting_.end()));
-    // A new controller may report a smaller index. Its reply is newer all the same.
+    // A new controller may report a smaller index. Its reply still replaces the older ones.
     waiting_.erase(waiting_.lower_bound(commit_index), waiting_.end());
     waiting_[commit_index] = sent_at;
   }
 
-  // Returns the latest time that `applied` confirms; nullopt if it confirms nothing new.
+  // Returns the latest time at which the metadata was up to date, given that the broker has applied
+  // the index `applied`. Returns nullopt if there is no later time than at the previous call.
   std::optional<MonotonicTime> Take(LogIndex applied) {
     const auto end = waiting_.upper_bound(applied);
     if (end == waiting_.begin()) return std::nullopt;

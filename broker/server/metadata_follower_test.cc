@@ -6,7 +6,7 @@
 #include <memory>
 #include <optional>
 
-#include "broker/server/fake_controller.h"
+#include "broker/server/testing/fake_controller.h"
 #include "common/error/error.h"
 #include "common/metadata/testing.h"
 #include "common/random/random.h"

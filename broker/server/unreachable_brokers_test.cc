@@ -12,12 +12,12 @@ namespace {
 
 constexpr BrokerId kLeader(7);
 
-MonotonicTime At(int seconds) { return MonotonicTime() + Duration::Seconds(seconds); }
+MonotonicTime AtSecond(int seconds) { return MonotonicTime() + Duration::Seconds(seconds); }
 
 class UnreachableBrokersTest : public testing::Test {
  protected:
   bool IsUnreachableAt(int seconds) {
-    return brokers_.Check({kLeader}, At(seconds)).contains(kLeader);
+    return brokers_.Check({kLeader}, AtSecond(seconds)).contains(kLeader);
   }
 
   std::vector<std::function<void(bool)>> probes_;
@@ -26,7 +26,7 @@ class UnreachableBrokersTest : public testing::Test {
 };
 
 TEST_F(UnreachableBrokersTest, ASuspectIsUnreachableFromTheGracePeriodUntilItAnswers) {
-  brokers_.Suspect(kLeader, At(0));
+  brokers_.Suspect(kLeader, AtSecond(0));
   EXPECT_FALSE(IsUnreachableAt(4));
   EXPECT_TRUE(IsUnreachableAt(5));
   ASSERT_EQ(probes_.size(), 1u);
@@ -39,8 +39,8 @@ TEST_F(UnreachableBrokersTest, ASuspectIsUnreachableFromTheGracePeriodUntilItAns
 }
 
 TEST_F(UnreachableBrokersTest, AFencedBrokerIsForgotten) {
-  brokers_.Suspect(kLeader, At(0));
-  EXPECT_TRUE(brokers_.Check({}, At(10)).empty());
+  brokers_.Suspect(kLeader, AtSecond(0));
+  EXPECT_TRUE(brokers_.Check({}, AtSecond(10)).empty());
   EXPECT_FALSE(IsUnreachableAt(11));
   EXPECT_TRUE(probes_.empty());
 }

@@ -9,7 +9,7 @@
 #include "client/admin/record_deletion.h"
 #include "common/rpc/admin_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 
 AdminClient::AdminClient(Options options, Transport& transport, Executor& executor, Random random)
     : timeout_(options.timeout),
@@ -27,7 +27,7 @@ void AdminClient::Call(const Method<Request, Response>& method, Request request,
 }
 
 TopicId AdminClient::DrawTopicId() {
-  std::lock_guard lock(random_mutex_);
+  const MutexLock lock(random_mutex_);
   const uint64_t high = random_.Next();
   return TopicId::FromRandom(high, random_.Next());
 }
@@ -161,4 +161,4 @@ void AdminClient::CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResp
   Call(admin_methods::kCheckStop, std::move(request), Repeatable::kYes, std::move(done));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

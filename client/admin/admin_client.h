@@ -1,15 +1,16 @@
 #ifndef CONCLAVE_CLIENT_ADMIN_ADMIN_CLIENT_H_
 #define CONCLAVE_CLIENT_ADMIN_ADMIN_CLIENT_H_
 
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
 #include "client/admin/broker_answers.h"
 #include "client/admin/cluster_caller.h"
 #include "common/executor/executor.h"
+#include "common/executor/mutex.h"
 #include "common/random/random.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/method.h"
@@ -19,7 +20,7 @@
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/health.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Administers a cluster: topics, settings, brokers and the controller quorum.
 //
@@ -95,10 +96,10 @@ class AdminClient {
   Transport& transport_;
   Executor& executor_;
   ClusterCaller caller_;
-  std::mutex random_mutex_;
-  Random random_;
+  Mutex random_mutex_;
+  Random random_ ABSL_GUARDED_BY(random_mutex_);
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_ADMIN_ADMIN_CLIENT_H_

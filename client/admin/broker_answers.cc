@@ -9,7 +9,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 struct Survey {
@@ -54,4 +54,4 @@ void AskBrokers(const v1::DescribeClusterResponse& cluster, v1::DescribeBrokerRe
   executor.Post([survey] { survey->Finish(); });
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

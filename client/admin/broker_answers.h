@@ -12,7 +12,7 @@
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/health.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The answer of each active broker to DescribeBroker, or the error of the call.
 using BrokerAnswers = std::map<BrokerId, absl::StatusOr<v1::DescribeBrokerResponse>>;
@@ -25,6 +25,6 @@ void AskBrokers(const v1::DescribeClusterResponse& cluster, v1::DescribeBrokerRe
                 MonotonicTime deadline, Transport& transport, Executor& executor,
                 absl::AnyInvocable<void(BrokerAnswers)> done);
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_ADMIN_BROKER_ANSWERS_H_

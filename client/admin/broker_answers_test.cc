@@ -9,7 +9,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/server.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
@@ -74,4 +74,4 @@ TEST_F(BrokerAnswersTest, AClusterWithoutActiveBrokersHasNoAnswers) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

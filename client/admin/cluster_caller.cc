@@ -10,7 +10,7 @@
 #include "common/rpc/metadata_methods.h"
 #include "conclave/v1/metadata.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr Duration kMaxBrokersAge = Duration::Seconds(60);
@@ -68,4 +68,4 @@ void ClusterCaller::LearnBrokers() {
   });
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

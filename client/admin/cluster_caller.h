@@ -13,7 +13,7 @@
 #include "common/transport/transport.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Sends requests that any node can answer, like FailoverCaller. It also learns the addresses of all
 // brokers, so that it can ask another one even if it was given only one address.
@@ -60,6 +60,6 @@ class ClusterCaller {
   FailoverCaller caller_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_ADMIN_CLUSTER_CALLER_H_

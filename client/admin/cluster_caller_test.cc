@@ -8,7 +8,7 @@
 #include "common/error/error.h"
 #include "common/rpc/metadata_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 class ClusterCallerTest : public testing::Test {
@@ -46,4 +46,4 @@ TEST_F(ClusterCallerTest, WrongOptionsAreAnErrorOfEachCall) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

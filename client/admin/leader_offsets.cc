@@ -8,7 +8,7 @@
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using PartitionPointers = std::vector<v1::PartitionDescription*>;
@@ -66,4 +66,4 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
   }
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

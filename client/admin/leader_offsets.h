@@ -10,7 +10,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Asks the leader of each partition in `topics` for the log start offset, the high watermark and
 // the log end offset, and adds them to the description. They stay absent if a leader does not
@@ -22,6 +22,6 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
                        Transport& transport, Executor& executor,
                        absl::AnyInvocable<void(v1::DescribeTopicsResponse)> done);
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_ADMIN_LEADER_OFFSETS_H_

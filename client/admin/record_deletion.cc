@@ -9,7 +9,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // After this time without an answer, the client looks for the leader again.
@@ -176,4 +176,4 @@ void RecordDeletion::NextRound() {
   executor_.PostAt(again, [self = shared_from_this()] { self->FindLeaders(); });
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -16,7 +16,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 class AdminClient;
 
@@ -73,6 +73,6 @@ class RecordDeletion : public std::enable_shared_from_this<RecordDeletion> {
   Duration pause_ = Duration::Milliseconds(20);
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_ADMIN_RECORD_DELETION_H_

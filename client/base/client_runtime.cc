@@ -8,7 +8,7 @@
 
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // The number of runtimes, and the process that created the first of them. A child process inherits
@@ -58,4 +58,4 @@ void ClientRuntime::DieUnlessCanWait() const {
   CHECK(status.ok()) << Describe(status);
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

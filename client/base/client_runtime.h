@@ -16,7 +16,7 @@
 #include "common/transport/grpc_transport.h"
 #include "common/transport/transport.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The objects that an asynchronous client needs: a clock, an executor with its own thread, a gRPC
 // transport, and random numbers.
@@ -79,6 +79,6 @@ class ClientRuntime {
   std::unique_ptr<Parts> parts_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_BASE_CLIENT_RUNTIME_H_

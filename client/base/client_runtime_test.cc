@@ -6,7 +6,7 @@
 
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 TEST(ClientRuntimeTest, AwaitReturnsTheResultOfALaterTask) {
@@ -34,4 +34,4 @@ TEST(ClientRuntimeTest, ACallbackMustNotWait) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-namespace conclave {
+namespace conclave::client {
 
 // Prevents callbacks from running after their object was destroyed. An object declares a Lifetime
 // as its last member, so that it is destroyed first, and wraps its callbacks with Guard(). The
@@ -23,6 +23,6 @@ class Lifetime {
   const std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_BASE_LIFETIME_H_

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 
 OptionCheck& OptionCheck::Bootstrap(const std::vector<std::string>& addresses) {
   const auto is_one = [](const std::string& address) {
@@ -43,4 +43,4 @@ OptionCheck& OptionCheck::Require(bool is_met, const char* name, const std::stri
   return *this;
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

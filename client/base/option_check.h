@@ -8,7 +8,7 @@
 #include "absl/status/status.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Checks the options of a client, and keeps the first error. `name` is the name of the option.
 class OptionCheck {
@@ -30,6 +30,6 @@ class OptionCheck {
   absl::Status status_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_BASE_OPTION_CHECK_H_

@@ -4,7 +4,7 @@
 
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 TEST(OptionCheckTest, NamesTheFirstWrongOption) {
@@ -25,4 +25,4 @@ TEST(OptionCheckTest, RefusesAddressesAndTimesThatCannotWork) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -7,7 +7,7 @@
 
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // A partition, identified by the topic's name and the partition's index.
 struct TopicPartition {
@@ -27,6 +27,6 @@ inline std::ostream& operator<<(std::ostream& out, const TopicPartition& partiti
   return out << ToString(partition);
 }
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_BASE_TOPIC_PARTITION_H_

@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::client {
 
 BlockingGroupConsumer::BlockingGroupConsumer(GroupConsumerOptions options,
                                              std::vector<std::string> topics) {
@@ -32,20 +33,20 @@ BlockingGroupConsumer::~BlockingGroupConsumer() {
 }
 
 Consumer::PollResult BlockingGroupConsumer::Poll(size_t max_records, Duration timeout) {
-  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return can;
+  RETURN_IF_ERROR(runtime_.CheckCanWait());
   return runtime_.Await<Consumer::PollResult>([this, max_records, timeout](auto done) {
     consumer_->Poll(max_records, runtime_.executor().clock().Now() + timeout, std::move(done));
   });
 }
 
 absl::Status BlockingGroupConsumer::Commit() {
-  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return can;
+  RETURN_IF_ERROR(runtime_.CheckCanWait());
   return runtime_.Await<absl::Status>([this](auto done) { consumer_->Commit(std::move(done)); });
 }
 
 absl::Status BlockingGroupConsumer::Close() {
-  if (absl::Status can = runtime_.CheckCanWait(); !can.ok()) return can;
+  RETURN_IF_ERROR(runtime_.CheckCanWait());
   return runtime_.Await<absl::Status>([this](auto done) { consumer_->Close(std::move(done)); });
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

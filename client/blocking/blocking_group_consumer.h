@@ -12,7 +12,7 @@
 #include "client/group/group_consumer.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Reads topics as a member of a consumer group. This is GroupConsumer for programs without
 // executors and callbacks. It has its own thread and its own connections.
@@ -49,6 +49,6 @@ class BlockingGroupConsumer {
   std::unique_ptr<GroupConsumer> consumer_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_BLOCKING_BLOCKING_GROUP_CONSUMER_H_

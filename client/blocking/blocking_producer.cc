@@ -9,7 +9,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/errors.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // All calls of Send() have returned before the producer is closed. Only records with acks=none may
@@ -69,4 +69,4 @@ std::future<Delivery> BlockingProducer::Start(const ProducerRecord& record) {
   }
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -10,7 +10,7 @@
 #include "client/producer/producer.h"
 #include "client/producer/producer_record.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Sends records and waits until they are stored. This is Producer for programs without executors
 // and callbacks. It has its own thread and its own connections, so create one and share it.
@@ -47,6 +47,6 @@ class BlockingProducer {
   std::unique_ptr<Producer> producer_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_BLOCKING_BLOCKING_PRODUCER_H_

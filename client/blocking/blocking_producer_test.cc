@@ -13,7 +13,7 @@
 #include "client/testing/fake_broker.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 class BlockingProducerTest : public testing::Test {
@@ -93,4 +93,4 @@ TEST_F(BlockingProducerTest, AForkedProcessGetsAnErrorAndCanDestroyTheProducer) 
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -12,7 +12,7 @@
 #include "client/consumer/unreadable_records.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // A consumer that starts at the end of a log asks the leader for that end. If the answer takes
@@ -540,4 +540,4 @@ void Consumer::ArmTimer() {
   timer_ = executor_.PostAt(at, lifetime_.Guard([this] { Wake(); }));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -33,7 +33,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/fetch.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Decides where a consumer starts in a partition if it has no position, or if its position is
 // beyond the end of the log (auto.offset.reset; by_duration is KIP-1106). The policy does not apply
@@ -366,6 +366,6 @@ class Consumer : private FetchConnection::Owner {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_CONSUMER_CONSUMER_H_

@@ -12,10 +12,10 @@
 
 // The part of Consumer that checks, after a change of leader, whether the records that were read
 // are still in the log (KIP-320).
-namespace conclave {
+namespace conclave::client {
 namespace {
 
-constexpr Duration kAttemptTimeout = Duration::Seconds(5);
+constexpr Duration kCheckAttemptTimeout = Duration::Seconds(5);
 
 }  // namespace
 
@@ -37,7 +37,7 @@ void Consumer::AddCheck(const TopicPartition& name, Partition& partition, Leader
 void Consumer::SendCheck(const std::string& endpoint, Check check) {
   CallMethod<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
       transport_, endpoint, fetch_methods::kOffsetsForLeaderEpoch, check.request,
-      {.deadline = executor_.clock().Now() + kAttemptTimeout}, executor_,
+      {.deadline = executor_.clock().Now() + kCheckAttemptTimeout}, executor_,
       lifetime_.Guard([this, endpoint, members = std::move(check.members)](
                           const absl::StatusOr<v1::OffsetsForLeaderEpochResponse>& answer) {
         if (!answer.ok()) metadata_.Failed(endpoint);
@@ -100,4 +100,4 @@ void Consumer::HandleTruncation(const TopicPartition& name, Partition& partition
   Report({ConsumerEvent::Kind::kTruncated, name, position, end, why});
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

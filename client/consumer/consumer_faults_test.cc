@@ -11,12 +11,12 @@
 #include "client/testing/fake_cluster.h"
 #include "common/record/batch_builder.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
 
-TopicPartition Name(int partition) { return {"t", PartitionIndex(partition)}; }
+TopicPartition PartitionName(int partition) { return {"t", PartitionIndex(partition)}; }
 
 TEST(ConsumerFaultsTest, SkipsAndRepeatsNothingThroughBrokenStreams) {
   for (uint64_t seed = 1; seed <= 100; ++seed) {
@@ -31,7 +31,7 @@ TEST(ConsumerFaultsTest, SkipsAndRepeatsNothingThroughBrokenStreams) {
     options.on_event = [&](const ConsumerEvent&) { ++events; };
     Consumer consumer(options, cluster.transport(), cluster.executor(), Random(seed));
     std::vector<Consumer::Assignment> all;
-    for (int p = 0; p < 3; ++p) all.push_back({Name(p), StartAt::At(Offset(0))});
+    for (int p = 0; p < 3; ++p) all.push_back({PartitionName(p), StartAt::At(Offset(0))});
     consumer.Assign(all);
     std::map<int, int64_t> next;
     int polls = 0;
@@ -66,13 +66,13 @@ TEST(ConsumerFaultsTest, SkipsAndRepeatsNothingThroughBrokenStreams) {
       if (random.Chance(0.05)) cluster.world().corrupt_fetches = 1;
       if (random.Chance(0.05)) {
         if (random.Chance(0.5))
-          consumer.Pause(Name(p));
+          consumer.Pause(PartitionName(p));
         else
-          consumer.Resume(Name(p));
+          consumer.Resume(PartitionName(p));
       }
       cluster.RunFor(Duration::Milliseconds(random.Between(0, 5)));
     }
-    for (int p = 0; p < 3; ++p) consumer.Resume(Name(p));
+    for (int p = 0; p < 3; ++p) consumer.Resume(PartitionName(p));
     ASSERT_TRUE(cluster.RunUntil([&] {
       for (int p = 0; p < 3; ++p) {
         if (next[p] != cluster.world().At("t", p).end().value()) return false;
@@ -85,4 +85,4 @@ TEST(ConsumerFaultsTest, SkipsAndRepeatsNothingThroughBrokenStreams) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

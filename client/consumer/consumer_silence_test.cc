@@ -6,7 +6,7 @@
 #include "client/testing/fake_cluster.h"
 #include "common/record/batch_builder.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 TEST(ConsumerSilenceTest, AsksAnotherBrokerWhileAStreamIsSilent) {
@@ -40,4 +40,4 @@ TEST(ConsumerSilenceTest, AsksAnotherBrokerWhileAStreamIsSilent) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -7,7 +7,7 @@
 #include "common/error/error.h"
 
 // The part of Consumer that opens streams to the brokers and handles the fetched records.
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // An idle partition and a broker that hangs or is cut off look the same on a stream.
@@ -181,4 +181,4 @@ void Consumer::OnEnded(FetchConnection& from, const absl::Status& status) {
   Wake();
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -15,7 +15,7 @@
 #include "common/record/batch_builder.h"
 #include "common/record/batch_header.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
@@ -609,4 +609,4 @@ TEST_F(ConsumerTest, LatestDoesNotSkipRecordsThatArriveWhileTheLeaderIsAway) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -12,7 +12,7 @@
 #include "common/error/error.h"
 #include "common/record/batch_builder.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
@@ -206,4 +206,4 @@ TEST_F(ConsumerTruncationTest, RetentionIsNoTruncation) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

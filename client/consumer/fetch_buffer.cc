@@ -2,9 +2,10 @@
 
 #include <algorithm>
 
+#include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 
-namespace conclave {
+namespace conclave::client {
 
 void FetchBuffer::Reset(Offset position) {
   position_ = position;
@@ -15,9 +16,8 @@ void FetchBuffer::Reset(Offset position) {
 }
 
 absl::Status FetchBuffer::Append(const Buffer& batches, Offset next_offset) {
-  const auto run = CheckBatchRun(batches);
-  if (!run.ok()) return run.status();
-  for (const PlacedBatch& placed : *run) {
+  ASSIGN_OR_RETURN(const auto run, CheckBatchRun(batches));
+  for (const PlacedBatch& placed : run) {
     // Skips batches that the broker sent twice.
     if (placed.header.next_offset() <= fetch_offset_) continue;
     const auto size = static_cast<size_t>(placed.header.size_bytes());
@@ -81,4 +81,4 @@ void FetchBuffer::Take(size_t max, Taken& taken) {
   if (batches_.empty()) Advance(fetch_offset_, taken);
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

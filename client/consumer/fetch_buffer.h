@@ -16,7 +16,7 @@
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Holds the records of one partition that were fetched but not returned by Poll() yet, and the
 // consumer's position. The offsets of returned records always increase, even if a broker sends
@@ -80,6 +80,6 @@ class FetchBuffer {
   std::shared_ptr<BatchReader> reader_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_CONSUMER_FETCH_BUFFER_H_

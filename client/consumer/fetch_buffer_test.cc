@@ -9,7 +9,7 @@
 #include "common/record/batch_builder.h"
 #include "common/record/batch_filter.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 Buffer Batch(int base, int count, Compression codec = Compression::kNone) {
@@ -140,4 +140,4 @@ TEST_F(FetchBufferTest, StopsBeforeABatchThatCannotBeDecompressed) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 
 FetchConnection::FetchConnection(std::string endpoint, Transport& transport, Executor& executor,
                                  const Random& random, Owner& owner)
@@ -68,4 +68,4 @@ void FetchConnection::OnClosed(absl::Status status) {
 
 void FetchConnection::OnMayOpen() { owner_.OnMayOpen(); }
 
-}  // namespace conclave
+}  // namespace conclave::client

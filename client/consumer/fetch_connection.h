@@ -16,7 +16,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/fetch.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The FetchStream to one broker, for the partitions that this broker leads. All methods and
 // callbacks run on the executor.
@@ -63,8 +63,8 @@ class FetchConnection
   void Close();
   // Stops or resumes reading from the stream. Open() resumes it.
   void SetReading(bool reading);
-  // Returns true if the stream was open and reading at the previous call, too, and no message has
-  // arrived since.
+  // Returns true if the stream has waited for a message since the previous call, and none has
+  // arrived. A stream that is closed or does not read is not waiting.
   bool CheckSilence();
 
  private:
@@ -80,6 +80,6 @@ class FetchConnection
   bool silent_ = false;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_CONSUMER_FETCH_CONNECTION_H_

@@ -9,10 +9,10 @@
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
-constexpr Duration kAttemptTimeout = Duration::Seconds(5);
+constexpr Duration kLookupAttemptTimeout = Duration::Seconds(5);
 // How long the lookup waits for another replica to become leader if the leader's disk fails.
 constexpr Duration kDamagePatience = Duration::Seconds(30);
 
@@ -96,7 +96,7 @@ void OffsetLookup::Step() {
   for (auto& [endpoint, group] : groups) {
     CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
         transport_, endpoint, fetch_methods::kListOffsets, group.request,
-        {.deadline = now + kAttemptTimeout}, executor_,
+        {.deadline = now + kLookupAttemptTimeout}, executor_,
         lifetime_.Guard([this, asked = endpoint, entries = std::move(group.entries)](
                             absl::StatusOr<v1::ListOffsetsResponse> answer) {
           if (!answer.ok()) metadata_.Failed(asked);
@@ -155,4 +155,4 @@ void OffsetLookup::Finish(Entry entry, absl::StatusOr<OffsetAnswer> answer) {
   done(std::move(answer));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

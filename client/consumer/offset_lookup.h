@@ -21,7 +21,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/fetch.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 struct OffsetQuery {
   TopicPartition partition;
@@ -89,6 +89,6 @@ class OffsetLookup {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_CONSUMER_OFFSET_LOOKUP_H_

@@ -10,7 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr char kPayloadUrl[] = "conclave.client.UnreadableRecords";
@@ -43,4 +43,4 @@ std::optional<UnreadableRecords> UnreadableRecordsOf(const absl::Status& status)
   return UnreadableRecords{{parts[3], PartitionIndex(partition)}, Offset(from), Offset(to)};
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -8,7 +8,7 @@
 #include "client/base/topic_partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Records that are in the log but that no consumer can read, because their batch is malformed. Its
 // checksum is right, so every replica has it like this. Brokers refuse such batches; releases
@@ -29,6 +29,6 @@ absl::Status UnreadableError(const UnreadableRecords& records, const absl::Statu
 // Returns what UnreadableError() put into the status; nullopt for every other status.
 std::optional<UnreadableRecords> UnreadableRecordsOf(const absl::Status& status);
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_CONSUMER_UNREADABLE_RECORDS_H_

@@ -15,6 +15,7 @@
 namespace {
 
 using namespace conclave;
+using namespace conclave::client;
 
 constexpr char kTopic[] = "hello";
 

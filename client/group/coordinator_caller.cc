@@ -5,7 +5,7 @@
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/group_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 
 CoordinatorCaller::CoordinatorCaller(Options options, std::string group, Transport& transport,
                                      Executor& executor, const Random& random)
@@ -107,4 +107,4 @@ void CoordinatorCaller::Failed(const std::string& endpoint, const absl::Status& 
   if (metadata_.endpoint() == endpoint) metadata_.Refresh();
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

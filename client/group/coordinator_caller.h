@@ -22,7 +22,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/group.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Finds the coordinator of one consumer group and sends requests to it. Any broker can name the
 // coordinator. If the coordinator has moved or is unreachable, the caller looks for it again. It
@@ -132,6 +132,6 @@ class CoordinatorCaller {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_GROUP_COORDINATOR_CALLER_H_

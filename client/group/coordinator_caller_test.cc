@@ -10,7 +10,7 @@
 #include "common/rpc/group_methods.h"
 #include "common/rpc/server.h"
 
-namespace conclave {
+namespace conclave::client {
 
 namespace {
 
@@ -61,4 +61,4 @@ TEST_F(CoordinatorCallerTest, LooksUpTheCoordinatorAgainWhenAHintWasWrong) {
 
 }  // namespace
 
-}  // namespace conclave
+}  // namespace conclave::client

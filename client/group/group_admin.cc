@@ -11,7 +11,7 @@
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/group_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // The member epoch of a commit that does not come from a member.
@@ -209,4 +209,4 @@ void GroupAdmin::Listed(std::shared_ptr<Listing> listing) {
   }));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -18,7 +18,7 @@
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/group.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Describes, lists and deletes consumer groups, and sets and deletes their committed offsets.
 // Requests for one group go to its coordinator.
@@ -96,6 +96,6 @@ class GroupAdmin {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_GROUP_GROUP_ADMIN_H_

@@ -11,7 +11,7 @@
 
 // The part of GroupConsumer that commits offsets. Only one commit runs at a time: of two parallel
 // commits the older one could be applied last.
-namespace conclave {
+namespace conclave::client {
 
 void GroupConsumer::CommitBy(MonotonicTime deadline, Done done) {
   commit_waiters_.push_back({deadline, true, std::move(done)});
@@ -138,4 +138,4 @@ void GroupConsumer::ArmAutoCommit() {
   }));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -7,11 +7,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/option_check.h"
+#include "common/bytes/printable.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/rpc/group_methods.h"
-#include "common/text/printable.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // How long the member tries to notify the coordinator that it leaves.
@@ -28,7 +29,7 @@ Duration RebalanceTimeoutOf(const GroupConsumerOptions& options) {
 }  // namespace
 
 absl::Status CheckOptions(const GroupConsumerOptions& options) {
-  if (absl::Status status = CheckOptions(options.consumer); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckOptions(options.consumer));
   return OptionCheck()
       .Require(!options.group.empty(), "group", "not be empty")
       .Milliseconds("session_timeout", options.session_timeout)
@@ -375,4 +376,4 @@ void GroupConsumer::Report(GroupEvent event) {
   if (options_.on_event) options_.on_event(event);
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

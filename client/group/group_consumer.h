@@ -27,7 +27,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/group.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // An event that a member of a group reports to the program, such as a changed assignment.
 struct GroupEvent {
@@ -294,6 +294,6 @@ class GroupConsumer : private Membership::Owner {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_GROUP_GROUP_CONSUMER_H_

@@ -9,7 +9,7 @@
 
 // The part of GroupConsumer that changes the owned partitions until they match the target
 // assignment.
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr Duration kFetchOffsetsTimeout = Duration::Seconds(30);
@@ -203,4 +203,4 @@ GroupPartitions GroupConsumer::OwnedPartitionsNow() const {
   return owned;
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

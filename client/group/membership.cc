@@ -10,7 +10,7 @@
 #include "common/rpc/group_methods.h"
 #include "common/types/uuid.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr int32_t kLeavesEpoch = -1;
@@ -257,4 +257,4 @@ void Membership::Fill(v1::OwnedPartitions& owned) const {
   }
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -19,7 +19,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/group.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Partitions and the ids of their topics. A partition of a topic that was deleted and created again
 // has another topic id, and counts as another partition.
@@ -128,6 +128,6 @@ class Membership : private ReconnectingStream<v1::MemberMessage, v1::Coordinator
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_GROUP_MEMBERSHIP_H_

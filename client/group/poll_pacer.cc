@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace conclave {
+namespace conclave::client {
 
 void PollPacer::Returned(size_t records, MonotonicTime now) {
   if (records == 0) return;
@@ -30,4 +30,4 @@ size_t PollPacer::Limit(size_t wanted) const {
   return std::min(wanted, max_records_.value_or(wanted));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -6,7 +6,7 @@
 
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Limits the records of one Poll() to what a program can process in time. Without this limit, a
 // slow program would lose its partitions before each commit, and get the same records again
@@ -15,10 +15,12 @@ class PollPacer {
  public:
   explicit PollPacer(Duration max_poll_interval) : interval_(max_poll_interval) {}
 
-  // Reports that a Poll() has returned records, and that the program has finished its work on them.
+  // Call Returned() when a Poll() returns records, and Finished() when the program has processed
+  // them.
   void Returned(size_t records, MonotonicTime now);
   void Finished(MonotonicTime now);
-  // Reports that the member also loses its partitions if the work takes longer than this.
+  // Sets a second time limit for processing the records of one Poll(), beside `max_poll_interval`.
+  // The member loses its partitions if the program exceeds it.
   void SetWorkLimit(Duration limit) { work_limit_ = limit; }
 
   // Returns how many records the next Poll() may return; at least 1, unless `wanted` is 0.
@@ -32,10 +34,10 @@ class PollPacer {
   Duration work_limit_ = Duration::Infinite();
   size_t records_ = 0;
   std::optional<MonotonicTime> returned_at_;
-  // Absent until the work has taken too long once.
+  // The limit for one Poll(). There is none until the program has been too slow once.
   std::optional<size_t> max_records_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_GROUP_POLL_PACER_H_

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 class PollPacerTest : public testing::Test {
@@ -42,4 +42,4 @@ TEST_F(PollPacerTest, ExtendsTheIntervalOnlyForASingleRecord) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace conclave {
+namespace conclave::client {
 
 void UncommittedRecords::Add(const TopicPartition& partition, Offset end, absl::Status why) {
   Records& records = partitions_[partition];
@@ -24,4 +24,4 @@ void UncommittedRecords::ForgetReported() {
   std::erase_if(partitions_, [](const auto& entry) { return entry.second.is_reported; });
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

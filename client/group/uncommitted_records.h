@@ -7,7 +7,7 @@
 #include "client/base/topic_partition.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Remembers records that Poll() has returned, but that the member could not commit before it gave
 // up their partition. Commit() must not report success for them. Not thread-safe.
@@ -34,6 +34,6 @@ class UncommittedRecords {
   std::map<TopicPartition, Records> partitions_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_GROUP_UNCOMMITTED_RECORDS_H_

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 const TopicPartition kPartition{"t", PartitionIndex(0)};
@@ -27,4 +27,4 @@ TEST(UncommittedRecordsTest, ACommitThatCoversTheRecordsEndsTheError) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -12,7 +12,7 @@
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr Duration kAvoidTime = Duration::Seconds(10);
@@ -300,4 +300,4 @@ void MetadataCache::Failed(const std::string& endpoint) {
   endpoint_ = all[next % all.size()];
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -21,7 +21,7 @@
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/metadata.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // A client's copy of the cluster's metadata: the brokers, and the leaders of the partitions of all
 // watched topics.
@@ -169,6 +169,6 @@ class MetadataCache {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_METADATA_METADATA_CACHE_H_

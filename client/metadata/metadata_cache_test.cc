@@ -7,7 +7,7 @@
 #include "client/testing/fake_cluster.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
@@ -215,4 +215,4 @@ TEST_F(MetadataCacheTest, ABrokerThatDoubtsItsLeadershipDoesNotReplaceTheLeader)
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -13,11 +13,7 @@ def _cc_package_impl(ctx):
         # The flags name only shared libraries, whose order does not matter.
         "link_flags": depset([flag for input in inputs for flag in input.user_link_flags]).to_list(),
         "headers": {header.short_path: header.path for header in headers},
-        "public_headers": [
-            header.short_path
-            for info in infos
-            for header in info.compilation_context.direct_public_headers
-        ],
+        "public_headers": ctx.attr.public_headers,
         "templates": {template.basename: template.path for template in ctx.files.templates},
     }))
     ctx.actions.run_shell(
@@ -34,10 +30,13 @@ cc_package = rule(
     doc = "Writes a tar file with one static library, its headers, and files for CMake and pkg-config.",
     attrs = {
         "deps": attr.label_list(
-            doc = "The libraries. Their headers are packed, and all headers that these include.",
+            doc = "The libraries.",
             providers = [CcInfo],
         ),
         "out": attr.output(mandatory = True),
+        "public_headers": attr.string_list(
+            doc = "The headers that are packed, together with all headers that they include.",
+        ),
         "templates": attr.label_list(
             doc = "Files for CMake and pkg-config, in which pack.py replaces @LINK_FLAGS@.",
             allow_files = True,

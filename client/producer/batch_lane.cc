@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace conclave {
+namespace conclave::client {
 
 bool BatchLane::Add(const RecordView& record, size_t buffer_bytes, DeliveryDone&& done,
                     absl::FunctionRef<MonotonicTime()> sent_at, uint64_t generation,
@@ -40,4 +40,4 @@ std::shared_ptr<ProduceBatch> BatchLane::TakeExpired(MonotonicTime now) {
   return !batches_.empty() && front().deadline() <= now ? TakeFront() : nullptr;
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -14,7 +14,7 @@
 #include "common/record/record_view.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The records of one partition that have not been sent yet, in batches. New records go to the last
 // batch. Not thread-safe.
@@ -50,6 +50,6 @@ class BatchLane {
   std::deque<std::shared_ptr<ProduceBatch>> batches_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_BATCH_LANE_H_

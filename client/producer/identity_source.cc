@@ -9,7 +9,7 @@
 #include "common/rpc/client.h"
 #include "common/rpc/produce_methods.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr Duration kAttemptTimeout = Duration::Seconds(10);
@@ -73,4 +73,4 @@ void IdentitySource::Answered(const std::string& endpoint,
   changed_();
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

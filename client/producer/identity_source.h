@@ -14,7 +14,7 @@
 #include "common/transport/transport.h"
 #include "conclave/v1/produce.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Requests a producer id, and new producer epochs, from any broker (KIP-98, KIP-360). Retries until
 // a broker answers. All methods and callbacks run on the executor. All references must outlive the
@@ -53,6 +53,6 @@ class IdentitySource {
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_IDENTITY_SOURCE_H_

@@ -8,8 +8,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // How long the queue assumes that max.message.bytes has not been raised.
@@ -102,7 +103,7 @@ std::shared_ptr<ProduceBatch> PartitionQueue::Next(
 }
 
 absl::Status PartitionQueue::Prepare(ProduceBatch& batch, MonotonicTime now) {
-  if (absl::Status status = batch.Number(identity_, next_sequence_); !status.ok()) return status;
+  RETURN_IF_ERROR(batch.Number(identity_, next_sequence_));
   const bool is_too_large = too_large_ && now < too_large_->until && batch.count() == 1 &&
                             batch.encoded_bytes() >= too_large_->encoded_bytes &&
                             batch.uncompressed_bytes() >= too_large_->uncompressed_bytes;
@@ -373,4 +374,4 @@ std::vector<std::shared_ptr<ProduceBatch>> PartitionQueue::TakeCompleted() {
   return std::exchange(completed_, {});
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

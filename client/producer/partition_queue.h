@@ -17,7 +17,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/produce.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Decides which batches of one partition may be sent, with which sequence numbers, which are
 // retried, and which fail. A state machine without I/O: the caller passes in the time, the answers
@@ -146,6 +146,6 @@ class PartitionQueue {
   Backoff retry_pause_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PARTITION_QUEUE_H_

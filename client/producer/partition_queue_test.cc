@@ -9,7 +9,7 @@
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr ProducerIdentity kFirst{ProducerId(7), ProducerEpoch(0)};
@@ -432,4 +432,4 @@ TEST_F(PartitionQueueTest, ANewLeaderResetsThePause) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

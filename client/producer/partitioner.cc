@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "common/hash/murmur2.h"
+#include "common/bytes/murmur2.h"
 
-namespace conclave {
+namespace conclave::client {
 
 PartitionIndex PartitionForKey(std::string_view key, int32_t partitions) {
   CHECK_GT(partitions, 0);
@@ -31,4 +31,4 @@ PartitionIndex StickyPartitioner::Choose(const std::vector<PartitionIndex>& avai
   return current_;
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

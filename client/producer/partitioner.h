@@ -9,7 +9,7 @@
 #include "common/random/random.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Returns the partition for a key, like Kafka's Java client: (murmur2(key) & 0x7fffffff) mod
 // partitions. Partitions without a leader count, too. `partitions` must be greater than 0.
@@ -44,6 +44,6 @@ class StickyPartitioner {
   size_t used_ = 0;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PARTITIONER_H_

@@ -4,7 +4,7 @@
 
 #include <map>
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 TEST(PartitionForKeyTest, ChoosesTheSamePartitionAsTheJavaClient) {
@@ -50,4 +50,4 @@ TEST(StickyPartitionerTest, LeavesAPartitionThatLostItsLeader) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -6,10 +6,11 @@
 #include <utility>
 
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_reader.h"
 #include "common/record/record_view.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr size_t kSmallBatchBytes = size_t{4} << 10;
@@ -60,9 +61,8 @@ absl::Status ProduceBatch::Number(const ProducerIdentity& identity, int32_t base
     encoded_ = Renumbered(encoded_, identity, sequence);
   } else {
     builder_.SetProducer(identity.id, identity.epoch, sequence);
-    auto encoded = builder_.Finish();
-    if (!encoded.ok()) return encoded.status();
-    encoded_ = *std::move(encoded);
+    ASSIGN_OR_RETURN(auto encoded, builder_.Finish());
+    encoded_ = std::move(encoded);
   }
   identity_ = identity;
   base_sequence_ = sequence;
@@ -71,8 +71,7 @@ absl::Status ProduceBatch::Number(const ProducerIdentity& identity, int32_t base
 
 absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> ProduceBatch::Divide(
     const std::vector<int32_t>& counts) {
-  auto reader = BatchReader::Open(encoded_);
-  if (!reader.ok()) return reader.status();
+  ASSIGN_OR_RETURN(auto reader, BatchReader::Open(encoded_));
   std::vector<std::shared_ptr<ProduceBatch>> parts;
   for (size_t i = 0; i < counts.size(); ++i) {
     parts.push_back(std::make_shared<ProduceBatch>(codec_, created_, deadline_));
@@ -81,9 +80,8 @@ absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> ProduceBatch::Divide(
   RecordView record;
   for (const Waiting& one : waiting_) {
     if (one.is_encoded) {
-      const auto more = reader->Next(record);
-      if (!more.ok()) return more.status();
-      CHECK(*more);
+      ASSIGN_OR_RETURN(const auto more, reader.Next(record));
+      CHECK(more);
     }
     if (one.refusal.ok() && parts[current]->count() == counts[current]) ++current;
     ProduceBatch& part = *parts[current];
@@ -101,7 +99,7 @@ absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> ProduceBatch::Divide(
     part->uncertain = uncertain;
     part->last_error = last_error;
     part->generation = generation;
-    if (absl::Status status = part->Number(identity_, sequence); !status.ok()) return status;
+    RETURN_IF_ERROR(part->Number(identity_, sequence));
     if (identity_.valid()) sequence = part->next_sequence();
   }
   // The callbacks move last, so that this batch still has them after an error.
@@ -115,9 +113,8 @@ absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> ProduceBatch::Divide(
 absl::StatusOr<std::pair<std::shared_ptr<ProduceBatch>, std::shared_ptr<ProduceBatch>>>
 ProduceBatch::Split() {
   CHECK_GE(count(), 2);
-  const auto parts = Divide({count() / 2, count() - count() / 2});
-  if (!parts.ok()) return parts.status();
-  return std::pair(parts->front(), parts->back());
+  ASSIGN_OR_RETURN(const auto parts, Divide({count() / 2, count() - count() / 2}));
+  return std::pair(parts.front(), parts.back());
 }
 
 bool ProduceBatch::Refuse(const v1::ProducePartitionResult& answer) {
@@ -142,9 +139,8 @@ bool ProduceBatch::Refuse(const v1::ProducePartitionResult& answer) {
 
 absl::StatusOr<std::shared_ptr<ProduceBatch>> ProduceBatch::Rebuild() {
   CHECK_GE(count(), 1);
-  const auto parts = Divide({count()});
-  if (!parts.ok()) return parts.status();
-  return parts->front();
+  ASSIGN_OR_RETURN(const auto parts, Divide({count()}));
+  return parts.front();
 }
 
 std::shared_ptr<ProduceBatch> ProduceBatch::Gap(int32_t base_sequence) {
@@ -174,4 +170,4 @@ void ProduceBatch::Complete(const TopicPartition& partition, const absl::Status&
   }
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

@@ -17,7 +17,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/produce.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The identity of an idempotent producer (KIP-98). Sequence numbers start at 0 in each epoch.
 struct ProducerIdentity {
@@ -63,8 +63,8 @@ class ProduceBatch {
   // Returns a batch with the callbacks of this one, which encodes only the records that were not
   // refused. It has the same first sequence number. At least one record must be left.
   absl::StatusOr<std::shared_ptr<ProduceBatch>> Rebuild();
-  // Returns a completed batch without records. It stands for the sequence numbers from
-  // `base_sequence` on that refused records have left unused.
+  // Returns an empty batch that is already completed. It is a placeholder for the sequence numbers
+  // of refused records, which begin at `base_sequence` and stay unused.
   static std::shared_ptr<ProduceBatch> Gap(int32_t base_sequence);
 
   // Calls the callbacks of all records. `base_offset` is the offset of the first record, or -1 if
@@ -125,7 +125,8 @@ class ProduceBatch {
     bool is_encoded = true;
   };
 
-  // Moves the records to new batches with the given numbers of records that were not refused.
+  // Moves the records to new batches of the given sizes. A size counts only the records that were
+  // not refused.
   absl::StatusOr<std::vector<std::shared_ptr<ProduceBatch>>> Divide(
       const std::vector<int32_t>& counts);
 
@@ -141,6 +142,6 @@ class ProduceBatch {
   int32_t base_sequence_ = -1;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PRODUCE_BATCH_H_

@@ -9,7 +9,7 @@
 #include "common/error/error.h"
 #include "common/transport/not_sent.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 // HasRoom() returns false while at least this many bytes wait for the network.
@@ -175,4 +175,4 @@ void ProduceConnection::Finish(absl::AnyInvocable<void()> done) {
   stream_.HalfClose();
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

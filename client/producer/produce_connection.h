@@ -22,7 +22,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/produce.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The ProduceStream to one broker. It is opened when there is something to send, and opened again
 // after a pause when it broke. All methods and callbacks run on the executor.
@@ -116,6 +116,6 @@ class ProduceConnection
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PRODUCE_CONNECTION_H_

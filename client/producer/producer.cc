@@ -7,8 +7,9 @@
 #include "client/base/option_check.h"
 #include "client/producer/producer_core.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 absl::Status Check(const ProducerRecord& record) {
@@ -56,7 +57,7 @@ Producer::~Producer() = default;
 
 absl::Status Producer::Send(const ProducerRecord& record, DeliveryDone done) {
   if (!options_error_.ok()) return options_error_;
-  if (absl::Status status = Check(record); !status.ok()) return status;
+  RETURN_IF_ERROR(Check(record));
   return core_->Send(record, std::move(done));
 }
 
@@ -72,4 +73,4 @@ void Producer::Close(Duration timeout, absl::AnyInvocable<void()> done) {
 
 size_t Producer::buffered_bytes() const { return core_->accumulator().used(); }
 
-}  // namespace conclave
+}  // namespace conclave::client

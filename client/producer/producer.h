@@ -17,7 +17,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/produce.pb.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // The settings of a producer. The names in parentheses are those of Kafka.
 struct ProducerOptions {
@@ -130,6 +130,6 @@ class Producer {
   const std::shared_ptr<Core> core_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PRODUCER_H_

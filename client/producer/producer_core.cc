@@ -10,7 +10,7 @@
 #include "common/error/error.h"
 #include "common/record/record_view.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 PartitionQueue::Options QueueOptions(const ProducerOptions& options) {
@@ -594,4 +594,4 @@ void Producer::Core::ArmTimer() {
   }));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

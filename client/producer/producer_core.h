@@ -20,7 +20,7 @@
 #include "client/producer/producer.h"
 #include "client/producer/record_accumulator.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Sends the records that RecordAccumulator collects. Everything except Send() runs on the executor.
 //
@@ -148,7 +148,8 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   MonotonicTime recheck_at_ = MonotonicTime::Never();
   // The time of the next check for silent brokers.
   MonotonicTime silence_check_at_;
-  // The time at which lowered batch sizes grow again, because a topic may accept more by then.
+  // When the producer next raises the batch sizes that it has lowered after a batch was too large.
+  // The topic's limit may have been raised by then.
   MonotonicTime raise_limits_at_ = MonotonicTime::Never();
   // The earliest time at which a record can expire.
   MonotonicTime expire_at_;
@@ -178,6 +179,6 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   Lifetime lifetime_;
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PRODUCER_CORE_H_

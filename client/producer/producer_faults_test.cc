@@ -13,7 +13,7 @@
 #include "client/testing/fake_cluster.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
@@ -211,4 +211,4 @@ TEST(ProducerFaultsTest, TheSameSeedGivesTheSameHistory) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

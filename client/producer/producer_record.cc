@@ -1,6 +1,6 @@
 #include "client/producer/producer_record.h"
 
-namespace conclave {
+namespace conclave::client {
 
 size_t BufferBytes(const ProducerRecord& record) {
   // The overhead for the callback and the record's entry in its batch.
@@ -26,4 +26,4 @@ RecordView ViewOf(const ProducerRecord& record, int64_t now_ms) {
   return view;
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

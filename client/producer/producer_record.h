@@ -15,7 +15,7 @@
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // A record for Producer::Send(). An absent key or value (null) differs from an empty one.
 struct ProducerRecord {
@@ -61,6 +61,6 @@ size_t BufferBytes(const ProducerRecord& record);
 // timestamp.
 RecordView ViewOf(const ProducerRecord& record, int64_t now_ms);
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_PRODUCER_RECORD_H_

@@ -4,7 +4,7 @@
 
 #include "client/producer/producer_testing.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::FakeCluster;
@@ -282,4 +282,4 @@ TEST_F(ProducerTest, StopsLookingForALeaderWhenNoRecordsWait) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -19,10 +19,10 @@ class ProducerRefusalsTest : public ProducerTest {
 
   // Sends 2000 records, of which `spoil` changes every tenth, and checks all outcomes.
   void ExpectOnlySpoiledRecordsFail(v1::ErrorCode code,
-                                    const std::function<void(ProducerRecord&)>& spoil) {
+                                    const std::function<void(client::ProducerRecord&)>& spoil) {
     std::vector<std::string> good;
     for (int i = 0; i < 2000; ++i) {
-      ProducerRecord record = Record("r" + std::to_string(i));
+      client::ProducerRecord record = Record("r" + std::to_string(i));
       record.key = "k";
       record.timestamp_ms = 5000;
       if (i % 10 == 0) {
@@ -47,7 +47,8 @@ TEST_F(ProducerRefusalsTest, RecordsWithoutAKeyFailAloneAndCostFewRequests) {
   log().limits.requires_keys = true;
   options_.batch_bytes = 4000;
   Make();
-  ExpectOnlySpoiledRecordsFail(v1::INVALID_RECORD, [](ProducerRecord& r) { r.key.reset(); });
+  ExpectOnlySpoiledRecordsFail(v1::INVALID_RECORD,
+                               [](client::ProducerRecord& r) { r.key.reset(); });
   EXPECT_LT(cluster_.world().produce_requests, 30);
 }
 
@@ -56,13 +57,14 @@ TEST_F(ProducerRefusalsTest, RecordsFailAloneEvenIfTheirFirstRefusalsAreLost) {
   cluster_.world().drop_answers = 3;
   options_.batch_bytes = 4000;
   Make();
-  ExpectOnlySpoiledRecordsFail(v1::INVALID_RECORD, [](ProducerRecord& r) { r.key.reset(); });
+  ExpectOnlySpoiledRecordsFail(v1::INVALID_RECORD,
+                               [](client::ProducerRecord& r) { r.key.reset(); });
 }
 
 TEST_F(ProducerRefusalsTest, ABatchThatWasStoredBeforeItsRefusalIsNotStoredAgain) {
   cluster_.world().drop_answers = 1;
   Make();
-  ProducerRecord keyed = Record("keyed");
+  client::ProducerRecord keyed = Record("keyed");
   keyed.key = "k";
   ASSERT_TRUE(SendRecord(keyed).ok());
   ASSERT_TRUE(Send("keyless").ok());
@@ -81,7 +83,7 @@ TEST_F(ProducerRefusalsTest, WrongTimestampsFailAloneWithoutIdempotence) {
   options_.compression = Compression::kLz4;
   Make();
   int spoiled = 0;
-  ExpectOnlySpoiledRecordsFail(v1::INVALID_TIMESTAMP, [&](ProducerRecord& r) {
+  ExpectOnlySpoiledRecordsFail(v1::INVALID_TIMESTAMP, [&](client::ProducerRecord& r) {
     r.timestamp_ms = ++spoiled % 2 == 0 ? 3999 : 6001;
   });
   EXPECT_EQ(cluster_.world().produce_requests, 2);
@@ -91,7 +93,7 @@ TEST_F(ProducerRefusalsTest, TooLargeRecordsFailAloneInBatchesThatMustBeSplit) {
   log().limits.max_batch_bytes = 2000;
   Make();
   ExpectOnlySpoiledRecordsFail(v1::MESSAGE_TOO_LARGE,
-                               [](ProducerRecord& r) { r.key = std::string(2000, 'k'); });
+                               [](client::ProducerRecord& r) { r.key = std::string(2000, 'k'); });
   EXPECT_LT(cluster_.world().produce_requests, 150);
 }
 
@@ -99,7 +101,7 @@ TEST_F(ProducerRefusalsTest, TooLargeRecordsInBatchesOfTheirOwnRarelyReachTheBro
   log().limits.max_batch_bytes = options_.batch_bytes = 2000;
   Make();
   ExpectOnlySpoiledRecordsFail(v1::MESSAGE_TOO_LARGE,
-                               [](ProducerRecord& r) { r.key = std::string(2000, 'k'); });
+                               [](client::ProducerRecord& r) { r.key = std::string(2000, 'k'); });
   EXPECT_LT(cluster_.world().produce_requests, 250);
 }
 
@@ -126,7 +128,7 @@ TEST_F(ProducerRefusalsTest, WrongOptionsAreAnErrorOfSend) {
   options_.max_in_flight = 6;
   Make();
   EXPECT_EQ(ErrorCodeOf(Send("v")), v1::INVALID_CONFIG);
-  Producer without_brokers({}, cluster_.transport(), cluster_.executor(), Random(1));
+  client::Producer without_brokers({}, cluster_.transport(), cluster_.executor(), Random(1));
   EXPECT_EQ(ErrorCodeOf(without_brokers.Send(Record("v"), nullptr)), v1::INVALID_CONFIG);
 }
 
@@ -148,8 +150,8 @@ TEST_F(ProducerRefusalsTest, FindsTheNewLeaderAlthoughItsOnlyBootstrapBrokerIsOu
   cluster_.world().hints = false;
   cluster_.world().MoveLeader("t", 0, 2);
   options_.bootstrap = {cluster_.bootstrap().front()};
-  producer_ =
-      std::make_unique<Producer>(options_, cluster_.transport(), cluster_.executor(), Random(5));
+  producer_ = std::make_unique<client::Producer>(options_, cluster_.transport(),
+                                                 cluster_.executor(), Random(5));
   ASSERT_TRUE(Send("v").ok());
   ASSERT_TRUE(Done(1, Duration::Seconds(1)));
   EXPECT_EQ(CodeOf("v"), v1::NONE);

@@ -7,7 +7,7 @@
 #include "client/producer/producer_testing.h"
 #include "common/record/batch_reader.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 using client_testing::ProducerTest;
@@ -341,4 +341,4 @@ TEST_F(ProducerTest, CallsNoCallbacksAfterItsDestruction) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

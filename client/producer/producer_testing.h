@@ -19,11 +19,11 @@ class ProducerTest : public testing::Test {
  protected:
   void Make() {
     options_.bootstrap = cluster_.bootstrap();
-    producer_ =
-        std::make_unique<Producer>(options_, cluster_.transport(), cluster_.executor(), Random(5));
+    producer_ = std::make_unique<client::Producer>(options_, cluster_.transport(),
+                                                   cluster_.executor(), Random(5));
   }
-  static ProducerRecord Record(const std::string& value, int partition = 0) {
-    ProducerRecord record;
+  static client::ProducerRecord Record(const std::string& value, int partition = 0) {
+    client::ProducerRecord record;
     record.topic = "t";
     record.partition = PartitionIndex(partition);
     record.value = value;
@@ -32,9 +32,9 @@ class ProducerTest : public testing::Test {
   absl::Status Send(const std::string& value, int partition = 0) {
     return SendRecord(Record(value, partition));
   }
-  absl::Status SendRecord(ProducerRecord record) {
+  absl::Status SendRecord(client::ProducerRecord record) {
     const std::string value = record.value.value_or("");
-    return producer_->Send(record, [this, value](const Delivery& delivery) {
+    return producer_->Send(record, [this, value](const client::Delivery& delivery) {
       order_.push_back(value);
       EXPECT_TRUE(deliveries_.emplace(value, delivery).second) << value << " completed twice";
     });
@@ -50,7 +50,8 @@ class ProducerTest : public testing::Test {
   void WarmUp(int partition = 0) {
     bool done = false;
     ASSERT_TRUE(
-        producer_->Send(Record("warm", partition), [&](const Delivery&) { done = true; }).ok());
+        producer_->Send(Record("warm", partition), [&](const client::Delivery&) { done = true; })
+            .ok());
     ASSERT_TRUE(cluster_.RunUntil([&] { return done; }));
     cluster_.RunFor(Duration::Milliseconds(10));
   }
@@ -76,9 +77,9 @@ class ProducerTest : public testing::Test {
   }
 
   FakeCluster cluster_;
-  ProducerOptions options_;
-  std::unique_ptr<Producer> producer_;
-  std::map<std::string, Delivery> deliveries_;
+  client::ProducerOptions options_;
+  std::unique_ptr<client::Producer> producer_;
+  std::map<std::string, client::Delivery> deliveries_;
   std::vector<std::string> order_;
 };
 

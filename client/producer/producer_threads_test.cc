@@ -16,7 +16,7 @@
 #include "common/executor/thread_executor.h"
 #include "common/transport/memory_transport.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr int kThreads = 4;
@@ -89,4 +89,4 @@ TEST(ProducerThreadsTest, AnyThreadMaySend) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -8,14 +8,14 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::client {
 
 absl::Status RecordAccumulator::Append(const ProducerRecord& record, DeliveryDone&& done,
                                        absl::FunctionRef<MonotonicTime()> now, int64_t now_ms,
                                        bool& wake) {
   wake = false;
   const size_t bytes = BufferBytes(record);
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (closed_) {
     return MakeError(v1::NOT_READY,
                      "the producer is closed; create a new one to send more records");
@@ -94,7 +94,7 @@ void RecordAccumulator::ReportTopic(Topic& topic) {
 }
 
 RecordAccumulator::News RecordAccumulator::TakeNews() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   reported_ = false;
   for (const LaneId lane : news_.lanes) lanes_[lane.value()].reported = false;
   for (const std::string& topic : news_.topics) TopicOf(topic).reported = false;
@@ -102,7 +102,7 @@ RecordAccumulator::News RecordAccumulator::TakeNews() {
 }
 
 LaneId RecordAccumulator::AddLane() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   lanes_.push_back({BatchLane(), options_.batches.batch_bytes});
   return LaneId(static_cast<uint32_t>(lanes_.size() - 1));
 }
@@ -112,7 +112,7 @@ RecordAccumulator::Routed RecordAccumulator::SetPartitions(const std::string& na
                                                            std::vector<bool> has_leader,
                                                            MonotonicTime known_at) {
   CHECK(!lanes.empty() && lanes.size() == has_leader.size()) << name;
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Topic& topic = TopicOf(name);
   // The topic was deleted and created again with fewer partitions.
   if (lanes.size() < topic.lanes.size()) {
@@ -146,7 +146,7 @@ RecordAccumulator::Routed RecordAccumulator::SetPartitions(const std::string& na
 }
 
 void RecordAccumulator::LimitBatches(const std::string& name, size_t bytes) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Topic& topic = TopicOf(name);
   if (bytes >= topic.batch_bytes) return;
   topic.batch_bytes = bytes;
@@ -154,7 +154,7 @@ void RecordAccumulator::LimitBatches(const std::string& name, size_t bytes) {
 }
 
 bool RecordAccumulator::RaiseBatchLimits() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   bool is_limited = false;
   for (const auto& [name, topic] : topics_) {
     topic->batch_bytes = std::min(2 * topic->batch_bytes, options_.batches.batch_bytes);
@@ -171,7 +171,7 @@ BatchLane::Options RecordAccumulator::OptionsOf(const Lane& lane) const {
 }
 
 void RecordAccumulator::ForgetPartitions(const std::string& name) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Topic& topic = TopicOf(name);
   topic.lanes.clear();
   topic.has_leader.clear();
@@ -179,7 +179,7 @@ void RecordAccumulator::ForgetPartitions(const std::string& name) {
 }
 
 std::optional<MonotonicTime> RecordAccumulator::OldestWaiting(const std::string& name) const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = topics_.find(name);
   if (found == topics_.end() || found->second->waiting.empty()) return std::nullopt;
   return found->second->waiting.front().sent_at;
@@ -187,7 +187,7 @@ std::optional<MonotonicTime> RecordAccumulator::OldestWaiting(const std::string&
 
 std::vector<RecordAccumulator::Waiting> RecordAccumulator::TakeWaiting(const std::string& name,
                                                                        MonotonicTime sent_until) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::deque<Waiting>& waiting = TopicOf(name).waiting;
   std::vector<Waiting> taken;
   while (!waiting.empty() && waiting.front().sent_at <= sent_until) {
@@ -198,7 +198,7 @@ std::vector<RecordAccumulator::Waiting> RecordAccumulator::TakeWaiting(const std
 }
 
 RecordAccumulator::Taken RecordAccumulator::Take(LaneId id, MonotonicTime now, bool no_linger) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   BatchLane& batches = lanes_[id.value()].batches;
   Taken taken{batches.Take(now, no_linger, OptionsOf(lanes_[id.value()])), std::nullopt};
   if (taken.batch == nullptr && !batches.empty()) {
@@ -208,30 +208,30 @@ RecordAccumulator::Taken RecordAccumulator::Take(LaneId id, MonotonicTime now, b
 }
 
 bool RecordAccumulator::HasFull(LaneId id) const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const Lane& lane = lanes_[id.value()];
   return lane.batches.HasFull(OptionsOf(lane));
 }
 
 std::shared_ptr<ProduceBatch> RecordAccumulator::TakeExpired(LaneId id, MonotonicTime now) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return lanes_[id.value()].batches.TakeExpired(now);
 }
 
 std::optional<MonotonicTime> RecordAccumulator::Deadline(LaneId id) const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const BatchLane& batches = lanes_[id.value()].batches;
   if (batches.empty()) return std::nullopt;
   return batches.front().deadline();
 }
 
 uint64_t RecordAccumulator::NextGeneration() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return generation_++;
 }
 
 std::optional<uint64_t> RecordAccumulator::OldestGeneration() const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::optional<uint64_t> oldest;
   const auto consider = [&oldest](uint64_t generation) {
     oldest = std::min(oldest.value_or(generation), generation);
@@ -250,26 +250,26 @@ size_t RecordAccumulator::used() const { return used_.load(std::memory_order_rel
 // --- Free space
 
 void RecordAccumulator::WhenRoom(size_t bytes, absl::AnyInvocable<void()> room) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   room_waiters_.push_back({std::min(bytes, options_.buffer_bytes), std::move(room)});
   auto free = TakeRoomWaiters();
-  lock.unlock();
+  lock.Unlock();
   NotifyRoomWaiters(std::move(free));
 }
 
 void RecordAccumulator::Free(size_t bytes) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   SetUsed(used() - bytes);
   auto free = TakeRoomWaiters();
-  lock.unlock();
+  lock.Unlock();
   NotifyRoomWaiters(std::move(free));
 }
 
 void RecordAccumulator::Close() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   closed_ = true;
   auto free = TakeRoomWaiters();
-  lock.unlock();
+  lock.Unlock();
   NotifyRoomWaiters(std::move(free));
 }
 
@@ -287,4 +287,4 @@ void RecordAccumulator::NotifyRoomWaiters(std::vector<absl::AnyInvocable<void()>
   for (auto& room : waiters) executor_.Post(std::move(room));
 }
 
-}  // namespace conclave
+}  // namespace conclave::client

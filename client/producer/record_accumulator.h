@@ -7,11 +7,11 @@
 #include <deque>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
@@ -19,13 +19,14 @@
 #include "client/producer/partitioner.h"
 #include "client/producer/producer_record.h"
 #include "common/executor/executor.h"
+#include "common/executor/mutex.h"
 #include "common/random/random.h"
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
 #include "common/types/strong_int.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::client {
 
 // Identifies the queue of one partition in a RecordAccumulator. Numbers start at 0.
 using LaneId = StrongInt<struct LaneIdTag, uint32_t>;
@@ -149,42 +150,45 @@ class RecordAccumulator {
     absl::AnyInvocable<void()> room;
   };
 
-  Topic& TopicOf(const std::string& name);
-  PartitionIndex Choose(Topic& topic, const ProducerRecord& record, size_t bytes);
+  Topic& TopicOf(const std::string& name) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  PartitionIndex Choose(Topic& topic, const ProducerRecord& record, size_t bytes)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Chooses the record's partition and returns its queue. Returns nullopt if the topic's partitions
   // are unknown or do not include the partition that the record names.
-  std::optional<LaneId> Route(Topic& topic, const ProducerRecord& record, size_t bytes);
+  std::optional<LaneId> Route(Topic& topic, const ProducerRecord& record, size_t bytes)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void AddTo(LaneId lane, const RecordView& record, size_t bytes, DeliveryDone&& done,
-             absl::FunctionRef<MonotonicTime()> sent_at, uint64_t generation);
-  void ReportTopic(Topic& topic);
+             absl::FunctionRef<MonotonicTime()> sent_at, uint64_t generation)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void ReportTopic(Topic& topic) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // The options for new batches of the partition.
   BatchLane::Options OptionsOf(const Lane& lane) const;
-  void SetUsed(size_t bytes) { used_.store(bytes, std::memory_order_relaxed); }
+  void SetUsed(size_t bytes) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    used_.store(bytes, std::memory_order_relaxed);
+  }
   // Removes and returns the callbacks of WhenRoom() that can run now. Stops at the first one for
   // which there is not enough space. After Close(), returns all.
-  std::vector<absl::AnyInvocable<void()>> TakeRoomWaiters();
+  std::vector<absl::AnyInvocable<void()>> TakeRoomWaiters() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void NotifyRoomWaiters(std::vector<absl::AnyInvocable<void()>> waiters);
 
   const Options options_;
   const Random random_;
   Executor& executor_;
-  mutable std::mutex mutex_;
-  // `mutex_` protects the following members. Private methods other than NotifyRoomWaiters() require
-  // it.
-  std::deque<Lane> lanes_;
-  std::map<std::string, std::unique_ptr<Topic>> topics_;
+  mutable Mutex mutex_;
+  std::deque<Lane> lanes_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::string, std::unique_ptr<Topic>> topics_ ABSL_GUARDED_BY(mutex_);
   // The topic of the last record. The next record usually has the same topic.
-  Topic* last_topic_ = nullptr;
-  News news_;
-  bool reported_ = false;
-  uint64_t generation_ = 1;
-  // Atomic, so that used(), which is called for every record, can read it without a lock. Written
-  // only with `mutex_` locked.
+  Topic* last_topic_ ABSL_GUARDED_BY(mutex_) = nullptr;
+  News news_ ABSL_GUARDED_BY(mutex_);
+  bool reported_ ABSL_GUARDED_BY(mutex_) = false;
+  uint64_t generation_ ABSL_GUARDED_BY(mutex_) = 1;
+  // Atomic, so that used(), which is called for every record, can read it without a lock. Only
+  // SetUsed() writes it.
   std::atomic<size_t> used_ = 0;
-  bool closed_ = false;
-  std::deque<RoomWaiter> room_waiters_;
+  bool closed_ ABSL_GUARDED_BY(mutex_) = false;
+  std::deque<RoomWaiter> room_waiters_ ABSL_GUARDED_BY(mutex_);
 };
 
-}  // namespace conclave
+}  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_PRODUCER_RECORD_ACCUMULATOR_H_

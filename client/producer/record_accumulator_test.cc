@@ -14,7 +14,7 @@
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
 
-namespace conclave {
+namespace conclave::client {
 namespace {
 
 constexpr int64_t kNowMs = 1'700'000'000'000;
@@ -245,4 +245,4 @@ TEST_F(RecordAccumulatorTest, RefusesRecordsIfTheBufferIsFullOrClosed) {
 }
 
 }  // namespace
-}  // namespace conclave
+}  // namespace conclave::client

@@ -266,7 +266,7 @@ v1::ProduceResponse FakeBroker::Handle(const v1::ProduceRequest& request) {
     result.set_topic_id(asked.topic_id());
     result.set_partition(asked.partition());
     result.set_base_offset(-1);
-    const TopicPartition name{asked.topic(), PartitionIndex(asked.partition())};
+    const client::TopicPartition name{asked.topic(), PartitionIndex(asked.partition())};
     FakePartition* partition = Led(asked.topic(), asked.topic_id(), asked.partition(), std::nullopt,
                                    *result.mutable_error());
     const Buffer batch{std::string(asked.batch())};

@@ -40,7 +40,7 @@ class FakeWorld {
   void AddPartition(const std::string& topic);
   void DeleteTopic(const std::string& name);
   FakePartition& At(const std::string& topic, int partition);
-  FakePartition* Find(const TopicPartition& partition);
+  FakePartition* Find(const client::TopicPartition& partition);
   void MoveLeader(const std::string& topic, int partition, int broker);
   // Leaves the partition without a leader (-1 in the metadata), with a new leader epoch.
   void TakeLeader(const std::string& topic, int partition) { MoveLeader(topic, partition, -1); }
@@ -63,10 +63,10 @@ class FakeWorld {
   // --- Injected faults and counters
 
   // Called before an append. If it returns an error, the broker refuses the batch.
-  std::function<v1::Error(const TopicPartition&, const BatchHeader&)> before_append;
+  std::function<v1::Error(const client::TopicPartition&, const BatchHeader&)> before_append;
   // Called after an append. If it returns an error, the broker answers with it although the batch
   // is stored.
-  std::function<v1::Error(const TopicPartition&, const BatchHeader&)> after_append;
+  std::function<v1::Error(const client::TopicPartition&, const BatchHeader&)> after_append;
   // The metadata with which a broker answers instead of the current one, by broker id.
   std::map<int, v1::GetMetadataResponse> stale_metadata;
   // The number of produce answers to drop. The stream breaks after the last of them.

@@ -41,7 +41,7 @@ FakePartition& FakeWorld::At(const std::string& topic, int partition) {
   return *found;
 }
 
-FakePartition* FakeWorld::Find(const TopicPartition& partition) {
+FakePartition* FakeWorld::Find(const client::TopicPartition& partition) {
   const auto topic = topics.find(partition.topic);
   if (topic == topics.end()) return nullptr;
   const auto index = static_cast<size_t>(partition.partition.value());

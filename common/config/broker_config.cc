@@ -2,6 +2,7 @@
 
 #include "common/config/definitions.h"
 #include "common/config/topic_config.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 
@@ -96,8 +97,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.compaction_bytes_per_second =
       static_cast<uint64_t>(settings.Integer("log.cleaner.io.max.bytes.per.second"));
   config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
-  if (auto status = CheckAdvertised(config.listener, config.advertised_listener); !status.ok())
-    return status;
+  RETURN_IF_ERROR(CheckAdvertised(config.listener, config.advertised_listener));
   return config;
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/definitions.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 
@@ -88,18 +89,16 @@ absl::StatusOr<BootstrapController> ParseBootstrapController(std::string_view te
                      absl::StrCat("controller.bootstrap: '", std::string(text),
                                   "' is not valid; write id@host:port, such as 1@10.0.0.1:7300"));
   }
-  auto endpoint = ParseEndpoint(text.substr(at + 1));
-  if (!endpoint.ok()) return endpoint.status();
-  return BootstrapController{NodeId(id), *std::move(endpoint)};
+  ASSIGN_OR_RETURN(auto endpoint, ParseEndpoint(text.substr(at + 1)));
+  return BootstrapController{NodeId(id), std::move(endpoint)};
 }
 
 absl::StatusOr<std::vector<BootstrapController>> ParseBootstrap(std::string_view text) {
   std::vector<BootstrapController> controllers;
   while (!text.empty()) {
     const size_t comma = text.find(',');
-    auto controller = ParseBootstrapController(text.substr(0, comma));
-    if (!controller.ok()) return controller.status();
-    controllers.push_back(*std::move(controller));
+    ASSIGN_OR_RETURN(auto controller, ParseBootstrapController(text.substr(0, comma)));
+    controllers.push_back(std::move(controller));
     text = comma == std::string_view::npos ? std::string_view() : text.substr(comma + 1);
   }
   return controllers;
@@ -115,9 +114,9 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
   config.http_listener = *settings.EndpointOf("http.listener");
   config.requires_http = settings.IsGiven("http.listener");
   config.data_dir = *settings.Text("data.dir");
-  auto bootstrap = ParseBootstrap(settings.Text("controller.bootstrap").value_or(""));
-  if (!bootstrap.ok()) return bootstrap.status();
-  config.bootstrap = *std::move(bootstrap);
+  ASSIGN_OR_RETURN(auto bootstrap,
+                   ParseBootstrap(settings.Text("controller.bootstrap").value_or("")));
+  config.bootstrap = std::move(bootstrap);
   config.heartbeat_interval = settings.Milliseconds("quorum.heartbeat.interval.ms");
   config.election_timeout_min = settings.Milliseconds("quorum.election.timeout.min.ms");
   config.election_timeout_max = settings.Milliseconds("quorum.election.timeout.max.ms");
@@ -145,8 +144,7 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
     return MakeError(v1::INVALID_CONFIG,
                      "broker.session.grace.ms must not exceed broker.session.timeout.ms");
   }
-  if (auto status = CheckAdvertised(config.listener, config.advertised_listener); !status.ok())
-    return status;
+  RETURN_IF_ERROR(CheckAdvertised(config.listener, config.advertised_listener));
   return config;
 }
 

@@ -13,6 +13,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -108,9 +109,8 @@ absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text) {
     return Refused(text, "the port is missing", kUsualForm);
   }
   const std::string_view port = text.substr(colon + 1);
-  auto host = ParseHost(text, text.substr(0, colon), port);
-  if (!host.ok()) return host.status();
-  Endpoint endpoint{*std::move(host), 0};
+  ASSIGN_OR_RETURN(auto host, ParseHost(text, text.substr(0, colon), port));
+  Endpoint endpoint{std::move(host), 0};
   const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), endpoint.port);
   if (error != std::errc() || end != port.data() + port.size()) {
     return Refused(text, "the port is not a number from 0 to 65535", kUsualForm);
@@ -122,9 +122,8 @@ absl::StatusOr<std::vector<Endpoint>> ParseEndpointList(std::string_view text) {
   std::vector<Endpoint> endpoints;
   while (true) {
     const size_t comma = text.find(',');
-    auto endpoint = ParseEndpoint(Trimmed(text.substr(0, comma)));
-    if (!endpoint.ok()) return endpoint.status();
-    endpoints.push_back(*std::move(endpoint));
+    ASSIGN_OR_RETURN(auto endpoint, ParseEndpoint(Trimmed(text.substr(0, comma))));
+    endpoints.push_back(std::move(endpoint));
     if (comma == std::string_view::npos) return endpoints;
     text.remove_prefix(comma + 1);
   }

@@ -9,9 +9,10 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/config/edit_distance.h"
+#include "common/bytes/edit_distance.h"
 #include "common/config/units.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -190,9 +191,8 @@ absl::StatusOr<std::string> SettingsSchema::Check(std::string_view key,
 }
 
 absl::Status Settings::Set(std::string_view key, std::string_view text) {
-  auto value = schema_->Check(key, text);
-  if (!value.ok()) return value.status();
-  given_.insert_or_assign(std::string(key), *std::move(value));
+  ASSIGN_OR_RETURN(auto value, schema_->Check(key, text));
+  given_.insert_or_assign(std::string(key), std::move(value));
   return absl::OkStatus();
 }
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/edit_distance.h"
+#include "common/bytes/edit_distance.h"
 #include "common/error/error.h"
 
 namespace conclave {

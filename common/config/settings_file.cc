@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 #define TOML_EXCEPTIONS 0
 #define TOML_ENABLE_UNRELEASED_FEATURES 0
@@ -59,11 +60,11 @@ class TableReader {
     for (const auto& [name, node] : table) {
       const std::string key = prefix + std::string(name.str());
       if (const auto* inner = node.as_table()) {
-        if (auto status = Read(*inner, key + "."); !status.ok()) return status;
+        RETURN_IF_ERROR(Read(*inner, key + "."));
         continue;
       }
       const auto number = static_cast<unsigned>(name.source().begin.line);
-      if (auto status = Put({file_name_, number, key}, node); !status.ok()) return status;
+      RETURN_IF_ERROR(Put({file_name_, number, key}, node));
     }
     return absl::OkStatus();
   }
@@ -145,12 +146,11 @@ absl::StatusOr<Settings> LoadSettings(const SettingsSchema& schema, const std::s
                                       const std::vector<std::string>& overrides) {
   Settings settings(schema);
   if (!path.empty()) {
-    const auto text = ReadFile(path);
-    if (!text.ok()) return text.status();
-    if (auto status = ReadSettingsText(*text, path, settings); !status.ok()) return status;
+    ASSIGN_OR_RETURN(const auto text, ReadFile(path));
+    RETURN_IF_ERROR(ReadSettingsText(text, path, settings));
   }
-  if (auto status = ReadSettingOverrides(overrides, settings); !status.ok()) return status;
-  if (auto status = settings.CheckRequired(); !status.ok()) return status;
+  RETURN_IF_ERROR(ReadSettingOverrides(overrides, settings));
+  RETURN_IF_ERROR(settings.CheckRequired());
   return settings;
 }
 

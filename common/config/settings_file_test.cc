@@ -62,7 +62,8 @@ TEST(SettingsFileTest, ErrorsNameFileLineKeyAndWhatIsAllowed) {
   EXPECT_NE(unknown.find("'replica.lag.time.max.ms'"), std::string::npos) << unknown;
   const std::string value = ErrorOf("\nbroker.id = -4\n");
   EXPECT_EQ(value.find("broker.toml:2: broker.id cannot be '-4'"), 0u) << value;
-  EXPECT_NE(ErrorOf("broker.id = 1.5").find("broker.toml:1: broker.id has a value of an unsupported type"),
+  EXPECT_NE(ErrorOf("broker.id = 1.5")
+                .find("broker.toml:1: broker.id has a value of an unsupported type"),
             std::string::npos);
   EXPECT_EQ(ErrorOf("rack = \"a\"\nbroker.id = = 2\n").find("broker.toml:2: invalid TOML"), 0u);
   EXPECT_NE(ErrorOf("data.dir = \"a\"\n\"data.dir\" = \"b\"").find("already"), std::string::npos);

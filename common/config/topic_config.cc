@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -207,9 +208,8 @@ const SettingsSchema& TopicSettings() {
 absl::StatusOr<std::map<std::string, std::string>> CheckTopicConfigs(
     std::map<std::string, std::string> given) {
   for (auto& [key, value] : given) {
-    auto checked = TopicSettings().Check(key, value);
-    if (!checked.ok()) return checked.status();
-    value = *std::move(checked);
+    ASSIGN_OR_RETURN(auto checked, TopicSettings().Check(key, value));
+    value = std::move(checked);
   }
   return given;
 }

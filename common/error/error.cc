@@ -7,7 +7,7 @@
 
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
-#include "common/text/printable.h"
+#include "common/bytes/printable.h"
 
 namespace conclave {
 namespace {

@@ -6,18 +6,18 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <deque>
 #include <map>
-#include <mutex>
 #include <thread>
 #include <unordered_map>
 #include <utility>
 
+#include "absl/base/thread_annotations.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
+
 namespace conclave {
 
-// `mutex_` guards the queue, the timers and the flags. They have no thread-safety annotations,
-// because std::mutex does not support those with libstdc++.
 class ThreadExecutor::Impl {
  public:
   // The maximum number of tasks that a lent thread runs: typically one message, the task that
@@ -33,18 +33,18 @@ class ThreadExecutor::Impl {
   void Stop() {
     CHECK(!IsCurrent()) << "an executor cannot stop itself: " << options_.name;
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       stopping_ = true;
     }
-    wake_.notify_all();
-    std::lock_guard join_lock(join_mutex_);
+    wake_.NotifyAll();
+    const MutexLock join_lock(join_mutex_);
     if (thread_.joinable()) thread_.join();
     DropWaiting();
   }
 
   bool Post(Task task, bool bounded, bool lending) {
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (!stopping_) {
         if (bounded && queue_.size() >= options_.capacity) return false;
         queue_.push_back({std::move(task), TimerId()});
@@ -54,41 +54,41 @@ class ThreadExecutor::Impl {
     }
     // If the executor is stopping, `task` was not queued. It is destroyed when this function
     // returns, outside the lock.
-    wake_.notify_one();
+    wake_.NotifyOne();
     return true;
   }
 
   void Lend() {
     if (!options_.takes_lent_threads) return;
-    std::unique_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (running_ || woken_ || queue_.empty() || stopping_) return;
-    RunTasks(lock, kLentTasks);
+    RunTasks(kLentTasks);
     if (queue_.empty() && !stopping_) return;
     woken_ = true;
     // Notify while holding the lock. After the lock is released, another thread may destroy this
     // object.
-    wake_.notify_all();
+    wake_.NotifyAll();
   }
 
   TimerId PostAt(MonotonicTime when, Task task) {
     bool first;
     TimerId id;
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       id = TimerId(++last_timer_);
       if (stopping_) return id;
       const auto at = timers_.emplace(std::make_pair(when, id), std::move(task)).first;
       due_.emplace(id, when);
       first = at == timers_.begin();
     }
-    if (first) wake_.notify_one();
+    if (first) wake_.NotifyOne();
     return id;
   }
 
   void Cancel(TimerId id) {
     // Destroyed after the lock is released, because its destructor may call this executor again.
     Task doomed;
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto due = due_.find(id);
     if (due == due_.end()) return;
     const auto timer = timers_.find({due->second, id});
@@ -118,22 +118,22 @@ class ThreadExecutor::Impl {
 
   void Run() {
     pthread_setname_np(pthread_self(), options_.name.substr(0, 15).c_str());
-    std::unique_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     while (!stopping_) {
       MoveDueTimersToQueue();
       // A lent thread that leaves tasks in the queue notifies this thread.
       if (queue_.empty() || running_) {
-        WaitForWork(lock);
+        WaitForWork();
         continue;
       }
-      RunTasks(lock, 1);
+      RunTasks(1);
     }
-    while (running_) wake_.wait(lock);
+    while (running_) wake_.Wait(mutex_);
   }
 
-  // Runs up to `limit` waiting tasks. The caller holds the lock, which this releases while a task
-  // runs. Only one thread at a time may call this.
-  void RunTasks(std::unique_lock<std::mutex>& lock, size_t limit) {
+  // Runs up to `limit` waiting tasks. Releases the lock while a task runs. Only one thread at a
+  // time may call this.
+  void RunTasks(size_t limit) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     running_ = true;
     woken_ = false;
     runner_ = std::this_thread::get_id();
@@ -141,16 +141,16 @@ class ThreadExecutor::Impl {
       Waiting next = std::move(queue_.front());
       queue_.pop_front();
       if (next.timer != TimerId()) due_.erase(next.timer);
-      lock.unlock();
+      mutex_.Unlock();
       next.task();
       next.task = nullptr;
-      lock.lock();
+      mutex_.Lock();
     }
     runner_ = std::thread::id();
     running_ = false;
   }
 
-  void MoveDueTimersToQueue() {
+  void MoveDueTimersToQueue() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     if (timers_.empty()) return;
     const MonotonicTime now = clock_.Now();
     while (!timers_.empty() && timers_.begin()->first.first <= now) {
@@ -160,24 +160,24 @@ class ThreadExecutor::Impl {
     }
   }
 
-  void WaitForWork(std::unique_lock<std::mutex>& lock) {
+  void WaitForWork() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     if (timers_.empty()) {
-      wake_.wait(lock);
+      wake_.Wait(mutex_);
       return;
     }
     const MonotonicTime next = timers_.begin()->first.first;
     if (next == MonotonicTime::Never()) {
-      wake_.wait(lock);
+      wake_.Wait(mutex_);
       return;
     }
     const Duration wait = next - clock_.Now();
-    if (wait > Duration()) wake_.wait_for(lock, std::chrono::nanoseconds(wait.nanoseconds()));
+    if (wait > Duration()) wake_.WaitFor(mutex_, std::chrono::nanoseconds(wait.nanoseconds()));
   }
 
   void DropWaiting() {
     std::deque<Waiting> queue;
     std::map<std::pair<MonotonicTime, TimerId>, Task> timers;
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     queue.swap(queue_);
     timers.swap(timers_);
     due_.clear();
@@ -185,21 +185,21 @@ class ThreadExecutor::Impl {
 
   const Clock& clock_;
   const Options options_;
-  std::mutex mutex_;
-  std::condition_variable wake_;
-  bool stopping_ = false;
-  std::deque<Waiting> queue_;
-  std::map<std::pair<MonotonicTime, TimerId>, Task> timers_;
+  Mutex mutex_;
+  CondVar wake_;
+  bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
+  std::deque<Waiting> queue_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::pair<MonotonicTime, TimerId>, Task> timers_ ABSL_GUARDED_BY(mutex_);
   // The due times of all timers whose tasks have not started yet.
-  std::unordered_map<TimerId, MonotonicTime> due_;
-  uint64_t last_timer_ = 0;
-  std::mutex join_mutex_;
+  std::unordered_map<TimerId, MonotonicTime> due_ ABSL_GUARDED_BY(mutex_);
+  uint64_t last_timer_ ABSL_GUARDED_BY(mutex_) = 0;
+  Mutex join_mutex_;
   // True while a thread is running tasks. That thread checks the queue again when it has finished.
-  bool running_ = false;
+  bool running_ ABSL_GUARDED_BY(mutex_) = false;
   // True if the executor's own thread has been notified but has not started to run tasks yet.
-  bool woken_ = false;
+  bool woken_ ABSL_GUARDED_BY(mutex_) = false;
   std::atomic<std::thread::id> runner_{};
-  std::thread thread_;
+  std::thread thread_ ABSL_GUARDED_BY(join_mutex_);
 };
 
 ThreadExecutor::ThreadExecutor(const Clock& clock, Options options)

@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/fs/posix_error.h"
 #include "common/process/open_files.h"
 
@@ -39,10 +40,10 @@ DescriptorCache::DescriptorCache(size_t limit) : limit_(limit), target_(limit - 
 
 DescriptorCache::~DescriptorCache() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
-  sync_requested_.notify_all();
+  sync_requested_.NotifyAll();
   if (thread_.joinable()) thread_.join();
 }
 
@@ -70,12 +71,12 @@ void DescriptorCache::MakeRoom() {
 }
 
 size_t DescriptorCache::OpenFiles() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return open_.size();
 }
 
 void DescriptorCache::Add(std::shared_ptr<ReopenableFile> file) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   AddLocked(std::move(file));
 }
 
@@ -85,7 +86,7 @@ void DescriptorCache::AddLocked(std::shared_ptr<ReopenableFile> file) {
 }
 
 void DescriptorCache::Remove(const ReopenableFile& file) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::erase_if(unsynced_, [&](const auto& unsynced) { return unsynced.get() == &file; });
   const auto found = positions_.find(&file);
   if (found != positions_.end()) RemoveLocked(found->second);
@@ -106,14 +107,13 @@ absl::StatusOr<DescriptorLease> DescriptorCache::Reopen(
   MakeRoom();
   FileDescriptor fd = Open(file->path(), O_RDWR | O_NONBLOCK);
   if (fd.get() < 0) return ReopenError(file->path(), errno);
-  const auto info = ReadFileInfo(fd.get(), file->path());
-  if (!info.ok()) return info.status();
-  if (info->identity != file->identity()) {
+  ASSIGN_OR_RETURN(const auto info, ReadFileInfo(fd.get(), file->path()));
+  if (info.identity != file->identity()) {
     return MakeError(
         v1::STORAGE_ERROR,
         absl::StrCat("open ", file->path(), ": another file has replaced it while it was used"));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   // Another thread may have opened the file in the meantime.
   if (!file->TryBeginUse()) {
     file->ReopenAndBeginUse(std::move(fd));
@@ -124,7 +124,7 @@ absl::StatusOr<DescriptorLease> DescriptorCache::Reopen(
 
 bool DescriptorCache::CloseOne(size_t max_checks) {
   FileDescriptor closed(-1);  // Closed after the lock has been released.
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   // In the first round, every file may turn out to have been used since the last call. The second
   // round then finds a file, unless all are in use or need a sync.
   for (size_t left = std::min(2 * open_.size(), max_checks); left > 0; --left) {
@@ -146,15 +146,15 @@ void DescriptorCache::RequestSync(const std::shared_ptr<ReopenableFile>& file) {
   if (std::find(unsynced_.begin(), unsynced_.end(), file) != unsynced_.end()) return;
   unsynced_.push_back(file);
   if (!thread_.joinable()) thread_ = std::thread([this] { RunSyncs(); });
-  sync_requested_.notify_one();
+  sync_requested_.NotifyOne();
 }
 
 void DescriptorCache::RunSyncs() {
   pthread_setname_np(pthread_self(), "close files");
   for (;;) {
     {
-      std::unique_lock lock(mutex_);
-      sync_requested_.wait(lock, [this] { return stopping_ || !unsynced_.empty(); });
+      const MutexLock lock(mutex_);
+      while (!stopping_ && unsynced_.empty()) sync_requested_.Wait(mutex_);
       if (stopping_) return;
     }
     SyncAndCloseOne();
@@ -164,7 +164,7 @@ void DescriptorCache::RunSyncs() {
 bool DescriptorCache::SyncAndCloseOne() {
   std::shared_ptr<ReopenableFile> file;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (unsynced_.empty()) return false;
     file = std::move(unsynced_.front());
     unsynced_.pop_front();
@@ -180,7 +180,7 @@ bool DescriptorCache::SyncAndCloseOne() {
 
 void DescriptorCache::CloseIfUnused(const ReopenableFile& file) {
   FileDescriptor closed(-1);  // Closed after the lock has been released.
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = positions_.find(&file);
   if (found == positions_.end()) return;
   const Files::iterator position = found->second;

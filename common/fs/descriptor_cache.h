@@ -1,18 +1,19 @@
 #ifndef CONCLAVE_COMMON_FS_DESCRIPTOR_CACHE_H_
 #define CONCLAVE_COMMON_FS_DESCRIPTOR_CACHE_H_
 
-#include <condition_variable>
 #include <cstddef>
 #include <deque>
 #include <limits>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <unordered_map>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
 #include "common/fs/reopenable_file.h"
 #include "common/process/file_descriptor.h"
 
@@ -63,27 +64,27 @@ class DescriptorCache {
   void CloseIfUnused(const ReopenableFile& file);
   void RunSyncs();
 
-  // These functions need the lock.
-  void AddLocked(std::shared_ptr<ReopenableFile> file);
-  void RemoveLocked(Files::iterator position);
-  void RequestSync(const std::shared_ptr<ReopenableFile>& file);
+  void AddLocked(std::shared_ptr<ReopenableFile> file) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void RemoveLocked(Files::iterator position) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void RequestSync(const std::shared_ptr<ReopenableFile>& file)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const size_t limit_;
   // The number of open files at which the cache begins to close files. It is below `limit_`, so
   // that the thread has time to sync files before callers must wait for a sync.
   const size_t target_;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   // The open files, approximately in the order of their last use, the latest first. A use does not
   // move a file. CloseOne() searches from the back, and moves the files that it keeps to the front.
-  Files open_;
-  std::unordered_map<const ReopenableFile*, Files::iterator> positions_;
+  Files open_ ABSL_GUARDED_BY(mutex_);
+  std::unordered_map<const ReopenableFile*, Files::iterator> positions_ ABSL_GUARDED_BY(mutex_);
   // The files that must be synced so that they can be closed.
-  std::deque<std::shared_ptr<ReopenableFile>> unsynced_;
-  std::condition_variable sync_requested_;
-  bool stopping_ = false;
+  std::deque<std::shared_ptr<ReopenableFile>> unsynced_ ABSL_GUARDED_BY(mutex_);
+  CondVar sync_requested_;
+  bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   // Runs RunSyncs(). Started when the first file needs a sync.
-  std::thread thread_;
+  std::thread thread_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace conclave

@@ -2,20 +2,20 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 
 absl::StatusOr<std::string> ReadWholeFile(FileSystem& fs, const std::string& path,
                                           uint64_t limit_bytes) {
-  auto file = fs.Open(path, FileSystem::OpenMode::kReadOnly);
-  if (!file.ok()) return file.status();
-  if ((*file)->size() > limit_bytes) {
+  ASSIGN_OR_RETURN(auto file, fs.Open(path, FileSystem::OpenMode::kReadOnly));
+  if (file->size() > limit_bytes) {
     return MakeError(
         v1::STORAGE_ERROR,
-        absl::StrCat(path, " has ", (*file)->size(), " bytes, but such a file can have at most ",
+        absl::StrCat(path, " has ", file->size(), " bytes, but such a file can have at most ",
                      limit_bytes, ". It is damaged, or Conclave has not written it"));
   }
-  return (*file)->ReadAt(0, (*file)->size());
+  return file->ReadAt(0, file->size());
 }
 
 absl::StatusOr<std::unique_ptr<File>> WriteTemporaryFile(FileSystem& fs, const std::string& path,
@@ -27,8 +27,7 @@ absl::StatusOr<std::unique_ptr<File>> WriteTemporaryFile(FileSystem& fs, const s
   }
   auto file = fs.Open(side, FileSystem::OpenMode::kCreateBriefly);
   if (!file.ok()) return file.status();
-  if (absl::Status status = (*file)->Append(Buffer(std::string(bytes))); !status.ok())
-    return status;
+  RETURN_IF_ERROR((*file)->Append(Buffer(std::string(bytes))));
   return file;
 }
 
@@ -37,21 +36,19 @@ absl::Status UseTemporaryFile(FileSystem& fs, const std::string& path) {
 }
 
 absl::Status WriteFileAtomically(FileSystem& fs, const std::string& path, std::string_view bytes) {
-  auto file = WriteTemporaryFile(fs, path, bytes);
-  if (!file.ok()) return file.status();
-  if (absl::Status status = (*file)->Sync(); !status.ok()) return status;
-  file->reset();
-  if (absl::Status status = UseTemporaryFile(fs, path); !status.ok()) return status;
+  ASSIGN_OR_RETURN(auto file, WriteTemporaryFile(fs, path, bytes));
+  RETURN_IF_ERROR(file->Sync());
+  file.reset();
+  RETURN_IF_ERROR(UseTemporaryFile(fs, path));
   return fs.SyncDirectory(ParentPath(path));
 }
 
 absl::Status CreateDirectories(FileSystem& fs, const std::string& path) {
-  auto exists = fs.Exists(path);
-  if (!exists.ok()) return exists.status();
-  if (*exists) return absl::OkStatus();
+  ASSIGN_OR_RETURN(auto exists, fs.Exists(path));
+  if (exists) return absl::OkStatus();
   const std::string parent = ParentPath(path);
-  if (absl::Status status = CreateDirectories(fs, parent); !status.ok()) return status;
-  if (absl::Status status = fs.CreateDirectory(path); !status.ok()) return status;
+  RETURN_IF_ERROR(CreateDirectories(fs, parent));
+  RETURN_IF_ERROR(fs.CreateDirectory(path));
   return fs.SyncDirectory(parent);
 }
 

@@ -21,6 +21,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/fs/descriptor_cache.h"
 #include "common/fs/posix_error.h"
 #include "common/fs/reopenable_file.h"
@@ -52,8 +53,7 @@ class PosixFile : public File {
   uint64_t size() const override { return size_; }
 
   absl::Status Append(const Buffer& bytes) override {
-    const auto lease = BeginChange();
-    if (!lease.ok()) return lease.status();
+    ASSIGN_OR_RETURN(const auto lease, BeginChange());
     std::vector<iovec> parts;
     parts.reserve(bytes.slices().size());
     for (const Slice& slice : bytes.slices()) {
@@ -63,10 +63,10 @@ class PosixFile : public File {
     uint64_t at = start;
     for (size_t next = 0; next < parts.size();) {
       const int count = static_cast<int>(std::min<size_t>(parts.size() - next, IOV_MAX));
-      const ssize_t written = pwritev(lease->fd(), &parts[next], count, static_cast<off_t>(at));
+      const ssize_t written = pwritev(lease.fd(), &parts[next], count, static_cast<off_t>(at));
       if (written < 0) {
         if (errno == EINTR) continue;
-        return UndoAppend(lease->fd(), start, errno);
+        return UndoAppend(lease.fd(), start, errno);
       }
       at += static_cast<uint64_t>(written);
       next = Advance(parts, next, static_cast<size_t>(written));
@@ -101,13 +101,12 @@ class PosixFile : public File {
   }
 
   absl::StatusOr<std::string> ReadAt(uint64_t offset, size_t length) const override {
-    const auto lease = descriptors_->Use(file_);
-    if (!lease.ok()) return lease.status();
+    ASSIGN_OR_RETURN(const auto lease, descriptors_->Use(file_));
     std::string bytes(length, '\0');
     size_t have = 0;
     while (have < length) {
       const ssize_t n =
-          pread(lease->fd(), bytes.data() + have, length - have, static_cast<off_t>(offset + have));
+          pread(lease.fd(), bytes.data() + have, length - have, static_cast<off_t>(offset + have));
       if (n < 0) {
         if (errno == EINTR) continue;
         return IoError("read", path(), errno);
@@ -120,9 +119,8 @@ class PosixFile : public File {
   }
 
   absl::Status Truncate(uint64_t size) override {
-    const auto lease = BeginChange();
-    if (!lease.ok()) return lease.status();
-    if (ftruncate(lease->fd(), static_cast<off_t>(size)) != 0) {
+    ASSIGN_OR_RETURN(const auto lease, BeginChange());
+    if (ftruncate(lease.fd(), static_cast<off_t>(size)) != 0) {
       return IoError("truncate", path(), errno);
     }
     size_ = size;
@@ -130,11 +128,9 @@ class PosixFile : public File {
   }
 
   absl::Status Overwrite(uint64_t offset, const Buffer& bytes) override {
-    const auto lease = BeginChange();
-    if (!lease.ok()) return lease.status();
+    ASSIGN_OR_RETURN(const auto lease, BeginChange());
     for (const Slice& slice : bytes.slices()) {
-      absl::Status status = WriteOver(lease->fd(), offset, slice.view(), "overwrite");
-      if (!status.ok()) return status;
+      RETURN_IF_ERROR(WriteOver(lease.fd(), offset, slice.view(), "overwrite"));
       offset += slice.size();
     }
     return absl::OkStatus();
@@ -143,20 +139,17 @@ class PosixFile : public File {
   absl::Status Rewrite(uint64_t from) override {
     // This counts as a change even if nothing is left to rewrite: an earlier process may have
     // truncated the file without a sync.
-    const auto lease = BeginChange();
-    if (!lease.ok()) return lease.status();
+    ASSIGN_OR_RETURN(const auto lease, BeginChange());
     struct stat info;
-    if (fstat(lease->fd(), &info) != 0) return IoError("stat", path(), errno);
+    if (fstat(lease.fd(), &info) != 0) return IoError("stat", path(), errno);
     for (uint64_t at = from; at < size_;) {
-      const auto bytes = ReadAt(at, std::min<uint64_t>(size_ - at, kRewriteBytes));
-      if (!bytes.ok()) return bytes.status();
+      ASSIGN_OR_RETURN(const auto bytes, ReadAt(at, std::min<uint64_t>(size_ - at, kRewriteBytes)));
       // Another process has truncated the file.
-      if (bytes->empty()) return IoError("rewrite", path(), EIO);
-      absl::Status status = WriteOver(lease->fd(), at, *bytes, "rewrite");
-      if (!status.ok()) return status;
-      at += bytes->size();
+      if (bytes.empty()) return IoError("rewrite", path(), EIO);
+      RETURN_IF_ERROR(WriteOver(lease.fd(), at, bytes, "rewrite"));
+      at += bytes.size();
     }
-    SetLastWritten(lease->fd(), info.st_mtim);
+    SetLastWritten(lease.fd(), info.st_mtim);
     return absl::OkStatus();
   }
 
@@ -167,7 +160,7 @@ class PosixFile : public File {
     const auto lease = UseIfOpen();
     if (!lease) return file_->sync_error();
     const auto start = std::chrono::steady_clock::now();
-    if (absl::Status status = file_->Sync(); !status.ok()) return status;
+    RETURN_IF_ERROR(file_->Sync());
     const std::chrono::nanoseconds taken = std::chrono::steady_clock::now() - start;
     sync_durations_->Add(Duration::Nanoseconds(taken.count()));
     synced_end_ = size;
@@ -184,7 +177,7 @@ class PosixFile : public File {
     const uint64_t size = size_;
     // Leave the last, incomplete piece to Sync(). It is small, and more data may be appended to it.
     for (uint64_t at = synced_end_; at + kWriteBackBytes <= size; at += kWriteBackBytes) {
-      if (absl::Status status = file_->WriteBack(at, kWriteBackBytes); !status.ok()) return status;
+      RETURN_IF_ERROR(file_->WriteBack(at, kWriteBackBytes));
     }
     return absl::OkStatus();
   }
@@ -195,10 +188,9 @@ class PosixFile : public File {
   }
 
   absl::StatusOr<WallTime> LastWritten() const override {
-    const auto lease = descriptors_->Use(file_);
-    if (!lease.ok()) return lease.status();
+    ASSIGN_OR_RETURN(const auto lease, descriptors_->Use(file_));
     struct stat info;
-    if (fstat(lease->fd(), &info) != 0) return IoError("stat", path(), errno);
+    if (fstat(lease.fd(), &info) != 0) return IoError("stat", path(), errno);
     return WallTime::FromUnixMillis(int64_t{info.st_mtim.tv_sec} * 1000 +
                                     info.st_mtim.tv_nsec / 1'000'000);
   }
@@ -207,7 +199,7 @@ class PosixFile : public File {
   // Returns a lease for an operation that may change the file. Returns an error if a sync has
   // failed, because earlier changes may be lost.
   absl::StatusOr<DescriptorLease> BeginChange() {
-    if (absl::Status failed = file_->sync_error(); !failed.ok()) return failed;
+    RETURN_IF_ERROR(file_->sync_error());
     auto lease = descriptors_->Use(file_);
     if (lease.ok()) lease->set_changes_file();
     return lease;
@@ -320,14 +312,13 @@ absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& p
   // effect on files.
   FileDescriptor fd = descriptors_->Open(path, Flags(mode) | O_NONBLOCK);
   if (fd.get() < 0) return IoError("open", path, errno);
-  const auto info = ReadFileInfo(fd.get(), path);
-  if (!info.ok()) return info.status();
-  if (!info->is_regular) {
+  ASSIGN_OR_RETURN(const auto info, ReadFileInfo(fd.get(), path));
+  if (!info.is_regular) {
     return MakeError(v1::STORAGE_ERROR, absl::StrCat("open ", path, ": it is not a regular file"));
   }
-  auto file = std::make_shared<ReopenableFile>(path, std::move(fd), info->identity);
+  auto file = std::make_shared<ReopenableFile>(path, std::move(fd), info.identity);
   if (IsLongLived(mode)) descriptors_->Add(file);
-  return std::make_unique<PosixFile>(descriptors_, std::move(file), sync_durations_, info->size);
+  return std::make_unique<PosixFile>(descriptors_, std::move(file), sync_durations_, info.size);
 }
 
 absl::Status PosixFileSystem::CreateDirectory(const std::string& path) {

@@ -26,9 +26,9 @@ class PosixFileSystem : public FileSystem {
   // Long-lived files keep at most `max_descriptors` descriptors open.
   explicit PosixFileSystem(size_t max_descriptors);
 
-  // Makes BootId() change also if somebody replaces `directory` by a copy, which may lack earlier
-  // writes. This needs a file system that stores the times of creation. Call it before other
-  // threads use this object.
+  // Includes the creation time of `directory` in BootId(). If somebody replaces the directory by a
+  // copy, which may lack earlier writes, the id then changes as after a reboot. This needs a file
+  // system that stores creation times. Call it before other threads use this object.
   void TieBootIdTo(const std::string& directory);
 
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, OpenMode mode) override;

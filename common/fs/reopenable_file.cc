@@ -41,7 +41,7 @@ void ReopenableFile::EndUse(bool changed) {
 }
 
 absl::Status ReopenableFile::Sync() {
-  const std::lock_guard lock(sync_mutex_);
+  const MutexLock lock(sync_mutex_);
   if (has_sync_error_) return sync_error_;
   // A change is counted after it was made, so this sync covers all changes that are counted now.
   const uint64_t changes = changes_.load(std::memory_order_acquire);
@@ -51,11 +51,11 @@ absl::Status ReopenableFile::Sync() {
 }
 
 absl::Status ReopenableFile::WriteBack(uint64_t offset, uint64_t length) {
-  const std::lock_guard lock(sync_mutex_);
+  const MutexLock lock(sync_mutex_);
   if (has_sync_error_) return sync_error_;
-  if (sync_file_range(fd(), static_cast<off_t>(offset), static_cast<off_t>(length),
-                      SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE |
-                          SYNC_FILE_RANGE_WAIT_AFTER) != 0) {
+  if (sync_file_range(
+          fd(), static_cast<off_t>(offset), static_cast<off_t>(length),
+          SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER) != 0) {
     return RememberSyncError("write back", errno);
   }
   return absl::OkStatus();
@@ -65,7 +65,7 @@ void ReopenableFile::BeginWriteback() {
   if (sync_file_range(fd(), 0, 0, SYNC_FILE_RANGE_WRITE) == 0) return;
   // Linux may report this error only once, so the next sync must return it.
   const int error = errno;
-  const std::lock_guard lock(sync_mutex_);
+  const MutexLock lock(sync_mutex_);
   if (!has_sync_error_) RememberSyncError("write back", error).IgnoreError();
 }
 

@@ -3,12 +3,13 @@
 
 #include <atomic>
 #include <cstdint>
-#include <mutex>
 #include <string>
 #include <utility>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "common/executor/mutex.h"
 #include "common/process/file_descriptor.h"
 
 namespace conclave {
@@ -78,7 +79,8 @@ class ReopenableFile {
   void ReopenAndBeginUse(FileDescriptor fd);
 
  private:
-  absl::Status RememberSyncError(const char* operation, int error);
+  absl::Status RememberSyncError(const char* operation, int error)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(sync_mutex_);
 
   // The parts of `state_`: the number of users at present, the number of all uses until now, and
   // whether the descriptor is closed. TryClose() closes the file only if all of them are unchanged
@@ -99,9 +101,10 @@ class ReopenableFile {
 
   // Linux reports a write error to only one of several syncs that run at the same time. The lock
   // makes the others wait for the result.
-  std::mutex sync_mutex_;
+  Mutex sync_mutex_;
   std::atomic<bool> has_sync_error_ = false;
-  // Written once, before `has_sync_error_` becomes true.
+  // Written once, before `has_sync_error_` becomes true. It has no annotation, because
+  // sync_error() reads it without the lock after that.
   absl::Status sync_error_;
 };
 

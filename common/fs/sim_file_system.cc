@@ -8,13 +8,14 @@
 #include <functional>
 #include <limits>
 #include <map>
-#include <mutex>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/executor/mutex.h"
 
 namespace conclave {
 namespace {
@@ -188,7 +189,7 @@ class SimFileSystem::Disk {
     int error = 0;  // The reason why the directory does not exist; otherwise 0.
   };
 
-  Place Find(const std::string& path) const {
+  Place Find(const std::string& path) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     Place place;
     place.node = root;
     const std::vector<std::string> parts = PartsOf(path);
@@ -204,7 +205,7 @@ class SimFileSystem::Disk {
   }
 
   // Counts one change. Returns false if the machine has stopped.
-  bool Step() {
+  bool Step() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     if (stopped) return false;
     if (steps_to_stop == 0) {
       stopped = true;
@@ -215,20 +216,22 @@ class SimFileSystem::Disk {
     return true;
   }
 
-  void Change(NameChange change) {
+  void Change(NameChange change) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     change.Apply(&Node::names);
     pending.push_back(std::move(change));
   }
 
   WallTime WallNow() const { return clock == nullptr ? WallTime() : clock->WallNow(); }
 
-  bool SyncFails() { return syncs_to_failure > 0 && --syncs_to_failure == 0; }
-  bool AppendFails(const std::string& path) {
+  bool SyncFails() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
+    return syncs_to_failure > 0 && --syncs_to_failure == 0;
+  }
+  bool AppendFails(const std::string& path) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     if (!failing_suffix.empty() && path.ends_with(failing_suffix)) return true;
     return appends_to_failure > 0 && --appends_to_failure == 0;
   }
 
-  void SyncNames(const NodePtr& directory) {
+  void SyncNames(const NodePtr& directory) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     std::vector<bool> due(pending.size(), false);
     for (size_t i = pending.size(); i-- > 0;) {
       due[i] = pending[i].Touches(directory);
@@ -247,16 +250,16 @@ class SimFileSystem::Disk {
     pending = std::move(others);
   }
 
-  void SyncAll() {
+  void SyncAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     for (const NameChange& change : pending) change.Apply(&Node::durable_names);
     pending.clear();
     ForEachFile(*root, [](Node& file) { file.Sync(); });
   }
-  void FailSyncAll() {
+  void FailSyncAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     ForEachFile(*root, [](Node& file) { file.FailSync(); });
   }
 
-  void Crash(Random& random) {
+  void Crash(Random& random) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     std::vector<const NameChange*> lost;
     for (const NameChange& change : pending) {
       const bool possible = std::none_of(lost.begin(), lost.end(), [&](const NameChange* earlier) {
@@ -277,7 +280,7 @@ class SimFileSystem::Disk {
 
   // Makes all open files unusable, releases all locks, cancels planned failures, and starts the
   // machine again.
-  void Revive() {
+  void Revive() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     ++incarnation;
     stopped = false;
     steps_to_stop = std::numeric_limits<uint64_t>::max();
@@ -289,26 +292,26 @@ class SimFileSystem::Disk {
     locked.clear();
   }
 
-  mutable std::mutex mutex;
-  const NodePtr root = std::make_shared<Node>(true);
+  mutable Mutex mutex;
+  const NodePtr root ABSL_GUARDED_BY(mutex) = std::make_shared<Node>(true);
   // Changes of names that are not durable yet, the oldest first.
-  std::vector<NameChange> pending;
-  uint64_t capacity;
-  size_t open_files = 0;
-  size_t open_files_max = std::numeric_limits<size_t>::max();
+  std::vector<NameChange> pending ABSL_GUARDED_BY(mutex);
+  uint64_t capacity ABSL_GUARDED_BY(mutex);
+  size_t open_files ABSL_GUARDED_BY(mutex) = 0;
+  size_t open_files_max ABSL_GUARDED_BY(mutex) = std::numeric_limits<size_t>::max();
   const double zero_tails;
   const Clock* const clock;
-  uint64_t used = 0;
+  uint64_t used ABSL_GUARDED_BY(mutex) = 0;
   // Increases when all open files become unusable and all locks are released.
-  uint64_t incarnation = 0;
-  uint64_t boots = 1;
-  bool stopped = false;
-  uint64_t steps_to_stop = std::numeric_limits<uint64_t>::max();
-  uint64_t operations = 0;
-  int syncs_to_failure = 0;
-  int appends_to_failure = 0;
-  std::string failing_suffix;
-  std::vector<std::weak_ptr<Node>> locked;
+  uint64_t incarnation ABSL_GUARDED_BY(mutex) = 0;
+  uint64_t boots ABSL_GUARDED_BY(mutex) = 1;
+  bool stopped ABSL_GUARDED_BY(mutex) = false;
+  uint64_t steps_to_stop ABSL_GUARDED_BY(mutex) = std::numeric_limits<uint64_t>::max();
+  uint64_t operations ABSL_GUARDED_BY(mutex) = 0;
+  int syncs_to_failure ABSL_GUARDED_BY(mutex) = 0;
+  int appends_to_failure ABSL_GUARDED_BY(mutex) = 0;
+  std::string failing_suffix ABSL_GUARDED_BY(mutex);
+  std::vector<std::weak_ptr<Node>> locked ABSL_GUARDED_BY(mutex);
 
  private:
   static void ForEachFile(const Node& directory, const std::function<void(Node&)>& visit) {
@@ -321,7 +324,7 @@ class SimFileSystem::Disk {
     }
   }
 
-  void CrashBelow(Node& directory, Random& random) {
+  void CrashBelow(Node& directory, Random& random) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     directory.names = directory.durable_names;
     for (auto& [name, node] : directory.names) {
       if (node->is_directory) {
@@ -346,18 +349,18 @@ class SimFileSystem::SimFile : public File {
     ++disk_->open_files;
   }
   ~SimFile() override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     --disk_->open_files;
   }
 
   const std::string& path() const override { return path_; }
   uint64_t size() const override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     return size_;
   }
 
   absl::Status Append(const Buffer& bytes) override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || !disk_->Step()) return Dead("append to", path_);
     if (!writable_) return IoError("append to", path_, EBADF);
     CHECK_EQ(size_, node_->bytes.size()) << path_ << " is written through two open files";
@@ -371,7 +374,7 @@ class SimFileSystem::SimFile : public File {
   }
 
   absl::StatusOr<std::string> ReadAt(uint64_t offset, size_t length) const override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || disk_->stopped) return Dead("read", path_);
     if (offset >= node_->bytes.size()) return std::string();
     const auto unreadable = node_->unreadable.lower_bound(offset);
@@ -382,7 +385,7 @@ class SimFileSystem::SimFile : public File {
   }
 
   absl::Status Truncate(uint64_t size) override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || !disk_->Step()) return Dead("truncate", path_);
     if (!writable_) return IoError("truncate", path_, EINVAL);
     CHECK_EQ(size_, node_->bytes.size()) << path_ << " is written through two open files";
@@ -395,7 +398,7 @@ class SimFileSystem::SimFile : public File {
   }
 
   absl::Status Overwrite(uint64_t offset, const Buffer& bytes) override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || !disk_->Step()) return Dead("overwrite", path_);
     if (!writable_) return IoError("overwrite", path_, EBADF);
     CHECK_LE(offset + bytes.size(), node_->bytes.size()) << path_ << " would be lengthened";
@@ -405,7 +408,7 @@ class SimFileSystem::SimFile : public File {
   }
 
   absl::Status Rewrite(uint64_t from) override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || !disk_->Step()) return Dead("rewrite", path_);
     if (!writable_) return IoError("rewrite", path_, EBADF);
     node_->Rewrite(from);
@@ -413,7 +416,7 @@ class SimFileSystem::SimFile : public File {
   }
 
   absl::Status Sync() override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || !disk_->Step()) return Dead("sync", path_);
     if (disk_->SyncFails()) {
       node_->FailSync();
@@ -425,7 +428,7 @@ class SimFileSystem::SimFile : public File {
 
   // Success makes nothing durable. After a failure, later syncs skip the data.
   absl::Status WriteBack() override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || !disk_->Step()) return Dead("write back", path_);
     if (!disk_->SyncFails()) return absl::OkStatus();
     node_->FailSync();
@@ -433,20 +436,22 @@ class SimFileSystem::SimFile : public File {
   }
 
   absl::StatusOr<WallTime> LastWritten() const override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     if (Gone() || disk_->stopped) return Dead("stat", path_);
     return node_->last_written;
   }
 
  private:
-  bool Gone() const { return incarnation_ != disk_->incarnation; }
+  bool Gone() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(disk_->mutex) {
+    return incarnation_ != disk_->incarnation;
+  }
 
   const std::shared_ptr<Disk> disk_;
   const std::string path_;
   const NodePtr node_;
   const bool writable_;
   const uint64_t incarnation_;
-  uint64_t size_;
+  uint64_t size_ ABSL_GUARDED_BY(disk_->mutex);
 };
 
 class SimFileSystem::SimLock : public FileLock {
@@ -454,7 +459,7 @@ class SimFileSystem::SimLock : public FileLock {
   SimLock(std::shared_ptr<Disk> disk, NodePtr node)
       : disk_(std::move(disk)), node_(std::move(node)), incarnation_(disk_->incarnation) {}
   ~SimLock() override {
-    std::lock_guard lock(disk_->mutex);
+    const MutexLock lock(disk_->mutex);
     // After Crash() or KillProcess(), another process may hold the lock.
     if (incarnation_ == disk_->incarnation) node_->locked = false;
   }
@@ -470,7 +475,7 @@ SimFileSystem::SimFileSystem(Options options) : disk_(std::make_shared<Disk>(opt
 SimFileSystem::~SimFileSystem() = default;
 
 absl::StatusOr<std::unique_ptr<File>> SimFileSystem::Open(const std::string& path, OpenMode mode) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   if (disk_->stopped) return Dead("open", path);
   Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("open", path, place.error);
@@ -492,7 +497,7 @@ absl::StatusOr<std::unique_ptr<File>> SimFileSystem::Open(const std::string& pat
 }
 
 absl::Status SimFileSystem::CreateDirectory(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("make directory", path, place.error);
   if (place.node != nullptr && !place.node->is_directory) {
@@ -506,7 +511,7 @@ absl::Status SimFileSystem::CreateDirectory(const std::string& path) {
 }
 
 absl::Status SimFileSystem::SyncDirectory(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("open directory", path, place.error);
   if (place.node == nullptr) return IoError("open directory", path, ENOENT);
@@ -518,7 +523,7 @@ absl::Status SimFileSystem::SyncDirectory(const std::string& path) {
 }
 
 absl::Status SimFileSystem::SyncAll(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("open directory", path, place.error);
   if (place.node == nullptr) return IoError("open directory", path, ENOENT);
@@ -533,7 +538,7 @@ absl::Status SimFileSystem::SyncAll(const std::string& path) {
 }
 
 absl::Status SimFileSystem::Rename(const std::string& from, const std::string& to) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const std::string both = absl::StrCat(from, " to ", to);
   const Disk::Place old_place = disk_->Find(from);
   const Disk::Place new_place = disk_->Find(to);
@@ -567,7 +572,7 @@ absl::Status SimFileSystem::Rename(const std::string& from, const std::string& t
 }
 
 absl::Status SimFileSystem::RemoveFile(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("remove", path, place.error);
   if (place.node == nullptr) return IoError("remove", path, ENOENT);
@@ -579,7 +584,7 @@ absl::Status SimFileSystem::RemoveFile(const std::string& path) {
 }
 
 absl::Status SimFileSystem::RemoveDirectory(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("remove directory", path, place.error);
   if (place.node == nullptr) return IoError("remove directory", path, ENOENT);
@@ -592,24 +597,24 @@ absl::Status SimFileSystem::RemoveDirectory(const std::string& path) {
 }
 
 absl::StatusOr<bool> SimFileSystem::Exists(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   if (disk_->stopped) return Dead("stat", path);
   return disk_->Find(path).node != nullptr;
 }
 
 absl::StatusOr<uint64_t> SimFileSystem::FreeBytes(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   if (disk_->stopped) return Dead("statvfs", path);
   return disk_->capacity - std::min(disk_->used, disk_->capacity);
 }
 
 std::string SimFileSystem::BootId() {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   return absl::StrCat("boot-", disk_->boots);
 }
 
 absl::StatusOr<std::vector<DirectoryEntry>> SimFileSystem::List(const std::string& path) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   if (disk_->stopped) return Dead("list", path);
   const Disk::Place place = disk_->Find(path);
   if (place.error != 0) return IoError("list", path, place.error);
@@ -627,7 +632,7 @@ absl::StatusOr<std::unique_ptr<FileLock>> SimFileSystem::Lock(const std::string&
     return absl::IsNotFound(made.status()) ? IoError("open lock file", path, ENOENT)
                                            : made.status();
   }
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const NodePtr node = disk_->Find(path).node;
   if (node->locked) {
     return MakeError(v1::STORAGE_ERROR,
@@ -639,43 +644,43 @@ absl::StatusOr<std::unique_ptr<FileLock>> SimFileSystem::Lock(const std::string&
 }
 
 void SimFileSystem::Crash(Random& random) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->Crash(random);
 }
 void SimFileSystem::KillProcess() {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->Revive();
 }
 void SimFileSystem::FailSync(int nth) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->syncs_to_failure = nth;
 }
 void SimFileSystem::FailAppendsTo(std::string suffix) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->failing_suffix = std::move(suffix);
 }
 
 void SimFileSystem::FailAppend(int nth) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->appends_to_failure = nth;
 }
 void SimFileSystem::SetCapacity(uint64_t bytes) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->capacity = bytes;
 }
 
 void SimFileSystem::SetOpenFilesMax(size_t files) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->open_files_max = files;
 }
 
 size_t SimFileSystem::open_files() const {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   return disk_->open_files;
 }
 
 void SimFileSystem::FlipBits(const std::string& path, uint64_t offset, uint8_t flipped_bits) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const NodePtr node = disk_->Find(path).node;
   CHECK(node != nullptr) << path;
   CHECK_LT(offset, node->bytes.size()) << path;
@@ -683,7 +688,7 @@ void SimFileSystem::FlipBits(const std::string& path, uint64_t offset, uint8_t f
 }
 
 void SimFileSystem::MakeUnreadable(const std::string& path, uint64_t offset) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const NodePtr node = disk_->Find(path).node;
   CHECK(node != nullptr) << path;
   CHECK_LT(offset, node->bytes.size()) << path;
@@ -691,15 +696,15 @@ void SimFileSystem::MakeUnreadable(const std::string& path, uint64_t offset) {
 }
 
 void SimFileSystem::StopAfter(uint64_t operations) {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   disk_->steps_to_stop = operations;
 }
 uint64_t SimFileSystem::operations() const {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   return disk_->operations;
 }
 uint64_t SimFileSystem::DurableSize(const std::string& path) const {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const NodePtr seen = disk_->Find(path).node;
   NodePtr durable = disk_->root;
   for (const std::string& part : PartsOf(path)) {
@@ -714,7 +719,7 @@ std::string SimFileSystem::ReadDurable(const std::string& path, uint64_t offset,
                                        size_t length) const {
   const uint64_t size = DurableSize(path);
   if (offset >= size) return "";
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   const NodePtr node = disk_->Find(path).node;
   const size_t end = std::min<uint64_t>(size, offset + length);
   std::string read = node->bytes.substr(offset, end - offset);
@@ -729,7 +734,7 @@ std::string SimFileSystem::ReadDurable(const std::string& path, uint64_t offset,
 }
 
 uint64_t SimFileSystem::used_bytes() const {
-  std::lock_guard lock(disk_->mutex);
+  const MutexLock lock(disk_->mutex);
   return disk_->used;
 }
 

@@ -16,6 +16,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -203,7 +204,7 @@ class HttpServer::Impl {
 absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(const Endpoint& address,
                                                               Handler handler) {
   auto impl = std::make_unique<Impl>(std::move(handler));
-  if (absl::Status listening = impl->Listen(address); !listening.ok()) return listening;
+  RETURN_IF_ERROR(impl->Listen(address));
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
 }
 

@@ -9,8 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -130,16 +131,14 @@ absl::Status WriteIdentity(FileSystem& fs, const std::string& directory, const I
 
 absl::StatusOr<Identity> ReadIdentity(FileSystem& fs, const std::string& directory) {
   const std::string path = JoinPath(directory, kIdentityFileName);
-  const auto text = ReadWholeFile(fs, path, kMaxFileBytes);
-  if (!text.ok()) return text.status();
-  return Parse(path, *text);
+  ASSIGN_OR_RETURN(const auto text, ReadWholeFile(fs, path, kMaxFileBytes));
+  return Parse(path, text);
 }
 
 absl::StatusOr<Identity> OpenIdentity(FileSystem& fs, const std::string& directory, NodeRole role,
                                       int32_t node_id) {
-  const auto exists = fs.Exists(directory);
-  if (!exists.ok()) return exists.status();
-  if (!*exists) {
+  ASSIGN_OR_RETURN(const auto exists, fs.Exists(directory));
+  if (!exists) {
     return MakeError(v1::INVALID_CONFIG, absl::StrCat("data directory ", directory,
                                                       " does not exist. If its disk is "
                                                       "not mounted, mount it; for a new node: ",

@@ -8,7 +8,7 @@
 namespace conclave {
 namespace {
 
-absl::Status Refused(const v1::RegisterBrokerRecord& record, std::string why) {
+absl::Status InvalidRegistration(const v1::RegisterBrokerRecord& record, std::string why) {
   return MakeError(v1::CORRUPT_MESSAGE, absl::StrCat("registration of broker ", record.broker_id(),
                                                      ": ", std::move(why)));
 }
@@ -46,19 +46,21 @@ absl::StatusOr<Broker> BrokerFromRegistration(const v1::RegisterBrokerRecord& re
   broker.epoch = epoch;
   broker.endpoint = record.endpoint();
   broker.rack = record.rack();
-  if (record.broker_id() < 0) return Refused(record, "the id is negative");
-  if (epoch.value() <= 0) return Refused(record, "the broker epoch is not positive");
-  if (record.endpoint().empty()) return Refused(record, "it has no endpoint");
+  if (record.broker_id() < 0) return InvalidRegistration(record, "the id is negative");
+  if (epoch.value() <= 0) return InvalidRegistration(record, "the broker epoch is not positive");
+  if (record.endpoint().empty()) return InvalidRegistration(record, "it has no endpoint");
   const auto incarnation = IncarnationId::FromBytes(record.incarnation_id());
   if (!incarnation || incarnation->IsNone())
-    return Refused(record, "the incarnation id is invalid");
+    return InvalidRegistration(record, "the incarnation id is invalid");
   broker.incarnation = *incarnation;
-  if (record.directory_ids().empty()) return Refused(record, "it has no directory");
+  if (record.directory_ids().empty()) return InvalidRegistration(record, "it has no directory");
   for (const std::string& bytes : record.directory_ids()) {
     const auto directory = DirectoryId::FromBytes(bytes);
-    if (!directory || directory->IsNone()) return Refused(record, "a directory id is invalid");
+    if (!directory || directory->IsNone())
+      return InvalidRegistration(record, "a directory id is invalid");
     if (broker.HasDirectory(*directory)) {
-      return Refused(record, absl::StrCat("directory ", directory->ToString(), " is listed twice"));
+      return InvalidRegistration(
+          record, absl::StrCat("directory ", directory->ToString(), " is listed twice"));
     }
     broker.directories.push_back(*directory);
   }

@@ -51,7 +51,8 @@ class MetadataImage {
   // Reads a serialized v1::MetadataSnapshot, with the same checks.
   static absl::StatusOr<MetadataImage> FromSnapshot(const std::string& data);
 
-  // The values without the indexes. A copy of them is cheap, and another thread may read it.
+  // The metadata without the lookup tables that are derived from it. A copy is cheap, and another
+  // thread may read the copy.
   const MetadataContents& contents() const { return contents_; }
   // Identifies this state of the metadata.
   const HistoryMark& history() const { return contents_.history; }

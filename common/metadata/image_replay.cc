@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/metadata/image.h"
 #include "common/metadata/replay.h"
 
@@ -23,23 +24,23 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
   if (!proto.cluster_id().empty()) {
     record.mutable_cluster()->set_cluster_id(proto.cluster_id());
     record.mutable_cluster()->set_quorum_id(proto.quorum_id());
-    if (auto status = visit(record); !status.ok()) return status;
+    RETURN_IF_ERROR(visit(record));
   }
   for (const v1::TopicRecord& topic : proto.topics()) {
     *record.mutable_topic() = topic;
-    if (auto status = visit(record); !status.ok()) return status;
+    RETURN_IF_ERROR(visit(record));
   }
   for (const v1::PartitionRecord& partition : proto.partitions()) {
     *record.mutable_partition() = partition;
-    if (auto status = visit(record); !status.ok()) return status;
+    RETURN_IF_ERROR(visit(record));
   }
   for (const v1::ConfigRecord& config : proto.configs()) {
     *record.mutable_config() = config;
-    if (auto status = visit(record); !status.ok()) return status;
+    RETURN_IF_ERROR(visit(record));
   }
   if (proto.next_producer_id() != 0) {
     record.mutable_producer_ids()->set_next_producer_id(proto.next_producer_id());
-    if (auto status = visit(record); !status.ok()) return status;
+    RETURN_IF_ERROR(visit(record));
   }
   return absl::OkStatus();
 }
@@ -98,7 +99,7 @@ absl::StatusOr<MetadataImage> MetadataImage::FromProto(const v1::MetadataImagePr
   MetadataReplay replay(image, position);
   const auto restore = [&]() -> absl::Status {
     for (const v1::BrokerState& broker : proto.brokers()) {
-      if (auto status = replay.Restore(broker); !status.ok()) return status;
+      RETURN_IF_ERROR(replay.Restore(broker));
     }
     auto status = ForEachRecord(
         proto, [&](const v1::MetadataRecord& record) { return replay.Record(record); });

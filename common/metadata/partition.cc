@@ -6,11 +6,14 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
 
-absl::Status Refused(std::string why) { return MakeError(v1::CORRUPT_MESSAGE, std::move(why)); }
+absl::Status InvalidPartition(std::string why) {
+  return MakeError(v1::CORRUPT_MESSAGE, std::move(why));
+}
 
 bool Contains(const std::vector<BrokerId>& brokers, BrokerId broker) {
   return std::find(brokers.begin(), brokers.end(), broker) != brokers.end();
@@ -27,11 +30,11 @@ absl::Status CheckSubset(const Partition& partition, const std::vector<BrokerId>
                          const char* name) {
   for (size_t i = 0; i < subset.size(); ++i) {
     if (!partition.HasReplica(subset[i])) {
-      return Refused(
+      return InvalidPartition(
           absl::StrCat(name, " contains broker ", subset[i].value(), ", which has no replica"));
     }
     if (std::find(subset.begin(), subset.begin() + i, subset[i]) != subset.begin() + i) {
-      return Refused(absl::StrCat(name, " contains broker ", subset[i].value(), " twice"));
+      return InvalidPartition(absl::StrCat(name, " contains broker ", subset[i].value(), " twice"));
     }
   }
   return absl::OkStatus();
@@ -39,15 +42,16 @@ absl::Status CheckSubset(const Partition& partition, const std::vector<BrokerId>
 
 absl::Status CheckReplicas(const Partition& partition) {
   const auto& replicas = partition.replicas;
-  if (replicas.empty()) return Refused("a partition has no replicas");
+  if (replicas.empty()) return InvalidPartition("a partition has no replicas");
   for (size_t i = 0; i < replicas.size(); ++i) {
     if (replicas[i].directory.IsNone()) {
-      return Refused(
+      return InvalidPartition(
           absl::StrCat("the replica on broker ", replicas[i].broker.value(), " has no directory"));
     }
     for (size_t j = 0; j < i; ++j) {
       if (replicas[j].broker == replicas[i].broker) {
-        return Refused(absl::StrCat("broker ", replicas[i].broker.value(), " holds two replicas"));
+        return InvalidPartition(
+            absl::StrCat("broker ", replicas[i].broker.value(), " holds two replicas"));
       }
     }
   }
@@ -133,7 +137,7 @@ std::vector<BrokerId> Partition::InAssignmentOrder(const std::vector<BrokerId>& 
 }
 
 absl::Status CheckPartition(const Partition& partition) {
-  if (auto status = CheckReplicas(partition); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckReplicas(partition));
   const std::pair<const std::vector<BrokerId>*, const char*> subsets[] = {
       {&partition.isr, "the ISR"},
       {&partition.elr, "the ELR"},
@@ -142,20 +146,20 @@ absl::Status CheckPartition(const Partition& partition) {
       {&partition.removing, "the list of removed replicas"},
       {&partition.not_compared, "the list of replicas that were not compared"}};
   for (const auto& [subset, name] : subsets) {
-    if (auto status = CheckSubset(partition, *subset, name); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckSubset(partition, *subset, name));
   }
   if (partition.adding.size() >= partition.replicas.size() ||
       partition.removing.size() >= partition.replicas.size()) {
-    return Refused("a reassignment adds or removes every replica");
+    return InvalidPartition("a reassignment adds or removes every replica");
   }
   for (BrokerId broker : partition.elr) {
     if (partition.InIsr(broker)) {
-      return Refused(absl::StrCat("broker ", broker.value(), " is in both ISR and ELR"));
+      return InvalidPartition(absl::StrCat("broker ", broker.value(), " is in both ISR and ELR"));
     }
   }
   for (BrokerId broker : partition.stopped_uncleanly) {
     if (partition.InIsr(broker) || partition.InElr(broker)) {
-      return Refused(absl::StrCat(
+      return InvalidPartition(absl::StrCat(
           "broker ", broker.value(),
           " is in the list of uncleanly stopped replicas, but also in the ISR or the ELR"));
     }
@@ -166,30 +170,31 @@ absl::Status CheckPartition(const Partition& partition) {
                                   " is not known to this version; upgrade this node"));
   }
   if (partition.leader != kNoBroker && !partition.InIsr(partition.leader)) {
-    return Refused(absl::StrCat("leader ", partition.leader.value(), " is not in the ISR"));
+    return InvalidPartition(
+        absl::StrCat("leader ", partition.leader.value(), " is not in the ISR"));
   }
   if (partition.isr.empty() && partition.note.empty()) {
-    return Refused("the ISR is empty, but there is no note with the reason");
+    return InvalidPartition("the ISR is empty, but there is no note with the reason");
   }
   if (partition.leader_epoch < LeaderEpoch(0) || partition.partition_epoch < PartitionEpoch(0)) {
-    return Refused("an epoch is negative");
+    return InvalidPartition("an epoch is negative");
   }
   return absl::OkStatus();
 }
 
 absl::Status CheckSuccession(const Partition& before, const Partition& after) {
   if (after.partition_epoch <= before.partition_epoch) {
-    return Refused(absl::StrCat("partition epoch ", after.partition_epoch.value(),
-                                " is not greater than ", before.partition_epoch.value()));
+    return InvalidPartition(absl::StrCat("partition epoch ", after.partition_epoch.value(),
+                                         " is not greater than ", before.partition_epoch.value()));
   }
   if (after.leader_epoch < before.leader_epoch) {
-    return Refused(absl::StrCat("leader epoch ", after.leader_epoch.value(), " is less than ",
-                                before.leader_epoch.value()));
+    return InvalidPartition(absl::StrCat("leader epoch ", after.leader_epoch.value(),
+                                         " is less than ", before.leader_epoch.value()));
   }
   if (after.leader != before.leader && after.leader_epoch == before.leader_epoch) {
-    return Refused(absl::StrCat("leader changes from ", before.leader.value(), " to ",
-                                after.leader.value(), " within leader epoch ",
-                                after.leader_epoch.value()));
+    return InvalidPartition(absl::StrCat("leader changes from ", before.leader.value(), " to ",
+                                         after.leader.value(), " within leader epoch ",
+                                         after.leader_epoch.value()));
   }
   return absl::OkStatus();
 }
@@ -231,8 +236,9 @@ absl::StatusOr<Partition> PartitionFromRecord(const v1::PartitionRecord& record)
   for (const v1::Replica& replica : record.replicas()) {
     const auto directory = DirectoryId::FromBytes(replica.directory_id());
     if (!directory) {
-      return Refused(absl::StrCat("the directory id of the replica on broker ", replica.broker_id(),
-                                  " has ", replica.directory_id().size(), " bytes instead of 16"));
+      return InvalidPartition(absl::StrCat("the directory id of the replica on broker ",
+                                           replica.broker_id(), " has ",
+                                           replica.directory_id().size(), " bytes instead of 16"));
     }
     partition.replicas.push_back({BrokerId(replica.broker_id()), *directory});
   }

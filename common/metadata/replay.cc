@@ -5,16 +5,19 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/metadata/topic_name.h"
 
 namespace conclave {
 namespace {
 
-absl::Status Refused(std::string why) { return MakeError(v1::CORRUPT_MESSAGE, std::move(why)); }
+absl::Status InvalidRecord(std::string why) {
+  return MakeError(v1::CORRUPT_MESSAGE, std::move(why));
+}
 
 absl::Status UnknownTopic(const std::string& topic_id_bytes) {
   const auto id = TopicId::FromBytes(topic_id_bytes);
-  return Refused(
+  return InvalidRecord(
       id ? absl::StrCat("topic ", id->ToString(), " does not exist")
          : absl::StrCat("a topic id has ", topic_id_bytes.size(), " bytes instead of 16"));
 }
@@ -69,20 +72,19 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
 }
 
 absl::Status MetadataReplay::Restore(const v1::BrokerState& state) {
-  auto broker = BrokerFromState(state);
-  if (!broker.ok()) return broker.status();
-  if (image_.FindBroker(broker->id) != nullptr) {
-    return Refused(absl::StrCat("broker ", broker->id.value(), " is registered twice"));
+  ASSIGN_OR_RETURN(auto broker, BrokerFromState(state));
+  if (image_.FindBroker(broker.id) != nullptr) {
+    return InvalidRecord(absl::StrCat("broker ", broker.id.value(), " is registered twice"));
   }
-  PutBroker(*std::move(broker));
+  PutBroker(std::move(broker));
   return absl::OkStatus();
 }
 
 absl::Status MetadataReplay::RestoreDeleted(const std::string& topic_id) {
   const auto id = TopicId::FromBytes(topic_id);
-  if (!id || id->IsNone()) return Refused("the id of a deleted topic is invalid");
+  if (!id || id->IsNone()) return InvalidRecord("the id of a deleted topic is invalid");
   if (image_.FindTopic(*id) != nullptr || image_.deleted_topics().Contains(*id)) {
-    return Refused(absl::StrCat("deleted topic ", id->ToString(), " occurs twice"));
+    return InvalidRecord(absl::StrCat("deleted topic ", id->ToString(), " occurs twice"));
   }
   RememberDeleted(*id);
   return absl::OkStatus();
@@ -94,14 +96,14 @@ absl::Status MetadataReplay::Finish() {
     if (broker != nullptr && !broker->fenced) continue;
     const auto& led = image_.PartitionsLedBy(id);
     if (!led.empty()) {
-      return Refused(absl::StrCat("broker ", id.value(), " is ",
-                                  broker == nullptr ? "unregistered" : "fenced",
-                                  " but would still lead ", led.size(), " partitions, one of them ",
-                                  ToString(*led.begin())));
+      return InvalidRecord(absl::StrCat("broker ", id.value(), " is ",
+                                        broker == nullptr ? "unregistered" : "fenced",
+                                        " but would still lead ", led.size(),
+                                        " partitions, one of them ", ToString(*led.begin())));
     }
   }
   for (const PartitionId& id : delta_.partitions) {
-    if (auto status = CheckLeader(id); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckLeader(id));
   }
   undo_.push_back([this, before = image_.contents_.history.position] {
     image_.contents_.history.position = before;
@@ -118,15 +120,15 @@ void MetadataReplay::RollBack() {
 
 absl::Status MetadataReplay::Replay(const v1::ClusterRecord& record) {
   const auto id = ClusterId::FromBytes(record.cluster_id());
-  if (!id || id->IsNone()) return Refused("the cluster id is invalid");
+  if (!id || id->IsNone()) return InvalidRecord("the cluster id is invalid");
   if (!image_.contents_.cluster_id.IsNone() && image_.contents_.cluster_id != *id) {
-    return Refused(absl::StrCat("cluster id ", id->ToString(), " would replace ",
-                                image_.contents_.cluster_id.ToString()));
+    return InvalidRecord(absl::StrCat("cluster id ", id->ToString(), " would replace ",
+                                      image_.contents_.cluster_id.ToString()));
   }
   if (!record.quorum_id().empty()) {
     const auto quorum = QuorumId::FromBytes(record.quorum_id());
     if (!quorum || !image_.history().quorum.IsNone()) {
-      return Refused("the quorum id is invalid, or the quorum has an id already");
+      return InvalidRecord("the quorum id is invalid, or the quorum has an id already");
     }
     undo_.push_back([this] { image_.contents_.history.quorum = QuorumId(); });
     image_.contents_.history.quorum = *quorum;
@@ -139,23 +141,23 @@ absl::Status MetadataReplay::Replay(const v1::ClusterRecord& record) {
 }
 
 absl::Status MetadataReplay::Replay(const v1::RegisterBrokerRecord& record) {
-  auto broker =
-      BrokerFromRegistration(record, BrokerEpoch(static_cast<int64_t>(position_.index.value())));
-  if (!broker.ok()) return broker.status();
-  const Broker* old = image_.FindBroker(broker->id);
-  if (old != nullptr && old->epoch >= broker->epoch) {
-    return Refused(absl::StrCat("broker ", broker->id.value(), " is already registered with epoch ",
-                                old->epoch.value(), ", and the new epoch ", broker->epoch.value(),
-                                " is not greater"));
+  ASSIGN_OR_RETURN(
+      auto broker,
+      BrokerFromRegistration(record, BrokerEpoch(static_cast<int64_t>(position_.index.value()))));
+  const Broker* old = image_.FindBroker(broker.id);
+  if (old != nullptr && old->epoch >= broker.epoch) {
+    return InvalidRecord(absl::StrCat(
+        "broker ", broker.id.value(), " is already registered with epoch ", old->epoch.value(),
+        ", and the new epoch ", broker.epoch.value(), " is not greater"));
   }
-  PutBroker(*std::move(broker));
+  PutBroker(std::move(broker));
   return absl::OkStatus();
 }
 
 absl::Status MetadataReplay::Replay(const v1::BrokerChangeRecord& record) {
   const Broker* found = image_.FindBroker(BrokerId(record.broker_id()));
   if (found == nullptr || found->epoch != BrokerEpoch(record.broker_epoch())) {
-    return Refused(
+    return InvalidRecord(
         absl::StrCat("the record changes broker ", record.broker_id(), " with epoch ",
                      record.broker_epoch(), ", but that broker is ",
                      found == nullptr ? "not registered" : "registered with another epoch"));
@@ -172,14 +174,14 @@ absl::Status MetadataReplay::Replay(const v1::UnregisterBrokerRecord& record) {
   const BrokerId id(record.broker_id());
   const Broker* found = image_.FindBroker(id);
   if (found == nullptr || found->epoch != BrokerEpoch(record.broker_epoch())) {
-    return Refused(absl::StrCat("broker ", id.value(),
-                                " cannot be unregistered, because it is not registered with epoch ",
-                                record.broker_epoch()));
+    return InvalidRecord(absl::StrCat(
+        "broker ", id.value(), " cannot be unregistered, because it is not registered with epoch ",
+        record.broker_epoch()));
   }
   if (const auto& held = image_.PartitionsOn(id); !held.empty()) {
-    return Refused(absl::StrCat("broker ", id.value(), " cannot be unregistered, because it has ",
-                                held.size(), " replicas, for example of ",
-                                ToString(*held.begin())));
+    return InvalidRecord(absl::StrCat("broker ", id.value(),
+                                      " cannot be unregistered, because it has ", held.size(),
+                                      " replicas, for example of ", ToString(*held.begin())));
   }
   undo_.push_back([this, before = *found] { image_.PutBroker(before); });
   image_.RemoveBroker(id);
@@ -189,18 +191,19 @@ absl::Status MetadataReplay::Replay(const v1::UnregisterBrokerRecord& record) {
 
 absl::Status MetadataReplay::Replay(const v1::TopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
-  if (!id || id->IsNone()) return Refused("a topic id is invalid");
+  if (!id || id->IsNone()) return InvalidRecord("a topic id is invalid");
   if (auto status = CheckTopicName(record.name()); !status.ok()) {
-    return Refused(std::string(status.message()));
+    return InvalidRecord(std::string(status.message()));
   }
   if (image_.FindTopic(*id) != nullptr) {
-    return Refused(absl::StrCat("topic id ", id->ToString(), " is already in use"));
+    return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " is already in use"));
   }
   if (image_.deleted_topics().Contains(*id)) {
-    return Refused(absl::StrCat("topic id ", id->ToString(), " belongs to a deleted topic"));
+    return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " belongs to a deleted topic"));
   }
   if (const Topic* other = image_.FindColliding(record.name()); other != nullptr) {
-    return Refused(absl::StrCat("topic ", record.name(), " collides with topic ", other->name));
+    return InvalidRecord(
+        absl::StrCat("topic ", record.name(), " collides with topic ", other->name));
   }
   undo_.push_back([this, id = *id] { image_.TakeTopic(id); });
   image_.PutTopic(Topic{*id, record.name(), {}, {}});
@@ -225,21 +228,20 @@ absl::Status MetadataReplay::Replay(const v1::PartitionRecord& record) {
   const PartitionId id{*topic_id, PartitionIndex(record.partition())};
   const auto count = static_cast<int64_t>(topic->partitions.size());
   if (record.partition() < 0 || record.partition() > count) {
-    return Refused(absl::StrCat("partition ", record.partition(), " of topic ", topic->name,
-                                " would leave a gap after ", count));
+    return InvalidRecord(absl::StrCat("partition ", record.partition(), " of topic ", topic->name,
+                                      " would leave a gap after ", count));
   }
-  auto partition = PartitionFromRecord(record);
-  if (!partition.ok()) return partition.status();
-  if (auto status = CheckPartition(*partition); !status.ok()) return status;
-  if (auto status = CheckReplicasAreRegistered(*partition); !status.ok()) return status;
+  ASSIGN_OR_RETURN(auto partition, PartitionFromRecord(record));
+  RETURN_IF_ERROR(CheckPartition(partition));
+  RETURN_IF_ERROR(CheckReplicasAreRegistered(partition));
   if (record.partition() == count) {
     undo_.push_back([this, id] { image_.RemoveLastPartition(id.topic); });
   } else {
     const Partition& before = topic->partitions[record.partition()];
-    if (auto status = CheckSuccession(before, *partition); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckSuccession(before, partition));
     undo_.push_back([this, id, before] { image_.PutPartition(id, before); });
   }
-  image_.PutPartition(id, *std::move(partition));
+  image_.PutPartition(id, std::move(partition));
   delta_.partitions.insert(id);
   return absl::OkStatus();
 }
@@ -250,11 +252,11 @@ absl::Status MetadataReplay::Replay(const v1::PartitionChangeRecord& record) {
   const PartitionId id{*topic_id, PartitionIndex(record.partition())};
   const Partition* before = image_.FindPartition(id);
   if (before == nullptr) {
-    return Refused(absl::StrCat("partition ", ToString(id), " does not exist"));
+    return InvalidRecord(absl::StrCat("partition ", ToString(id), " does not exist"));
   }
   Partition after = PartitionAfter(*before, record);
-  if (auto status = CheckPartition(after); !status.ok()) return status;
-  if (auto status = CheckSuccession(*before, after); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckPartition(after));
+  RETURN_IF_ERROR(CheckSuccession(*before, after));
   undo_.push_back([this, id, before = *before] { image_.PutPartition(id, before); });
   image_.PutPartition(id, std::move(after));
   delta_.partitions.insert(id);
@@ -262,7 +264,7 @@ absl::Status MetadataReplay::Replay(const v1::PartitionChangeRecord& record) {
 }
 
 absl::Status MetadataReplay::Replay(const v1::ConfigRecord& record) {
-  if (record.key().empty()) return Refused("a setting has no key");
+  if (record.key().empty()) return InvalidRecord("a setting has no key");
   switch (record.resource()) {
     case v1::CONFIG_RESOURCE_TOPIC:
       return ReplayTopicConfig(record);
@@ -278,7 +280,7 @@ absl::Status MetadataReplay::Replay(const v1::ConfigRecord& record) {
 absl::Status MetadataReplay::ReplayTopicConfig(const v1::ConfigRecord& record) {
   const auto id = TopicId::Parse(record.resource_name());
   if (!id || image_.FindTopic(*id) == nullptr) {
-    return Refused(
+    return InvalidRecord(
         absl::StrCat("a setting of topic ", record.resource_name(), ", which does not exist"));
   }
   const std::string& key = record.key();
@@ -309,8 +311,8 @@ absl::Status MetadataReplay::ReplayBrokerConfig(const v1::ConfigRecord& record) 
 absl::Status MetadataReplay::Replay(const v1::ProducerIdsRecord& record) {
   const ProducerId next(record.next_producer_id());
   if (next <= image_.contents_.next_producer_id) {
-    return Refused(absl::StrCat("next producer id ", next.value(), " is not greater than ",
-                                image_.contents_.next_producer_id.value()));
+    return InvalidRecord(absl::StrCat("next producer id ", next.value(), " is not greater than ",
+                                      image_.contents_.next_producer_id.value()));
   }
   undo_.push_back([this, before = image_.contents_.next_producer_id] {
     image_.contents_.next_producer_id = before;
@@ -339,8 +341,8 @@ void MetadataReplay::RememberDeleted(TopicId id) {
 absl::Status MetadataReplay::CheckReplicasAreRegistered(const Partition& partition) const {
   for (const PartitionReplica& replica : partition.replicas) {
     if (image_.FindBroker(replica.broker) == nullptr) {
-      return Refused(absl::StrCat("a replica is on broker ", replica.broker.value(),
-                                  ", which is not registered"));
+      return InvalidRecord(absl::StrCat("a replica is on broker ", replica.broker.value(),
+                                        ", which is not registered"));
     }
   }
   return absl::OkStatus();
@@ -351,8 +353,8 @@ absl::Status MetadataReplay::CheckLeader(const PartitionId& id) const {
   if (leader == kNoBroker) return absl::OkStatus();
   const Broker* broker = image_.FindBroker(leader);
   if (broker == nullptr || broker->fenced) {
-    return Refused(absl::StrCat("leader ", leader.value(), " of partition ", ToString(id), " is ",
-                                broker == nullptr ? "not registered" : "fenced"));
+    return InvalidRecord(absl::StrCat("leader ", leader.value(), " of partition ", ToString(id),
+                                      " is ", broker == nullptr ? "not registered" : "fenced"));
   }
   return absl::OkStatus();
 }

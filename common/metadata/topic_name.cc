@@ -4,8 +4,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "common/config/offsets_topic.h"
 #include "common/error/error.h"
+#include "common/metadata/offsets_topic.h"
 
 namespace conclave {
 namespace {

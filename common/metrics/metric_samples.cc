@@ -27,10 +27,9 @@ std::string NumberText(double value) {
   if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
   const bool is_usual = value == 0 || (std::abs(value) >= 1e-9 && std::abs(value) < 1e18);
   char text[64];
-  const auto end =
-      std::to_chars(text, text + sizeof(text), value,
-                    is_usual ? std::chars_format::fixed : std::chars_format::general)
-          .ptr;
+  const auto end = std::to_chars(text, text + sizeof(text), value,
+                                 is_usual ? std::chars_format::fixed : std::chars_format::general)
+                       .ptr;
   return std::string(text, end);
 }
 

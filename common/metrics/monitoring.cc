@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/error/error.h"
 
@@ -95,7 +96,7 @@ void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond)
   respond([is_index] {
     return is_index
                ? HttpResponse{200, kPages}
-               : HttpResponse{404, std::string("there is no such page. These exist:\n") + kPages};
+               : HttpResponse{404, absl::StrCat("there is no such page. These exist:\n", kPages)};
   });
 }
 

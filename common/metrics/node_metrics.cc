@@ -26,7 +26,8 @@ constexpr Metric kTotalBytes{"conclave_disk_total_bytes", MetricType::kGauge,
 constexpr Metric kFreeBytes{"conclave_disk_free_bytes", MetricType::kGauge,
                             "The free bytes on the disk of the data directory."};
 
-constexpr const Metric* kAll[] = {&kBuild, &kConnections, &kIndex, &kTotalBytes, &kFreeBytes};
+constexpr const Metric* kNodeMetrics[] = {&kBuild, &kConnections, &kIndex, &kTotalBytes,
+                                          &kFreeBytes};
 
 bool IsConnectionAt(int descriptor, uint16_t port) {
   union {
@@ -74,6 +75,6 @@ void AddFreeDiskSpace(uint64_t free_bytes, MetricSamples& samples) {
   samples.Add(kFreeBytes, static_cast<double>(free_bytes));
 }
 
-std::span<const Metric* const> NodeMetrics() { return kAll; }
+std::span<const Metric* const> NodeMetrics() { return kNodeMetrics; }
 
 }  // namespace conclave

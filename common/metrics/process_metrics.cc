@@ -35,8 +35,8 @@ constexpr Metric kSync{
     "The time that a sync to disk took, in seconds, by log: partition or raft. A slow disk shows "
     "here first."};
 
-constexpr const Metric* kAll[] = {&kCpu,   &kMemory,    &kOpenFiles, &kMaxFiles,
-                                  &kStart, &kThreadCpu, &kSync};
+constexpr const Metric* kProcessMetrics[] = {&kCpu,   &kMemory,    &kOpenFiles, &kMaxFiles,
+                                             &kStart, &kThreadCpu, &kSync};
 
 struct Stat {
   std::string name;
@@ -122,6 +122,6 @@ void AddSyncMetrics(const std::string& log, const DurationHistogram& durations,
   samples.Add(kSync, durations.Take(), {{"log", log}});
 }
 
-std::span<const Metric* const> ProcessMetrics() { return kAll; }
+std::span<const Metric* const> ProcessMetrics() { return kProcessMetrics; }
 
 }  // namespace conclave

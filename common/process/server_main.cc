@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "common/config/settings_file.h"
+#include "common/error/status_macros.h"
 #include "common/process/open_files.h"
 
 namespace conclave {
@@ -19,9 +20,8 @@ absl::Status LoadAndRun(const ServerProgram& program, const std::string& path,
                         const std::vector<std::string>& overrides) {
   // Must be created before any thread is started.
   const TerminationSignals signals;
-  const auto settings = LoadSettings(program.schema, path, overrides);
-  if (!settings.ok()) return settings.status();
-  return program.run(*settings, signals);
+  ASSIGN_OR_RETURN(const auto settings, LoadSettings(program.schema, path, overrides));
+  return program.run(settings, signals);
 }
 
 // Returns the last part of `--help`: the required settings, an example, and the names of all

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "common/error/status_macros.h"
 #include "common/record/compression.h"
 #include "common/record/varint.h"
 
@@ -106,7 +107,7 @@ absl::StatusOr<Buffer> BatchBuilder::Finish() {
   }
   std::string packed(kBatchHeaderBytes, '\0');
   const std::string_view records(bytes_.get() + kBatchHeaderBytes, size_ - kBatchHeaderBytes);
-  if (absl::Status status = Compress(codec_, records, packed); !status.ok()) return status;
+  RETURN_IF_ERROR(Compress(codec_, records, packed));
   WriteHeader(packed.data(), packed.size());
   return Buffer(std::move(packed));
 }

@@ -7,8 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/record_check.h"
 
 namespace conclave {
@@ -152,7 +153,7 @@ absl::Status CheckBatchHeader(const BatchHeader& header) {
   if (header.size_bytes() < static_cast<int64_t>(kBatchHeaderBytes)) {
     return Corrupt(absl::StrCat("its length field is ", header.length, ", less than a header"));
   }
-  if (absl::Status status = CheckOffsets(header); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckOffsets(header));
   const int64_t body = header.size_bytes() - static_cast<int64_t>(kBatchHeaderBytes);
   if (header.compression() == Compression::kNone &&
       int64_t{header.count} * kMinRecordBytes > body) {
@@ -168,13 +169,13 @@ absl::StatusOr<BatchHeader> CheckBatch(const Buffer& batch) {
     return Corrupt(
         absl::StrCat("it has ", batch.size(), " bytes, fewer than a header's ", kBatchHeaderBytes));
   }
-  if (absl::Status status = CheckBatchHeader(*header); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckBatchHeader(*header));
   if (header->size_bytes() != static_cast<int64_t>(batch.size())) {
     return Corrupt(absl::StrCat("its length field makes it ", header->size_bytes(),
                                 " bytes, but there are ", batch.size(),
                                 "; send one batch at a time"));
   }
-  if (absl::Status status = CheckBytes(*header, batch); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckBytes(*header, batch));
   return *header;
 }
 
@@ -223,23 +224,21 @@ absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLi
                      "; send smaller records or batches, or raise the topic's "
                      "limit ('conclave topic alter TOPIC --set max.message.bytes=N')"));
   }
-  const auto header = CheckBatch(batch);
-  if (!header.ok()) return header.status();
-  if (absl::Status status = CheckCodec(*header); !status.ok()) return status;
-  if (absl::Status status = CheckKind(*header); !status.ok()) return status;
-  const auto records = CheckRecords(batch, *header, kMaxUnpackedBytes);
-  if (!records.ok()) return records.status();
-  if (absl::Status status = CheckKeys(*records, *header, limits); !status.ok()) return status;
-  BatchHeader stored = *header;
+  ASSIGN_OR_RETURN(const auto header, CheckBatch(batch));
+  RETURN_IF_ERROR(CheckCodec(header));
+  RETURN_IF_ERROR(CheckKind(header));
+  ASSIGN_OR_RETURN(const auto records, CheckRecords(batch, header, kMaxUnpackedBytes));
+  RETURN_IF_ERROR(CheckKeys(records, header, limits));
+  BatchHeader stored = header;
   stored.attributes &= kCodecAttributes;
   if (limits.log_append_time) {
     stored.attributes |= kLogAppendTimeAttribute;
     stored.max_timestamp_ms = limits.now.unix_millis();
   } else {
-    if (absl::Status status = CheckTimestamps(*records, limits); !status.ok()) return status;
-    stored.max_timestamp_ms = records->max_timestamp_ms;
+    RETURN_IF_ERROR(CheckTimestamps(records, limits));
+    stored.max_timestamp_ms = records.max_timestamp_ms;
   }
-  return stored == *header ? ProducedBatch{batch, stored} : WithHeader(batch, stored);
+  return stored == header ? ProducedBatch{batch, stored} : WithHeader(batch, stored);
 }
 
 }  // namespace conclave

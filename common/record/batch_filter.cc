@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_reader.h"
 #include "common/record/compression.h"
 
@@ -28,13 +29,12 @@ Buffer FinishBatch(BatchHeader header, std::string bytes) {
 // Calls `visit` with each record and its encoded bytes.
 template <class Visit>
 absl::Status VisitEncoded(const Buffer& batch, Visit visit) {
-  auto reader = BatchReader::Open(batch);
-  if (!reader.ok()) return reader.status();
+  ASSIGN_OR_RETURN(auto reader, BatchReader::Open(batch));
   for (RecordView record;;) {
-    const std::string_view unread = reader->unread_bytes();
-    const auto more = reader->Next(record);
+    const std::string_view unread = reader.unread_bytes();
+    const auto more = reader.Next(record);
     if (!more.ok() || !*more) return more.status();
-    visit(record, unread.substr(0, unread.size() - reader->unread_bytes().size()));
+    visit(record, unread.substr(0, unread.size() - reader.unread_bytes().size()));
   }
 }
 

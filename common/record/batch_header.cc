@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 
 namespace conclave {
 

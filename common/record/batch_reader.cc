@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 #include "common/record/compression.h"
 #include "common/record/varint.h"
@@ -50,9 +51,8 @@ absl::StatusOr<Slice> Records(const Buffer& batch, Compression codec, size_t lim
   Slice whole =
       body.slices().size() == 1 ? body.slices().front() : Slice::FromString(body.ToString());
   if (codec == Compression::kNone) return whole;
-  auto unpacked = Decompress(codec, whole.view(), limit);
-  if (!unpacked.ok()) return unpacked.status();
-  return Slice::FromString(*std::move(unpacked));
+  ASSIGN_OR_RETURN(auto unpacked, Decompress(codec, whole.view(), limit));
+  return Slice::FromString(std::move(unpacked));
 }
 
 }  // namespace
@@ -60,7 +60,7 @@ absl::StatusOr<Slice> Records(const Buffer& batch, Compression codec, size_t lim
 absl::StatusOr<BatchReader> BatchReader::Open(const Buffer& batch, size_t max_unpacked_bytes) {
   const auto header = ParseBatchHeader(batch, 0);
   if (!header) return MakeError(v1::CORRUPT_MESSAGE, "the bytes end within a batch's header");
-  if (absl::Status status = CheckBatchHeader(*header); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckBatchHeader(*header));
   if (header->size_bytes() != static_cast<int64_t>(batch.size())) {
     return MakeError(
         v1::CORRUPT_MESSAGE,
@@ -113,7 +113,7 @@ absl::StatusOr<bool> BatchReader::Next(RecordView& record) {
   }
   const std::string_view body = rest_.substr(0, static_cast<size_t>(length));
   rest_.remove_prefix(static_cast<size_t>(length));
-  if (absl::Status status = ReadRecord(body, record); !status.ok()) return status;
+  RETURN_IF_ERROR(ReadRecord(body, record));
   ++read_;
   return true;
 }

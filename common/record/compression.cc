@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/gzip_codec.h"
 #include "common/record/snappy_codec.h"
 
@@ -209,19 +210,18 @@ absl::StatusOr<std::string> Decompress(Compression codec, std::string_view bytes
     if (bytes.size() > limit) return DecompressesToTooMuch(codec, limit);
     return std::string(bytes);
   }
-  const auto decompressor = Decompressor::Create(codec, limit);
-  if (!decompressor.ok()) return decompressor.status();
+  ASSIGN_OR_RETURN(const auto decompressor, Decompressor::Create(codec, limit));
   std::string out;
   size_t have = 0;
   for (;;) {
     if (have == out.size()) out.resize(GrowTo(have, limit));
     const size_t left = bytes.size();
-    const auto written = (*decompressor)->Step(bytes, out.data() + have, out.size() - have);
-    if (!written.ok()) return written.status();
-    have += *written;
+    ASSIGN_OR_RETURN(const auto written,
+                     decompressor->Step(bytes, out.data() + have, out.size() - have));
+    have += written;
     if (have > limit) return DecompressesToTooMuch(codec, limit);
-    if (bytes.empty() && (*decompressor)->at_frame_end()) break;
-    if (*written == 0 && bytes.size() == left) return IncompleteFrame(codec);
+    if (bytes.empty() && decompressor->at_frame_end()) break;
+    if (written == 0 && bytes.size() == left) return IncompleteFrame(codec);
   }
   out.resize(have);
   return out;

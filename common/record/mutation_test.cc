@@ -17,10 +17,11 @@
 namespace conclave {
 namespace {
 
-constexpr Compression kCodecs[] = {Compression::kNone, Compression::kGzip, Compression::kSnappy,
-                                   Compression::kLz4, Compression::kZstd};
+constexpr Compression kMutatedCodecs[] = {Compression::kNone, Compression::kGzip,
+                                          Compression::kSnappy, Compression::kLz4,
+                                          Compression::kZstd};
 
-std::string Batch(Random& random, Compression codec) {
+std::string RandomBatch(Random& random, Compression codec) {
   BatchBuilder builder(codec);
   for (uint64_t i = 1 + random.Below(8); i > 0; --i) {
     const std::string bytes(random.Below(60), static_cast<char>('a' + random.Below(4)));
@@ -88,7 +89,7 @@ absl::Status ReadAll(const Buffer& batch) {
 TEST(MutationTest, NoBytesCrashTheChecks) {
   Random random(7);
   for (int round = 0; round < 30'000; ++round) {
-    std::string bytes = Batch(random, kCodecs[round % std::size(kCodecs)]);
+    std::string bytes = RandomBatch(random, kMutatedCodecs[round % std::size(kMutatedCodecs)]);
     Mutate(random, bytes, 0);
     const Buffer buffer(bytes);
     const bool whole = CheckBatch(buffer).ok();
@@ -107,7 +108,7 @@ TEST(MutationTest, MalformedRecordsGiveAnErrorAndNeverCrash) {
   Random random(8);
   int refused = 0;
   for (int round = 0; round < 30'000; ++round) {
-    std::string bytes = Batch(random, kCodecs[round % std::size(kCodecs)]);
+    std::string bytes = RandomBatch(random, kMutatedCodecs[round % std::size(kMutatedCodecs)]);
     Mutate(random, bytes, kBatchHeaderBytes);
     Seal(bytes);
     const absl::Status status = ReadAll(Buffer(bytes));
@@ -124,8 +125,8 @@ TEST(MutationTest, MalformedRecordsGiveAnErrorAndNeverCrash) {
 
 TEST(MutationTest, RefusesCountsThatExceedTheData) {
   Random random(9);
-  for (const Compression codec : kCodecs) {
-    std::string bytes = Batch(random, codec);
+  for (const Compression codec : kMutatedCodecs) {
+    std::string bytes = RandomBatch(random, codec);
     BatchHeader header = ParseBatchHeader(bytes);
     header.count = header.last_offset_delta = 1'000'000'000;
     WriteBatchHeader(header, bytes.data());
@@ -156,7 +157,7 @@ TEST(MutationTest, StopsDecompressingAtTheLimit) {
 TEST(MutationTest, UnknownCodecsAreNotRead) {
   Random random(10);
   for (const char codec : {5, 6, 7}) {
-    std::string bytes = Batch(random, Compression::kNone);
+    std::string bytes = RandomBatch(random, Compression::kNone);
     bytes[22] = codec;
     Seal(bytes);
     EXPECT_EQ(ErrorCodeOf(ReadAll(Buffer(bytes))), v1::UNSUPPORTED_COMPRESSION_TYPE);

@@ -11,7 +11,9 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/compression.h"
+#include "common/record/varint.h"
 
 namespace conclave {
 namespace {
@@ -36,9 +38,8 @@ class RecordPieces {
     codec_ = codec;
     SkipHeader();
     if (codec == Compression::kNone) return absl::OkStatus();
-    auto decompressor = Decompressor::Create(codec, limit_);
-    if (!decompressor.ok()) return decompressor.status();
-    decompressor_ = *std::move(decompressor);
+    ASSIGN_OR_RETURN(auto decompressor, Decompressor::Create(codec, limit_));
+    decompressor_ = std::move(decompressor);
     buffer_ = std::make_unique_for_overwrite<char[]>(kPieceBytes);
     return absl::OkStatus();
   }
@@ -53,11 +54,10 @@ class RecordPieces {
       NextSlice();
       if (slice_.empty() && decompressor_->at_frame_end()) return std::string_view();
       const size_t left = slice_.size();
-      const auto written = decompressor_->Step(slice_, buffer_.get(), kPieceBytes);
-      if (!written.ok()) return written.status();
-      decompressed_ += *written;
+      ASSIGN_OR_RETURN(const auto written, decompressor_->Step(slice_, buffer_.get(), kPieceBytes));
+      decompressed_ += written;
       if (decompressed_ > limit_) return DecompressesToTooMuch(codec_, limit_);
-      if (*written > 0) return std::string_view(buffer_.get(), *written);
+      if (written > 0) return std::string_view(buffer_.get(), written);
       if (left == 0 && decompressor_->at_frame_end()) return std::string_view();
       if (slice_.size() == left) return IncompleteFrame(codec_);
     }
@@ -89,8 +89,6 @@ class RecordPieces {
   std::unique_ptr<char[]> buffer_;
   size_t decompressed_ = 0;
 };
-
-int64_t UnZigZag(uint64_t bits) { return static_cast<int64_t>((bits >> 1) ^ (~(bits & 1) + 1)); }
 
 // Reads the bits of a zigzag varint. Returns false if `bytes` ends within it, or if it has more
 // than `max_bytes` bytes.
@@ -290,7 +288,7 @@ absl::Status Malformed(const std::string& what) {
 absl::StatusOr<RecordSummary> CheckRecords(const Buffer& batch, const BatchHeader& header,
                                            size_t max_unpacked_bytes) {
   RecordPieces pieces(batch, max_unpacked_bytes);
-  if (absl::Status opened = pieces.Open(*header.compression()); !opened.ok()) return opened;
+  RETURN_IF_ERROR(pieces.Open(*header.compression()));
   RecordBytes bytes(pieces);
   // If decompression has failed, its error explains more than the incomplete record.
   const auto failed = [&](const std::string& what) {

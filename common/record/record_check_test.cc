@@ -26,8 +26,9 @@
 namespace conclave {
 namespace {
 
-constexpr Compression kCodecs[] = {Compression::kNone, Compression::kGzip, Compression::kSnappy,
-                                   Compression::kLz4, Compression::kZstd};
+constexpr Compression kCheckedCodecs[] = {Compression::kNone, Compression::kGzip,
+                                          Compression::kSnappy, Compression::kLz4,
+                                          Compression::kZstd};
 
 std::string Varint(int64_t value) {
   std::string bytes;
@@ -79,7 +80,7 @@ Buffer InPieces(const std::string& bytes, Random& random, size_t most) {
 }
 
 TEST(RecordCheckTest, AcceptsWellFormedRecords) {
-  for (const Compression codec : kCodecs) {
+  for (const Compression codec : kCheckedCodecs) {
     EXPECT_TRUE(Check(BatchOf(Record(0), 1, codec)).ok());
     EXPECT_TRUE(Check(BatchOf(Record(0) + Record(1) + Record(2), 3, codec)).ok());
   }
@@ -125,7 +126,7 @@ TEST(RecordCheckTest, RefusesMalformedRecords) {
        1, "offset"},
   };
   for (const auto& one : cases) {
-    for (const Compression codec : kCodecs) {
+    for (const Compression codec : kCheckedCodecs) {
       const absl::Status status = Check(BatchOf(one.records, one.count, codec));
       EXPECT_EQ(ErrorCodeOf(status), v1::INVALID_RECORD) << one.what << ": " << status;
       EXPECT_NE(status.message().find(one.message), std::string::npos)
@@ -177,7 +178,7 @@ TEST(RecordCheckTest, RefusesADecompressionBombAtTheLimit) {
 }
 
 TEST(RecordCheckTest, FindsTheTimestampsOfAllRecords) {
-  for (const Compression codec : kCodecs) {
+  for (const Compression codec : kCheckedCodecs) {
     BatchBuilder builder(codec);
     RecordView record;
     for (const int64_t timestamp : {500, 900, -1, 100, 700}) {
@@ -219,7 +220,7 @@ TEST(RecordCheckTest, AcceptedBatchesCanBeRead) {
   int accepted = 0;
   int refused = 0;
   for (int round = 0; round < 60'000; ++round) {
-    const Compression codec = kCodecs[round % std::size(kCodecs)];
+    const Compression codec = kCheckedCodecs[round % std::size(kCheckedCodecs)];
     BatchBuilder builder;
     for (uint64_t i = 1 + random.Below(6); i > 0; --i) {
       const std::string text(random.Below(200), 'x');

@@ -3,10 +3,11 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_builder.h"
 #include "common/record/batch_reader.h"
-#include "common/text/utf8.h"
 
 namespace conclave {
 
@@ -53,13 +54,11 @@ void FillRecord(const RecordView& view, v1::Record& out) {
 
 absl::Status AppendRecords(const Buffer& batch, Offset from,
                            google::protobuf::RepeatedPtrField<v1::Record>& out) {
-  auto reader = BatchReader::Open(batch);
-  if (!reader.ok()) return reader.status();
+  ASSIGN_OR_RETURN(auto reader, BatchReader::Open(batch));
   RecordView view;
   for (;;) {
-    const auto more = reader->Next(view);
-    if (!more.ok()) return more.status();
-    if (!*more) return absl::OkStatus();
+    ASSIGN_OR_RETURN(const auto more, reader.Next(view));
+    if (!more) return absl::OkStatus();
     if (view.offset >= from) FillRecord(view, *out.Add());
   }
 }

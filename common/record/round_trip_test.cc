@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/buffer/buffer.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/random/random.h"
 #include "common/record/batch_builder.h"
@@ -16,7 +17,6 @@
 #include "common/record/record_conversion.h"
 #include "common/record/record_view.h"
 #include "common/record/varint.h"
-#include "common/text/utf8.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
 

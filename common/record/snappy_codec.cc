@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "common/error/status_macros.h"
 #include "common/record/batch_header.h"
 
 namespace conclave {
@@ -41,7 +42,7 @@ absl::StatusOr<size_t> SnappyDecompressor::Step(std::string_view& in, char* out,
     return size_t{0};
   }
   while (block_position_ == block_.size() && input_position_ < input_.size()) {
-    if (absl::Status read = ReadNext(); !read.ok()) return read;
+    RETURN_IF_ERROR(ReadNext());
   }
   const size_t written = block_.copy(out, room, block_position_);
   block_position_ += written;

@@ -3,11 +3,7 @@
 #include <limits>
 
 namespace conclave {
-namespace {
-
-int64_t UnZigZag(uint64_t bits) { return static_cast<int64_t>((bits >> 1) ^ (~(bits & 1) + 1)); }
-
-}  // namespace
+namespace {}  // namespace
 
 void AppendVarint(std::string& out, int64_t value) {
   char bytes[kMaxVarintBytes];

@@ -21,6 +21,11 @@ inline uint64_t ZigZag(int64_t value) {
 
 }  // namespace varint_internal
 
+// Returns the number that the bits of a varint stand for.
+inline int64_t UnZigZag(uint64_t bits) {
+  return static_cast<int64_t>((bits >> 1) ^ (~(bits & 1) + 1));
+}
+
 // Returns the encoded length of `value` in bytes.
 inline size_t VarintBytes(int64_t value) {
   return (static_cast<size_t>(std::bit_width(varint_internal::ZigZag(value) | 1)) + 6) / 7;

@@ -36,19 +36,25 @@ inline absl::Status MalformedMessage(const char* method) {
                    "; the peer may not be a Conclave node, or may have another version"));
 }
 
+// Returns a callback that parses the response of `method` and passes it to `done`.
+template <class Response>
+absl::AnyInvocable<void(absl::StatusOr<Buffer>)> ParsingCallback(
+    const char* method, absl::AnyInvocable<void(absl::StatusOr<Response>)> done) {
+  return [method, done = std::move(done)](absl::StatusOr<Buffer> bytes) mutable {
+    if (!bytes.ok()) return done(std::move(bytes).status());
+    Response response;
+    if (!ParseFromBuffer(*bytes, &response)) return done(MalformedMessage(method));
+    done(std::move(response));
+  };
+}
+
 template <class Request, class Response>
 void CallMethod(Transport& transport, const std::string& endpoint,
                 const Method<Request, Response>& method, const Request& request,
                 const CallOptions& options, Executor& executor,
                 absl::AnyInvocable<void(absl::StatusOr<Response>)> done) {
-  transport.Call(
-      endpoint, method.name, SerializeToBuffer(request), options, executor,
-      [name = method.name, done = std::move(done)](absl::StatusOr<Buffer> bytes) mutable {
-        if (!bytes.ok()) return done(std::move(bytes).status());
-        Response response;
-        if (!ParseFromBuffer(*bytes, &response)) return done(MalformedMessage(name));
-        done(std::move(response));
-      });
+  transport.Call(endpoint, method.name, SerializeToBuffer(request), options, executor,
+                 ParsingCallback<Response>(method.name, std::move(done)));
 }
 
 // The client's end of a typed stream. `handler` and `executor` must outlive it. Destroy it on the

@@ -16,13 +16,13 @@ EndpointChooser::EndpointChooser(std::vector<std::string> endpoints)
 }
 
 std::string EndpointChooser::current() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return current_;
 }
 
 void EndpointChooser::Failed(const std::string& endpoint, const absl::Status& status) {
   const std::string hint = ErrorFromStatus(status).hint().endpoint();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   // Another call has already switched to the next endpoint.
   if (endpoint != current_) return;
   if (!hint.empty() && hint != endpoint) {
@@ -34,7 +34,7 @@ void EndpointChooser::Failed(const std::string& endpoint, const absl::Status& st
 }
 
 void EndpointChooser::SetLearned(const std::vector<std::string>& learned) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   candidates_ = learned;
   for (const std::string& endpoint : endpoints_) {
     if (std::ranges::count(learned, endpoint) == 0) candidates_.push_back(endpoint);

@@ -2,11 +2,12 @@
 #define CONCLAVE_COMMON_RPC_ENDPOINT_CHOOSER_H_
 
 #include <cstddef>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
+#include "common/executor/mutex.h"
 
 namespace conclave {
 
@@ -33,11 +34,11 @@ class EndpointChooser {
 
  private:
   const std::vector<std::string> endpoints_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   // The learned endpoints, followed by `endpoints_`.
-  std::vector<std::string> candidates_;
-  size_t next_ = 0;
-  std::string current_;
+  std::vector<std::string> candidates_ ABSL_GUARDED_BY(mutex_);
+  size_t next_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::string current_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace conclave

@@ -1,7 +1,6 @@
 #ifndef CONCLAVE_COMMON_RPC_FAILOVER_CALLER_H_
 #define CONCLAVE_COMMON_RPC_FAILOVER_CALLER_H_
 
-#include <algorithm>
 #include <functional>
 #include <memory>
 #include <string>
@@ -9,12 +8,13 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/buffer/buffer.h"
+#include "common/buffer/message_buffer.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/method.h"
 #include "common/rpc/request_context.h"
-#include "common/transport/not_sent.h"
 #include "common/transport/transport.h"
 
 namespace conclave {
@@ -67,11 +67,8 @@ class FailoverCaller {
     if constexpr (requires { request.set_cluster_id(std::string()); }) {
       if (request.cluster_id().empty()) request.set_cluster_id(shared_->options.cluster_id);
     }
-    auto call = std::make_shared<Pending<Request, Response>>(Pending<Request, Response>{
-        method, std::move(request), repeatable, deadline, std::move(done), std::move(caller)});
-    shared_->executor.Post([shared = shared_, call = std::move(call)]() mutable {
-      Attempt(std::move(shared), std::move(call));
-    });
+    Start(method.name, SerializeToBuffer(request), repeatable, deadline, std::move(caller),
+          ParsingCallback<Response>(method.name, std::move(done)));
   }
 
  private:
@@ -81,75 +78,11 @@ class FailoverCaller {
     const Options options;
     const std::shared_ptr<EndpointChooser> chooser;
   };
+  class Pending;
 
-  template <class Request, class Response>
-  struct Pending {
-    Method<Request, Response> method;
-    Request request;
-    Repeatable repeatable;
-    MonotonicTime deadline;
-    Done<Response> done;
-    std::string caller;
-    int attempts = 0;
-    // The last error that a node has sent. Timeouts and broken connections do not change it.
-    absl::Status answer = {};
-    // True if an attempt has failed without showing whether the request was executed.
-    bool in_doubt = false;
-    Duration pause = Duration::Milliseconds(20);
-  };
-
-  template <class Request, class Response>
-  static void Attempt(std::shared_ptr<Shared> shared,
-                      std::shared_ptr<Pending<Request, Response>> call) {
-    const MonotonicTime now = shared->executor.clock().Now();
-    const auto& history = shared->options.broker_history;
-    const CallOptions options{
-        .deadline = std::min(call->deadline, now + shared->options.attempt_timeout),
-        .caller = history ? WithBrokerHistory(call->caller, history()) : call->caller};
-    ++call->attempts;
-    const std::string endpoint = shared->chooser->current();
-    CallMethod<Request, Response>(
-        shared->transport, endpoint, call->method, call->request, options, shared->executor,
-        [shared, call, endpoint](absl::StatusOr<Response> response) mutable {
-          Answered(std::move(shared), std::move(call), endpoint, std::move(response));
-        });
-  }
-
-  template <class Request, class Response>
-  static void Answered(std::shared_ptr<Shared> shared,
-                       std::shared_ptr<Pending<Request, Response>> call,
-                       const std::string& endpoint, absl::StatusOr<Response> response) {
-    if (response.ok()) return call->done(std::move(response));
-    const absl::Status& status = response.status();
-    const bool elsewhere = IsRetriableElsewhere(status);
-    if (elsewhere) shared->chooser->Failed(endpoint, status);
-    if (!IsNoResponse(status)) call->answer = status;
-    const bool had_no_effect = HasNoEffect(ErrorCodeOf(status)) || WasNotSent(status);
-    const bool may_repeat = call->repeatable == Repeatable::kYes || had_no_effect;
-    const MonotonicTime retry_at = shared->executor.clock().Now() + call->pause;
-    if (!elsewhere || !may_repeat || retry_at >= call->deadline) {
-      // The last error shows only that this node did not execute the request. A node that was asked
-      // earlier may have executed it.
-      if (call->in_doubt && elsewhere && HasNoEffect(ErrorCodeOf(status))) {
-        return call->done(InDoubt(status, call->attempts));
-      }
-      return call->done(
-          FinalError(status, call->answer, call->attempts, shared->chooser->endpoints()));
-    }
-    if (!had_no_effect) call->in_doubt = true;
-    call->pause = std::min(call->pause * 2, Duration::Milliseconds(500));
-    shared->executor.PostAt(
-        retry_at, [shared, call]() mutable { Attempt(std::move(shared), std::move(call)); });
-  }
-
-  // Returns true if an attempt got no answer: a timeout or a broken connection.
-  static bool IsNoResponse(const absl::Status& status);
-  // Returns the final error. If the last attempt got no answer, the error lists all endpoints and
-  // the last answer of an earlier attempt.
-  static absl::Status FinalError(const absl::Status& status, const absl::Status& answer,
-                                 int attempts, const std::vector<std::string>& endpoints);
-
-  static absl::Status InDoubt(const absl::Status& status, int attempts);
+  // The part of Call() that does not depend on the types of the messages, and is compiled once.
+  void Start(const char* method, Buffer request, Repeatable repeatable, MonotonicTime deadline,
+             std::string caller, Done<Buffer> done);
 
   const std::shared_ptr<Shared> shared_;
 };

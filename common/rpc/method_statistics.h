@@ -3,8 +3,9 @@
 
 #include <cstdint>
 #include <map>
-#include <mutex>
 
+#include "absl/base/thread_annotations.h"
+#include "common/executor/mutex.h"
 #include "common/metrics/duration_histogram.h"
 #include "common/types/time.h"
 #include "conclave/v1/errors.pb.h"
@@ -18,20 +19,20 @@ class MethodStatistics {
   void Finished(Duration duration, v1::ErrorCode code) {
     durations_.Add(duration);
     if (code == v1::NONE) return;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++errors_[code];
   }
 
   DurationHistogram::Snapshot durations() const { return durations_.Take(); }
   std::map<v1::ErrorCode, uint64_t> errors() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return errors_;
   }
 
  private:
   DurationHistogram durations_;
-  mutable std::mutex mutex_;
-  std::map<v1::ErrorCode, uint64_t> errors_;
+  mutable Mutex mutex_;
+  std::map<v1::ErrorCode, uint64_t> errors_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace conclave

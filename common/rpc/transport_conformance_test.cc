@@ -15,6 +15,7 @@
 #include "common/rpc/client.h"
 #include "common/rpc/produce_methods.h"
 #include "common/rpc/server.h"
+#include "common/testing/loopback_host.h"
 #include "common/transport/grpc_transport.h"
 #include "common/transport/memory_transport.h"
 #include "common/transport/not_sent.h"
@@ -83,7 +84,7 @@ class TransportFixture : public ::testing::Test {
   }
 
   void Listen(MethodTable table) {
-    auto server = server_transport_->Listen("127.0.0.1:0", table.ServerMethods());
+    auto server = server_transport_->Listen(NewLoopbackHost() + ":0", table.ServerMethods());
     ASSERT_TRUE(server.ok()) << server.status();
     server_ = *std::move(server);
   }
@@ -210,7 +211,7 @@ TEST_P(TransportTest, AMethodThatIsNotServedIsUnimplemented) {
 }
 
 TEST_P(TransportTest, NobodyListeningIsUnavailable) {
-  const std::string endpoint = "127.0.0.1:1";  // A port that only root could have given away.
+  const std::string endpoint = NewLoopbackHost() + ":1";
   const auto response = CallDelete(endpoint, {});
   EXPECT_EQ(response.status().code(), absl::StatusCode::kUnavailable);
   EXPECT_NE(response.status().message().find(endpoint), std::string::npos) << response.status();

@@ -1,10 +1,11 @@
 #include "common/rpc/unary_call.h"
 
 #include <map>
-#include <mutex>
 #include <utility>
 
+#include "absl/base/thread_annotations.h"
 #include "common/error/error.h"
+#include "common/executor/mutex.h"
 
 namespace conclave {
 namespace {
@@ -14,8 +15,8 @@ class UnaryCall;
 // The open calls of one method.
 struct OpenCalls {
   UnaryHandler handle;
-  std::mutex mutex;
-  std::map<UnaryCall*, std::unique_ptr<UnaryCall>> calls;
+  Mutex mutex;
+  std::map<UnaryCall*, std::unique_ptr<UnaryCall>> calls ABSL_GUARDED_BY(mutex);
 };
 
 // The stream of a call for as long as a response can be sent on it. The call and its UnaryAnswer
@@ -25,24 +26,24 @@ class ResponseStream {
   explicit ResponseStream(ServerStream* stream) : stream_(stream) {}
 
   void Reply(Buffer response) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (stream_ == nullptr) return;
     stream_->Send(std::move(response));
     std::exchange(stream_, nullptr)->Finish(absl::OkStatus());
   }
   void Finish(absl::Status status) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (stream_ == nullptr) return;
     std::exchange(stream_, nullptr)->Finish(std::move(status));
   }
   void Detach() {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stream_ = nullptr;
   }
 
  private:
-  std::mutex mutex_;
-  ServerStream* stream_;
+  Mutex mutex_;
+  ServerStream* stream_ ABSL_GUARDED_BY(mutex_);
 };
 
 class Answer : public UnaryAnswer {
@@ -89,7 +90,7 @@ class UnaryCall : public StreamHandler {
   void OnClosed(absl::Status) override {
     std::unique_ptr<UnaryCall> self;
     const std::shared_ptr<OpenCalls> open = open_;
-    std::lock_guard lock(open->mutex);
+    const MutexLock lock(open->mutex);
     const auto it = open->calls.find(this);
     self = std::move(it->second);
     open->calls.erase(it);
@@ -111,7 +112,7 @@ class Acceptor {
   }
   ~Acceptor() {
     std::map<UnaryCall*, std::unique_ptr<UnaryCall>> calls;
-    std::lock_guard lock(open_->mutex);
+    const MutexLock lock(open_->mutex);
     calls.swap(open_->calls);
   }
 
@@ -119,7 +120,7 @@ class Acceptor {
     auto call = std::make_unique<UnaryCall>(open_, std::move(stream));
     UnaryCall* raw = call.get();
     {
-      std::lock_guard lock(open_->mutex);
+      const MutexLock lock(open_->mutex);
       open_->calls.emplace(raw, std::move(call));
     }
     raw->Start();

@@ -17,7 +17,7 @@
 namespace conclave {
 namespace {
 
-constexpr Duration Ms(int64_t n) { return Duration::Milliseconds(n); }
+constexpr Duration Millis(int64_t n) { return Duration::Milliseconds(n); }
 constexpr char kMethod[] = "/test.Test/Echo";
 
 // A node that returns every message of a stream, and stores the messages that arrive on its own
@@ -76,7 +76,7 @@ class World {
       network_.BreakStreams(one, other);
     });
     a_.Open("b");
-    scheduler_.RunFor(Ms(50));
+    scheduler_.RunFor(Millis(50));
   }
 
   SimScheduler& scheduler() { return scheduler_; }
@@ -101,13 +101,13 @@ std::vector<std::string> Numbers(int count) {
 TEST(SimWireTest, AStreamKeepsItsOrderDespiteRandomDelays) {
   SimWire::Options options;
   options.delay_min = Duration();
-  options.delay_max = Ms(50);
+  options.delay_max = Millis(50);
   options.slow = 0.2;
-  options.slow_delay_max = Ms(500);
+  options.slow_delay_max = Millis(500);
   World world(1, options);
   for (int i = 0; i < 200; ++i) {
     world.a().Send(std::to_string(i));
-    world.scheduler().RunFor(Ms(3));
+    world.scheduler().RunFor(Millis(3));
   }
   world.scheduler().RunFor(Duration::Seconds(10));
   EXPECT_EQ(world.a().received(), Numbers(200));
@@ -115,13 +115,13 @@ TEST(SimWireTest, AStreamKeepsItsOrderDespiteRandomDelays) {
 
 TEST(SimWireTest, MessagesAreDelayed) {
   SimWire::Options options;
-  options.delay_min = Ms(10);
-  options.delay_max = Ms(20);
+  options.delay_min = Millis(10);
+  options.delay_max = Millis(20);
   World world(1, options);
   world.a().Send("0");
-  world.scheduler().RunFor(Ms(19));
+  world.scheduler().RunFor(Millis(19));
   EXPECT_TRUE(world.a().received().empty());
-  world.scheduler().RunFor(Ms(22));
+  world.scheduler().RunFor(Millis(22));
   EXPECT_EQ(world.a().received(), Numbers(1));
 }
 
@@ -189,7 +189,7 @@ TEST(SimWireTest, BreaksStreamsWithTheGivenProbability) {
   options.break_streams = 1;
   World world(5, options);
   world.a().Send("0");
-  world.scheduler().RunFor(Ms(50));
+  world.scheduler().RunFor(Millis(50));
   ASSERT_EQ(world.a().closed().size(), 1u);
   EXPECT_TRUE(absl::IsUnavailable(world.a().closed()[0]));
 }

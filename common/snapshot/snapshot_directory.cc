@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -43,10 +44,9 @@ absl::StatusOr<std::vector<std::string>> SnapshotDirectory::List(std::string_vie
 }
 
 absl::StatusOr<SnapshotDirectory::Contents> SnapshotDirectory::Read() const {
-  const auto names = List(kSuffix);
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(const auto names, List(kSuffix));
   Contents contents;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     const std::string path = JoinPath(path_, name);
     auto snapshot = ReadSnapshotFile(fs_, path);
     // A running node may remove a file at any time.
@@ -67,28 +67,27 @@ absl::StatusOr<SnapshotDirectory::Contents> SnapshotDirectory::Read() const {
 }
 
 absl::StatusOr<std::optional<SnapshotFile>> SnapshotDirectory::Open() {
-  const std::lock_guard lock(mutex_);
-  auto contents = Read();
-  if (!contents.ok()) return contents.status();
-  for (const auto& [path, why] : contents->damaged) {
+  const MutexLock lock(mutex_);
+  ASSIGN_OR_RETURN(auto contents, Read());
+  for (const auto& [path, why] : contents.damaged) {
     LOG(ERROR) << why.message()
                << ". This node adds .damaged to the name of the file. It uses its other snapshot "
                   "or gets the metadata from a controller. Check the disk";
-    if (absl::Status moved = fs_.Rename(path, path + ".damaged"); !moved.ok()) return moved;
+    RETURN_IF_ERROR(fs_.Rename(path, path + ".damaged"));
   }
   // The previous process may have ended before it synced the name of this file.
-  if (contents->newest) {
-    if (absl::Status synced = fs_.SyncDirectory(path_); !synced.ok()) return synced;
+  if (contents.newest) {
+    RETURN_IF_ERROR(fs_.SyncDirectory(path_));
   }
-  return std::move(contents->newest);
+  return std::move(contents.newest);
 }
 
 absl::Status SnapshotDirectory::Save(const SnapshotFile& snapshot) {
   const std::string bytes = EncodeSnapshotFile(snapshot);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!is_created_) {
-    if (absl::Status made = fs_.CreateDirectory(path_); !made.ok()) return made;
-    if (absl::Status synced = fs_.SyncDirectory(ParentPath(path_)); !synced.ok()) return synced;
+    RETURN_IF_ERROR(fs_.CreateDirectory(path_));
+    RETURN_IF_ERROR(fs_.SyncDirectory(ParentPath(path_)));
   }
   const std::string file = JoinPath(path_, NameOf(snapshot.index, snapshot.term));
   absl::Status status = WriteFileAtomically(fs_, file, bytes);
@@ -100,22 +99,20 @@ absl::Status SnapshotDirectory::Save(const SnapshotFile& snapshot) {
 }
 
 absl::Status SnapshotDirectory::RemoveOldest(std::string_view suffix, size_t kept) {
-  const auto names = List(suffix);
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(const auto names, List(suffix));
   absl::Status status;
-  for (size_t i = 0; i + kept < names->size(); ++i) {
-    status.Update(fs_.RemoveFile(JoinPath(path_, (*names)[i])));
+  for (size_t i = 0; i + kept < names.size(); ++i) {
+    status.Update(fs_.RemoveFile(JoinPath(path_, names[i])));
   }
   return status;
 }
 
 absl::Status SnapshotDirectory::MoveInto(const std::string& subdirectory) {
-  const std::lock_guard lock(mutex_);
-  const auto names = List(kSuffix);
-  if (!names.ok()) return names.status();
+  const MutexLock lock(mutex_);
+  ASSIGN_OR_RETURN(const auto names, List(kSuffix));
   const std::string target = JoinPath(path_, subdirectory);
   absl::Status status = CreateDirectories(fs_, target);
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     if (status.ok()) status = fs_.Rename(JoinPath(path_, name), JoinPath(target, name));
   }
   if (status.ok()) status = fs_.SyncDirectory(target);

@@ -1,14 +1,15 @@
 #ifndef CONCLAVE_COMMON_SNAPSHOT_SNAPSHOT_DIRECTORY_H_
 #define CONCLAVE_COMMON_SNAPSHOT_SNAPSHOT_DIRECTORY_H_
 
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/snapshot/snapshot_file.h"
 
@@ -54,13 +55,14 @@ class SnapshotDirectory {
  private:
   // Returns the names of the files with this suffix, the oldest snapshot first.
   absl::StatusOr<std::vector<std::string>> List(std::string_view suffix) const;
-  absl::Status RemoveOldest(std::string_view suffix, size_t kept);
+  absl::Status RemoveOldest(std::string_view suffix, size_t kept)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   FileSystem& fs_;
   const std::string path_;
-  std::mutex mutex_;
+  Mutex mutex_;
   // True once the name of the directory itself is known to be durable.
-  bool is_created_ = false;
+  bool is_created_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace conclave

@@ -8,8 +8,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/record/batch_header.h"
 #include "conclave/v1/raft.pb.h"
 
@@ -78,30 +79,28 @@ std::string EncodeSnapshotFile(const SnapshotFile& snapshot) {
 }
 
 absl::StatusOr<SnapshotFile> DecodeSnapshotFile(std::string_view bytes) {
-  const auto chunks = SplitChunks(bytes);
-  if (!chunks.ok()) return chunks.status();
-  if (!chunks->empty() && chunks->front() != kFormat) {
+  ASSIGN_OR_RETURN(const auto chunks, SplitChunks(bytes));
+  if (!chunks.empty() && chunks.front() != kFormat) {
     return MakeError(v1::UNSUPPORTED_VERSION,
                      "it has the format of another version; use the version that has written it");
   }
-  if (chunks->size() < 3 || !chunks->back().empty()) {
+  if (chunks.size() < 3 || !chunks.back().empty()) {
     return MakeError(v1::CORRUPT_MESSAGE, "its last chunk is missing");
   }
   v1::LogPrefix prefix;
-  if (!prefix.ParseFromString(std::string((*chunks)[1]))) {
+  if (!prefix.ParseFromString(std::string(chunks[1]))) {
     return MakeError(v1::CORRUPT_MESSAGE, "its header cannot be parsed");
   }
   auto data = std::make_shared<std::string>();
   data->reserve(bytes.size());
-  for (size_t i = 2; i < chunks->size(); ++i) data->append((*chunks)[i]);
+  for (size_t i = 2; i < chunks.size(); ++i) data->append(chunks[i]);
   return SnapshotFile{LogIndex(prefix.index()), Term(prefix.term()), prefix.voters(),
                       std::move(data)};
 }
 
 absl::StatusOr<SnapshotFile> ReadSnapshotFile(FileSystem& fs, const std::string& path) {
-  const auto bytes = ReadWholeFile(fs, path, kMaxFileBytes);
-  if (!bytes.ok()) return bytes.status();
-  auto snapshot = DecodeSnapshotFile(*bytes);
+  ASSIGN_OR_RETURN(const auto bytes, ReadWholeFile(fs, path, kMaxFileBytes));
+  auto snapshot = DecodeSnapshotFile(bytes);
   if (snapshot.ok()) return snapshot;
   return MakeError(ErrorCodeOf(snapshot.status()),
                    absl::StrCat(path, " is not a valid snapshot: ", snapshot.status().message()));

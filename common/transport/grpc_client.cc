@@ -20,7 +20,7 @@
 namespace conclave::grpc_transport {
 
 bool CallsInFlight::Add(grpc::ClientContext* context) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (ending_) return false;
   calls_.insert(context);
   ++held_;
@@ -29,23 +29,23 @@ bool CallsInFlight::Add(grpc::ClientContext* context) {
 
 void CallsInFlight::Remove(std::unique_ptr<grpc::ClientContext> context) {
   {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     calls_.erase(context.get());
   }
   context.reset();
-  std::lock_guard lock(mutex_);
-  if (--held_ == 0) none_left_.notify_all();
+  const MutexLock lock(mutex_);
+  if (--held_ == 0) none_left_.NotifyAll();
 }
 
 void CallsInFlight::EndAll() {
-  std::unique_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   ending_ = true;
   for (grpc::ClientContext* call : calls_) call->TryCancel();
-  none_left_.wait(lock, [this] { return held_ == 0; });
+  while (held_ != 0) none_left_.Wait(mutex_);
 }
 
 std::shared_ptr<grpc::Channel> Channels::Get(const std::string& endpoint) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   auto& channel = channels_[endpoint];
   if (channel == nullptr) {
     channel = grpc::CreateCustomChannel(endpoint, grpc::InsecureChannelCredentials(),
@@ -111,7 +111,7 @@ class ClientEnd : public StreamEnd {
   }
 
   void Begin(const std::string& method, const CallOptions& options) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     auto call = std::make_shared<Call>(path_.calls);
     if (!call->may_begin()) {
       ending_ = over_ = true;
@@ -129,7 +129,7 @@ class ClientEnd : public StreamEnd {
   }
 
   void HalfClose() {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!CanWrite()) return;
     half_closed_ = true;
     Advance();
@@ -137,7 +137,7 @@ class ClientEnd : public StreamEnd {
 
   void Abandon() {
     handler_ = nullptr;
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     abandoned_ = true;
     if (over_) return;
     call_->context().TryCancel();
@@ -153,16 +153,21 @@ class ClientEnd : public StreamEnd {
     std::unique_ptr<grpc::GenericClientAsyncReaderWriter> stream;
   };
 
-  void StartRead(grpc::ByteBuffer* into, void* tag) override { call_->stream->Read(into, tag); }
-  void StartWrite(const grpc::ByteBuffer& message, void* tag) override {
+  void StartRead(grpc::ByteBuffer* into, void* tag) override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    call_->stream->Read(into, tag);
+  }
+  void StartWrite(const grpc::ByteBuffer& message, void* tag) override
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     call_->stream->Write(message, tag);
   }
-  void ReadsEnded() override { ending_ = true; }
-  bool CanWrite() const override { return !ending_ && !half_closed_ && !write_failed(); }
-  bool CanRead() const override { return !ending_; }
-  bool Over() const override { return over_; }
+  void ReadsEnded() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) { ending_ = true; }
+  bool CanWrite() const override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return !ending_ && !half_closed_ && !write_failed();
+  }
+  bool CanRead() const override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) { return !ending_; }
+  bool Over() const override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) { return over_; }
 
-  void Advance() override {
+  void Advance() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     // A failed write does not end the call. The client still reads what the server sent before, and
     // the end of the reads ends the call.
     //
@@ -181,7 +186,7 @@ class ClientEnd : public StreamEnd {
     }
   }
 
-  void Ended() override {
+  void Ended() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     absl::Status result = ResultOf(status_, path_.endpoint, call_->context());
     call_ = nullptr;
     PostClosed(std::move(result));
@@ -208,17 +213,17 @@ class ClientEnd : public StreamEnd {
     ReleaseIfDone();
   }
 
-  CallPath path_;
+  CallPath path_ ABSL_GUARDED_BY(mutex_);
   // The call, which `held_call_` owns. nullptr after the end of the call.
-  Call* call_ = nullptr;
-  grpc::Status status_;
-  bool start_completed_ = false;
-  bool half_closed_ = false;
-  bool writes_done_ = false;
+  Call* call_ ABSL_GUARDED_BY(mutex_) = nullptr;
+  grpc::Status status_ ABSL_GUARDED_BY(mutex_);
+  bool start_completed_ ABSL_GUARDED_BY(mutex_) = false;
+  bool half_closed_ ABSL_GUARDED_BY(mutex_) = false;
+  bool writes_done_ ABSL_GUARDED_BY(mutex_) = false;
   // True if no more messages will be read or written. The final status is requested as soon as gRPC
   // allows it.
-  bool ending_ = false;
-  bool over_ = false;
+  bool ending_ ABSL_GUARDED_BY(mutex_) = false;
+  bool over_ ABSL_GUARDED_BY(mutex_) = false;
   MemberCompletion<ClientEnd> begun_{this, &ClientEnd::OnBegun};
   MemberCompletion<ClientEnd> writes_ended_{this, &ClientEnd::OnOperationEnded};
   MemberCompletion<ClientEnd> finished_{this, &ClientEnd::OnOperationEnded};

@@ -3,14 +3,15 @@
 
 #include <grpcpp/channel.h>
 
-#include <condition_variable>
 #include <cstddef>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 
+#include "absl/base/thread_annotations.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
 #include "common/transport/transport.h"
 
 namespace grpc {
@@ -35,12 +36,12 @@ class CallsInFlight {
   void EndAll();
 
  private:
-  std::mutex mutex_;
-  std::condition_variable none_left_;
-  bool ending_ = false;
-  std::set<grpc::ClientContext*> calls_;
+  Mutex mutex_;
+  CondVar none_left_;
+  bool ending_ ABSL_GUARDED_BY(mutex_) = false;
+  std::set<grpc::ClientContext*> calls_ ABSL_GUARDED_BY(mutex_);
   // The number of calls in `calls_`, plus those whose contexts are being destroyed.
-  size_t held_ = 0;
+  size_t held_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
 // Creates one channel for each endpoint and keeps it as long as the transport. Thread-safe.
@@ -49,8 +50,8 @@ class Channels {
   std::shared_ptr<grpc::Channel> Get(const std::string& endpoint);
 
  private:
-  std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<grpc::Channel>> channels_;
+  Mutex mutex_;
+  std::map<std::string, std::shared_ptr<grpc::Channel>> channels_ ABSL_GUARDED_BY(mutex_);
 };
 
 // The channel for a call, and the parts of the transport that the call needs. They must outlive the

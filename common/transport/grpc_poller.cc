@@ -38,7 +38,7 @@ Poller::~Poller() {
 }
 
 std::unique_ptr<grpc::ServerBuilder> Poller::TakeBuilder() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::move(builder_);
 }
 
@@ -51,10 +51,10 @@ void Poller::Run(size_t self) {
 Poller::Seat* Poller::StandBy(size_t self) {
   std::vector<uint64_t> handled(seats_.size());
   for (size_t i = 0; i < seats_.size(); ++i) handled[i] = seats_[i].handled;
-  std::unique_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   bool busy = true;
   while (!over_) {
-    wake_.wait_for(lock, busy ? kCheckInterval : kIdleCheckInterval);
+    wake_.WaitFor(mutex_, busy ? kCheckInterval : kIdleCheckInterval);
     busy = false;
     for (size_t i = 0; i < seats_.size(); ++i) {
       Seat& seat = seats_[i];
@@ -76,9 +76,9 @@ void Poller::Poll(Seat& seat, size_t self) {
     void* tag = nullptr;
     bool ok = false;
     if (!queue_->Next(&tag, &ok)) {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       over_ = true;
-      wake_.notify_all();
+      wake_.NotifyAll();
       return;
     }
     // A thread that has lost its place must not change the state of the place.

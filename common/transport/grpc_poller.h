@@ -2,13 +2,15 @@
 #define CONCLAVE_COMMON_TRANSPORT_GRPC_POLLER_H_
 
 #include <atomic>
-#include <condition_variable>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <thread>
 #include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
 
 namespace grpc {
 class CompletionQueue;
@@ -68,10 +70,10 @@ class Poller {
   // Handles events until another thread has taken over `seat` or the queue has ended.
   void Poll(Seat& seat, size_t self);
 
-  std::mutex mutex_;
-  std::condition_variable wake_;
-  bool over_ = false;
-  std::unique_ptr<grpc::ServerBuilder> builder_;
+  Mutex mutex_;
+  CondVar wake_;
+  bool over_ ABSL_GUARDED_BY(mutex_) = false;
+  std::unique_ptr<grpc::ServerBuilder> builder_ ABSL_GUARDED_BY(mutex_);
   std::unique_ptr<grpc::ServerCompletionQueue> queue_;
   std::vector<Seat> seats_;
   std::vector<std::thread> threads_;

@@ -12,6 +12,7 @@
 
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/transport/builtin_services.h"
 #include "common/transport/connection_acceptor.h"
 #include "common/transport/grpc_options.h"
@@ -41,8 +42,7 @@ class GrpcServer : public Server {
   absl::Status Start(const std::string& endpoint, std::vector<ServerMethod> methods) {
     auto listener = ParseEndpoint(endpoint);
     if (!listener.ok()) return listener.status();
-    auto listening = Listen(*listener);
-    if (!listening.ok()) return listening.status();
+    ASSIGN_OR_RETURN(auto listening, Listen(*listener));
 
     auto builder = poller_->TakeBuilder();
     if (builder == nullptr) {
@@ -61,9 +61,9 @@ class GrpcServer : public Server {
     }
     const CallIntake intake{generic_, calls_, poller_->queue(), WithBuiltin(std::move(methods))};
     for (int i = 0; i < kAwaitedCalls; ++i) AwaitCall(intake);
-    endpoint_ = ToString({listener->host, listening->port});
+    endpoint_ = ToString({listener->host, listening.port});
     acceptor_ = std::make_unique<ConnectionAcceptor>(
-        std::move(listening->sockets),
+        std::move(listening.sockets),
         [this](int listener, int connection) { Take(listener, connection); });
     return absl::OkStatus();
   }
@@ -114,9 +114,7 @@ absl::StatusOr<std::unique_ptr<Server>> StartGrpcServer(const std::string& endpo
                                                         std::vector<ServerMethod> methods,
                                                         std::shared_ptr<Poller> poller) {
   auto server = std::make_unique<GrpcServer>(std::move(poller));
-  if (absl::Status started = server->Start(endpoint, std::move(methods)); !started.ok()) {
-    return started;
-  }
+  RETURN_IF_ERROR(server->Start(endpoint, std::move(methods)));
   return server;
 }
 

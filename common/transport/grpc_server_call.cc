@@ -39,7 +39,7 @@ class ServerEnd : public StreamEnd {
   explicit ServerEnd(CallIntake intake) : StreamEnd(nullptr), intake_(std::move(intake)) {}
 
   void Await() {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     self_ = shared_from_this();
     auto call = std::make_shared<Call>(intake_.calls);
     call_ = call.get();
@@ -55,7 +55,7 @@ class ServerEnd : public StreamEnd {
 
   void Start(StreamHandler* handler) {
     handler_ = handler;
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     receiving_ = true;
     if (closed_before_start_) {
       closed_posted_ = false;
@@ -66,13 +66,13 @@ class ServerEnd : public StreamEnd {
   }
 
   void FinishWith(absl::Status status) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     RequestFinish(std::move(status));
   }
 
   void Abandon() {
     handler_ = nullptr;
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     abandoned_ = true;
     RequestFinish(accepted_
                       ? absl::CancelledError("the server has abandoned the stream")
@@ -84,7 +84,7 @@ class ServerEnd : public StreamEnd {
   // Called on the method's executor, just before the method gets the stream. If the stream is
   // abandoned earlier, the client gets OVERLOADED.
   void Accepted() {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     accepted_ = true;
   }
 
@@ -109,19 +109,24 @@ class ServerEnd : public StreamEnd {
     std::optional<grpc::GenericServerAsyncReaderWriter> stream{&*context};
   };
 
-  void StartRead(grpc::ByteBuffer* into, void* tag) override { call_->stream->Read(into, tag); }
-  void StartWrite(const grpc::ByteBuffer& message, void* tag) override {
+  void StartRead(grpc::ByteBuffer* into, void* tag) override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    call_->stream->Read(into, tag);
+  }
+  void StartWrite(const grpc::ByteBuffer& message, void* tag) override
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     call_->stream->Write(message, tag);
   }
-  void ReadsEnded() override {
+  void ReadsEnded() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     PostToHandler([](StreamEnd&, StreamHandler& handler) { handler.OnHalfClose(); });
   }
-  bool CanWrite() const override { return !finish_requested_ && !cancelled_ && !write_failed(); }
+  bool CanWrite() const override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return !finish_requested_ && !cancelled_ && !write_failed();
+  }
   // Returns false for cancelled streams, too, because cancelling also sets `finish_requested_`.
-  bool CanRead() const override { return !finish_requested_; }
-  bool Over() const override { return finished_; }
+  bool CanRead() const override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) { return !finish_requested_; }
+  bool Over() const override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) { return finished_; }
 
-  void Advance() override {
+  void Advance() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     if (!finish_requested_ || finished_ || anything_to_write()) return;
     finished_ = true;
     OperationStarted();
@@ -131,19 +136,18 @@ class ServerEnd : public StreamEnd {
 
   // Returns gRPC's standard code for an unknown method, as every gRPC server does. The client adds
   // the address of the server to the message.
-  grpc::Status UnknownMethod() const {
+  grpc::Status UnknownMethod() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     return {grpc::StatusCode::UNIMPLEMENTED,
             absl::StrCat("this server has no method ", call_->context->method(),
                          "; server reflection lists its services")};
   }
 
-  void Ended() override {
+  void Ended() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     call_ = nullptr;
     if (executor_ != nullptr) PostClosed(finish_status_);
   }
 
-  // The caller must hold the lock.
-  void RequestFinish(absl::Status status) {
+  void RequestFinish(absl::Status status) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     if (finish_requested_) return;
     finish_requested_ = true;
     finish_status_ = std::move(status);
@@ -164,19 +168,18 @@ class ServerEnd : public StreamEnd {
 
   // Called if the server stops before a call has arrived. OnEnded() is not called then.
   void OnWaitEnded() {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     EndWait();
   }
 
-  // The caller must hold the lock.
-  void EndWait() {
+  void EndWait() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     OperationEnded();
     finished_ = true;
     ReleaseIfDone();
   }
 
   void RefuseUnknown() {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     OperationEnded();
     OperationStarted();
     RequestFinish(absl::OkStatus());
@@ -188,7 +191,7 @@ class ServerEnd : public StreamEnd {
   // Called when the call has ended, the client has cancelled it, or the connection is lost.
   void OnEnded(bool) {
     const std::shared_ptr<StreamEnd> alive = shared_from_this();
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     OperationEnded();
     if (call_->context->IsCancelled()) {
       cancelled_ = true;
@@ -198,8 +201,7 @@ class ServerEnd : public StreamEnd {
     ReleaseIfDone();
   }
 
-  // The caller must hold the lock.
-  void FinishCancelled() {
+  void FinishCancelled() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     PostClosed(absl::UnavailableError(absl::StrCat("client ", peer_, " has disconnected")));
     RequestFinish(absl::CancelledError("the client has disconnected"));
     Advance();
@@ -212,16 +214,18 @@ class ServerEnd : public StreamEnd {
   }
 
   const CallIntake intake_;
-  // The call, which `held_call_` owns. nullptr after the end of the call.
+  // The call, which `held_call_` owns. nullptr after the end of the call. It has no annotation for
+  // the same reason as `held_call_`.
   Call* call_ = nullptr;
+  // Accept() sets these three before the method gets the stream. Reading them needs no lock.
   std::string peer_;
   MonotonicTime deadline_;
   std::string caller_;
-  bool accepted_ = false;
-  bool cancelled_ = false;
-  bool finish_requested_ = false;
-  bool finished_ = false;
-  absl::Status finish_status_;
+  bool accepted_ ABSL_GUARDED_BY(mutex_) = false;
+  bool cancelled_ ABSL_GUARDED_BY(mutex_) = false;
+  bool finish_requested_ ABSL_GUARDED_BY(mutex_) = false;
+  bool finished_ ABSL_GUARDED_BY(mutex_) = false;
+  absl::Status finish_status_ ABSL_GUARDED_BY(mutex_);
   MemberCompletion<ServerEnd> arrived_{this, &ServerEnd::OnArrived};
   MemberCompletion<ServerEnd> ended_{this, &ServerEnd::OnEnded};
   MemberCompletion<ServerEnd> finish_completed_{this, &ServerEnd::OnFinishCompleted};
@@ -248,7 +252,7 @@ class GrpcServerStream : public ServerStream {
 void ServerEnd::Accept(const ServerMethod& method) {
   const auto self = std::static_pointer_cast<ServerEnd>(shared_from_this());
   {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     OperationEnded();
     // Count the notification about the end of the call. OnEnded() may already have received it.
     OperationStarted();
@@ -276,30 +280,30 @@ void ServerEnd::Accept(const ServerMethod& method) {
 }  // namespace
 
 bool ServerCalls::RequestCall(absl::FunctionRef<void()> request) {
-  std::shared_lock lock(request_mutex_);
+  const ReaderLock lock(request_mutex_);
   if (stopping_) return false;
   request();
   return true;
 }
 
 void ServerCalls::Stop() {
-  std::unique_lock lock(request_mutex_);
+  const WriterLock lock(request_mutex_);
   stopping_ = true;
 }
 
 void ServerCalls::Begin() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++count_;
 }
 
 void ServerCalls::End() {
-  std::lock_guard lock(mutex_);
-  if (--count_ == 0) none_.notify_all();
+  const MutexLock lock(mutex_);
+  if (--count_ == 0) none_.NotifyAll();
 }
 
 void ServerCalls::WaitForNone() {
-  std::unique_lock lock(mutex_);
-  none_.wait(lock, [this] { return count_ == 0; });
+  const MutexLock lock(mutex_);
+  while (count_ != 0) none_.Wait(mutex_);
 }
 
 void AwaitCall(const CallIntake& intake) { std::make_shared<ServerEnd>(intake)->Await(); }

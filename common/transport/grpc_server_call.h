@@ -1,14 +1,15 @@
 #ifndef CONCLAVE_COMMON_TRANSPORT_GRPC_SERVER_CALL_H_
 #define CONCLAVE_COMMON_TRANSPORT_GRPC_SERVER_CALL_H_
 
-#include <condition_variable>
 #include <map>
 #include <memory>
-#include <mutex>
-#include <shared_mutex>
 #include <string>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/functional/function_ref.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
+#include "common/executor/shared_mutex.h"
 #include "common/transport/transport.h"
 
 namespace grpc {
@@ -35,11 +36,11 @@ class ServerCalls {
   void WaitForNone();
 
  private:
-  std::shared_mutex request_mutex_;
-  bool stopping_ = false;
-  std::mutex mutex_;
-  std::condition_variable none_;
-  int count_ = 0;
+  SharedMutex request_mutex_;
+  bool stopping_ ABSL_GUARDED_BY(request_mutex_) = false;
+  Mutex mutex_;
+  CondVar none_;
+  int count_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
 // What a server needs to accept calls and to pass them to the executors of their methods. The

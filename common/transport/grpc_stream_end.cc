@@ -11,7 +11,7 @@ constexpr size_t kMaxUndeliveredBytes = 1 << 20;
 }  // namespace
 
 void StreamEnd::Send(const Buffer& message) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!CanWrite()) return;
   pending_bytes_ += message.size();
   queue_.push_back(ToByteBuffer(message));
@@ -19,13 +19,13 @@ void StreamEnd::Send(const Buffer& message) {
 }
 
 size_t StreamEnd::pending_bytes() const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pending_bytes_ > 0) drain_wanted_ = true;
   return pending_bytes_;
 }
 
 void StreamEnd::SetReading(bool reading) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   reading_ = reading;
   MaybeRead();
 }
@@ -61,7 +61,7 @@ void StreamEnd::OnRead(bool ok) {
 }
 
 void StreamEnd::Delivered(size_t size) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   undelivered_bytes_ -= size;
   MaybeRead();
 }

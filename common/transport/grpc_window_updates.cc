@@ -1,5 +1,5 @@
-// Replaces one function of the gRPC library in every program that is linked with this file
-// (docs/decisions/0017).
+// Replaces one function of the gRPC library (docs/decisions/0017). Only the two servers are linked
+// with this file. It must never be a part of the client library: programs of users use gRPC, too.
 //
 // For each message on a stream, gRPC 1.51 sends a window update as soon as the next read begins,
 // even if most of the window is still free. Each small message thus costs an extra packet and wakes
@@ -10,11 +10,11 @@
 // The library calls its own function through the dynamic linker, which finds the one in the program
 // first. The types and names below are those of gRPC 1.51. A build with another version of gRPC
 // does not replace the function.
+#include <dlfcn.h>
+#include <glog/logging.h>
 #include <grpcpp/version_info.h>
 
 #include <cstdint>
-
-#include "common/transport/grpc_original.h"
 
 #if GRPC_CPP_VERSION_MAJOR == 1 && GRPC_CPP_VERSION_MINOR == 51
 
@@ -52,10 +52,17 @@ constexpr char kName[] =
 // resource quota is set, and no program here does that.
 constexpr int64_t kWorthAPacket = 8 << 10;
 
+// Returns the function of the gRPC library that this file replaces.
+Original FindOriginal() {
+  void* const found = dlsym(RTLD_NEXT, kName);
+  CHECK(found != nullptr) << "the gRPC library has no function " << kName;
+  return reinterpret_cast<Original>(found);
+}
+
 }  // namespace
 
 FlowControlAction StreamFlowControl::UpdateAction(FlowControlAction action) {
-  static const Original original = conclave::grpc_transport::FindOriginal<Original>(kName);
+  static const Original original = FindOriginal();
   FlowControlAction decided = original(this, action);
   if (decided.stream_update == Urgency::kNow && DesiredAnnounceSize() <= kWorthAPacket) {
     decided.stream_update = Urgency::kWithNextWrite;

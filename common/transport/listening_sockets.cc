@@ -13,6 +13,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -107,9 +108,8 @@ absl::StatusOr<ListeningSockets> Listen(const Endpoint& endpoint) {
   if (error != 0) return CannotListen(endpoint, gai_strerror(error));
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> addresses(found, freeaddrinfo);
   for (int attempt = 0; attempt < (endpoint.port == 0 ? kAttemptsToPickAPort : 1); ++attempt) {
-    auto listening = ListenOnAll(endpoint, addresses.get());
-    if (!listening.ok()) return listening.status();
-    if (*listening) return **std::move(listening);
+    ASSIGN_OR_RETURN(auto listening, ListenOnAll(endpoint, addresses.get()));
+    if (listening) return *std::move(listening);
   }
   return CannotListen(endpoint,
                       "the port is in use by another process; stop that process (ss -ltnp shows "

@@ -20,27 +20,23 @@ Pipe::Side Other(Pipe::Side side) { return side == Pipe::kClient ? Pipe::kServer
 
 }  // namespace
 
-Pipe::Pipe(Wire& wire, uint64_t id, Party client, Party server) : wire_(wire), id_(id) {
-  ends_[kClient].node = std::move(client.node);
-  ends_[kClient].executor = client.executor;
-  ends_[kServer].node = std::move(server.node);
-  ends_[kServer].executor = server.executor;
-}
+Pipe::Pipe(Wire& wire, uint64_t id, Party client, Party server)
+    : wire_(wire), id_(id), parties_{std::move(client), std::move(server)} {}
 
 void Pipe::CarryToServer(Executor::Task task) {
-  wire_.Carry(ends_[kClient].node, ends_[kServer].node, id_ * 2 + kServer, 0,
-              *ends_[kServer].executor, std::move(task));
+  wire_.Carry(parties_[kClient].node, parties_[kServer].node, id_ * 2 + kServer, 0,
+              *parties_[kServer].executor, std::move(task));
 }
 
 void Pipe::Start(Side side, StreamHandler* handler) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ends_[side].handler = handler;
   ends_[side].started = true;
   PostPump(side);
 }
 
 void Pipe::Send(Side from, Buffer message) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   End& sender = ends_[from];
   if (!sender.sending || sender.closed || sender.abandoned) return;
   const size_t bytes = message.size();
@@ -49,7 +45,7 @@ void Pipe::Send(Side from, Buffer message) {
 }
 
 void Pipe::HalfClose() {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   End& client = ends_[kClient];
   if (!client.sending || client.closed || client.abandoned) return;
   client.sending = false;
@@ -57,7 +53,7 @@ void Pipe::HalfClose() {
 }
 
 void Pipe::Finish(absl::Status status) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   End& server = ends_[kServer];
   if (!server.sending || server.closed || server.abandoned) return;
   server.sending = false;
@@ -66,7 +62,7 @@ void Pipe::Finish(absl::Status status) {
 }
 
 void Pipe::Abandon(Side side) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   End& end = ends_[side];
   if (end.abandoned) return;
   end.abandoned = true;
@@ -75,31 +71,31 @@ void Pipe::Abandon(Side side) {
   if (end.closed || (side == kServer && !end.sending)) return;
   end.closed = true;
   Carry(Other(side), 0,
-        side == kClient ? absl::UnavailableError("client " + end.node + " has disconnected")
+        side == kClient ? absl::UnavailableError("client " + node(side) + " has disconnected")
                         : absl::CancelledError("the server has abandoned the stream"));
 }
 
 void Pipe::SetReading(Side side, bool reading) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ends_[side].reading = reading;
   if (reading) PostPump(side);
 }
 
 size_t Pipe::pending_bytes(Side side) const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const End& end = ends_[side];
   if (end.pending_bytes > 0) end.drain_wanted = true;
   return end.pending_bytes;
 }
 
 bool Pipe::over() const {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return (ends_[kClient].closed || ends_[kClient].abandoned) &&
          (ends_[kServer].closed || ends_[kServer].abandoned);
 }
 
 void Pipe::Break(const absl::Status& status, int silent) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (Side side : {kClient, kServer}) {
     if (side == silent) {
       ends_[side].abandoned = true;
@@ -113,7 +109,7 @@ void Pipe::Carry(Side to, size_t bytes, Event event) {
   // Each direction has a number of its own. The wire keeps the order of events with the same
   // number.
   const uint64_t direction = id_ * 2 + static_cast<uint64_t>(to);
-  wire_.Carry(ends_[Other(to)].node, ends_[to].node, direction, bytes, *ends_[to].executor,
+  wire_.Carry(parties_[Other(to)].node, parties_[to].node, direction, bytes, *parties_[to].executor,
               [self = shared_from_this(), to, event = std::move(event)]() mutable {
                 self->Arrive(to, std::move(event));
               });
@@ -129,12 +125,12 @@ void Pipe::CloseLocally(Side side, absl::Status status) {
 
 void Pipe::PostPump(Side side) {
   if (ends_[side].abandoned) return;
-  ends_[side].executor->Post([self = shared_from_this(), side] { self->Pump(side); });
+  parties_[side].executor->Post([self = shared_from_this(), side] { self->Pump(side); });
 }
 
 void Pipe::Arrive(Side side, Event event) {
   {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     End& end = ends_[side];
     if (end.closed || end.abandoned) return;
     if (std::holds_alternative<absl::Status>(event)) end.closed = true;
@@ -144,14 +140,14 @@ void Pipe::Arrive(Side side, Event event) {
 }
 
 void Pipe::Pump(Side side) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   End& end = ends_[side];
   while (end.started && !end.abandoned && !end.inbox.empty()) {
     if (!end.reading && std::holds_alternative<Buffer>(end.inbox.front())) return;
     Event event = std::move(end.inbox.front());
     end.inbox.pop_front();
     StreamHandler* handler = end.handler;
-    lock.unlock();
+    lock.Unlock();
     // The handler may abandon the stream in any of these calls. `end` stays valid, because it
     // belongs to this pipe.
     if (auto* message = std::get_if<Buffer>(&event)) {
@@ -163,22 +159,22 @@ void Pipe::Pump(Side side) {
     } else {
       handler->OnHalfClose();
     }
-    lock.lock();
+    lock.Lock();
   }
 }
 
 void Pipe::Consumed(Side sender, size_t bytes) {
-  std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   End& end = ends_[sender];
   end.pending_bytes -= bytes;
   if (bytes == 0 || end.pending_bytes > 0 || end.closed || end.abandoned) return;
   if (!std::exchange(end.drain_wanted, false)) return;
-  end.executor->Post([self = shared_from_this(), sender] {
-    std::unique_lock lock(self->mutex_);
+  parties_[sender].executor->Post([self = shared_from_this(), sender] {
+    MutexLock lock(self->mutex_);
     End& end = self->ends_[sender];
     if (!end.started || end.closed || end.abandoned) return;
     StreamHandler* handler = end.handler;
-    lock.unlock();
+    lock.Unlock();
     handler->OnDrained();
   });
 }

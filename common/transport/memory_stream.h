@@ -5,10 +5,11 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <variant>
 
+#include "absl/base/thread_annotations.h"
+#include "common/executor/mutex.h"
 #include "common/transport/transport.h"
 #include "common/transport/wire.h"
 
@@ -45,7 +46,7 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
   // further calls; -1 means that both ends are notified.
   void Break(const absl::Status& status, int silent);
 
-  const std::string& node(Side side) const { return ends_[side].node; }
+  const std::string& node(Side side) const { return parties_[side].node; }
   bool over() const;
 
  private:
@@ -53,8 +54,6 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
   using Event = std::variant<Buffer, HalfClosed, absl::Status>;
 
   struct End {
-    std::string node;
-    Executor* executor = nullptr;
     StreamHandler* handler = nullptr;
     std::deque<Event> inbox;
     bool started = false;
@@ -67,10 +66,9 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
     mutable bool drain_wanted = false;
   };
 
-  // The caller must hold the lock for the next three methods.
-  void Carry(Side to, size_t bytes, Event event);
-  void CloseLocally(Side side, absl::Status status);
-  void PostPump(Side side);
+  void Carry(Side to, size_t bytes, Event event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void CloseLocally(Side side, absl::Status status) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void PostPump(Side side) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   void Arrive(Side side, Event event);
   // Passes waiting events to the handler, on the end's executor. If the end has stopped reading,
@@ -80,8 +78,9 @@ class Pipe : public std::enable_shared_from_this<Pipe> {
 
   Wire& wire_;
   const uint64_t id_;
-  mutable std::mutex mutex_;
-  std::array<End, 2> ends_;
+  const std::array<Party, 2> parties_;
+  mutable Mutex mutex_;
+  std::array<End, 2> ends_ ABSL_GUARDED_BY(mutex_);
 };
 
 std::unique_ptr<ClientStream> ClientEndOf(std::shared_ptr<Pipe> pipe);

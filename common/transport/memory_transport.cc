@@ -1,15 +1,17 @@
 #include "common/transport/memory_transport.h"
 
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/strings/str_cat.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/executor/mutex.h"
 #include "common/transport/memory_stream.h"
 #include "common/transport/not_sent.h"
 
@@ -40,11 +42,10 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
 
   absl::StatusOr<std::string> Listen(const std::string& node, const std::string& endpoint,
                                      std::vector<ServerMethod> methods) {
-    auto address = ParseEndpoint(endpoint);
-    if (!address.ok()) return address.status();
-    std::lock_guard lock(mutex_);
-    if (address->port == 0) address->port = next_port_++;
-    const std::string chosen = ToString(*address);
+    ASSIGN_OR_RETURN(auto address, ParseEndpoint(endpoint));
+    const MutexLock lock(mutex_);
+    if (address.port == 0) address.port = next_port_++;
+    const std::string chosen = ToString(address);
     if (servers_.count(chosen) > 0) {
       return MakeError(v1::INVALID_CONFIG,
                        absl::StrCat("cannot listen on ", chosen, ": the port is in use"));
@@ -62,7 +63,7 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
   void StopListening(const std::string& endpoint) {
     std::vector<std::shared_ptr<Pipe>> broken;
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       servers_.erase(endpoint);
       for (const auto& [id, open] : pipes_) {
         if (open.endpoint == endpoint) broken.push_back(open.pipe);
@@ -111,7 +112,7 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
 
   void Kill(const std::string& node) {
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       for (auto it = servers_.begin(); it != servers_.end();) {
         it = it->second->node == node ? servers_.erase(it) : std::next(it);
       }
@@ -126,14 +127,14 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
   };
 
   std::shared_ptr<Listening> Find(const std::string& endpoint) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto it = servers_.find(endpoint);
     return it == servers_.end() ? nullptr : it->second;
   }
 
   std::shared_ptr<Pipe> NewPipe(Pipe::Party client, Pipe::Party server,
                                 const std::string& endpoint) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (auto it = pipes_.begin(); it != pipes_.end();) {
       it = it->second.pipe->over() ? pipes_.erase(it) : std::next(it);
     }
@@ -164,7 +165,7 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
 
   std::vector<std::shared_ptr<Pipe>> PipesBetween(const std::string& a, const std::string& b) {
     std::vector<std::shared_ptr<Pipe>> found;
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& [id, open] : pipes_) {
       const std::string& client = open.pipe->node(Pipe::kClient);
       const std::string& server = open.pipe->node(Pipe::kServer);
@@ -176,11 +177,11 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
   }
 
   const std::unique_ptr<Wire> wire_;
-  std::mutex mutex_;
-  std::map<std::string, std::shared_ptr<Listening>> servers_;
-  std::map<uint64_t, OpenPipe> pipes_;
-  uint64_t last_pipe_ = 0;
-  uint16_t next_port_ = 20000;
+  Mutex mutex_;
+  std::map<std::string, std::shared_ptr<Listening>> servers_ ABSL_GUARDED_BY(mutex_);
+  std::map<uint64_t, OpenPipe> pipes_ ABSL_GUARDED_BY(mutex_);
+  uint64_t last_pipe_ ABSL_GUARDED_BY(mutex_) = 0;
+  uint16_t next_port_ ABSL_GUARDED_BY(mutex_) = 20000;
 };
 
 namespace {
@@ -204,15 +205,14 @@ class MemoryTransport : public Transport {
       : network_(std::move(network)), node_(std::move(node)), calls_(std::make_shared<Calls>()) {}
 
   ~MemoryTransport() override {
-    std::lock_guard lock(calls_->mutex);
+    const MutexLock lock(calls_->mutex);
     calls_->open.clear();
   }
 
   absl::StatusOr<std::unique_ptr<Server>> Listen(const std::string& endpoint,
                                                  std::vector<ServerMethod> methods) override {
-    auto chosen = network_->Listen(node_, endpoint, std::move(methods));
-    if (!chosen.ok()) return chosen.status();
-    return std::make_unique<MemoryServer>(network_, *chosen);
+    ASSIGN_OR_RETURN(auto chosen, network_->Listen(node_, endpoint, std::move(methods)));
+    return std::make_unique<MemoryServer>(network_, chosen);
   }
 
   std::unique_ptr<ClientStream> OpenStream(const std::string& endpoint, const std::string& method,
@@ -226,7 +226,7 @@ class MemoryTransport : public Transport {
     auto call = std::make_unique<StreamedCall>(calls_, std::move(done));
     StreamedCall* raw = call.get();
     {
-      std::lock_guard lock(calls_->mutex);
+      const MutexLock lock(calls_->mutex);
       calls_->open.emplace(raw, std::move(call));
     }
     // Open the stream on the executor, so that the response cannot arrive before `stream` is
@@ -234,7 +234,7 @@ class MemoryTransport : public Transport {
     executor.Post([network = network_, node = node_, calls = calls_, raw, endpoint, method, options,
                    &executor, request = std::move(request)]() mutable {
       {
-        std::lock_guard lock(calls->mutex);
+        const MutexLock lock(calls->mutex);
         if (calls->open.count(raw) == 0) return;  // The transport has been destroyed.
       }
       auto stream = network->Open(node, endpoint, method, options, executor, raw);
@@ -247,8 +247,8 @@ class MemoryTransport : public Transport {
  private:
   struct StreamedCall;
   struct Calls {
-    std::mutex mutex;
-    std::map<StreamedCall*, std::unique_ptr<StreamedCall>> open;
+    Mutex mutex;
+    std::map<StreamedCall*, std::unique_ptr<StreamedCall>> open ABSL_GUARDED_BY(mutex);
   };
 
   // Implements a unary call as a stream with one message in each direction.
@@ -261,7 +261,7 @@ class MemoryTransport : public Transport {
     void OnClosed(absl::Status status) override {
       std::unique_ptr<StreamedCall> self;
       {
-        std::lock_guard lock(calls->mutex);
+        const MutexLock lock(calls->mutex);
         const auto it = calls->open.find(this);
         if (it == calls->open.end()) return;
         self = std::move(it->second);

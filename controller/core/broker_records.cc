@@ -51,7 +51,7 @@ absl::Status CheckClusterId(ClusterId ours, std::string_view bytes) {
                    ", but this controller to cluster ", ours.ToString(),
                    "; check the addresses of the controllers and the data directory of the caller. "
                    "Keep the brokers' directories, and see 'A broker belongs to another cluster' "
-                   "in docs/operations.md"));
+                   "in docs/emergencies.md"));
 }
 
 v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/history_check.h"
@@ -111,7 +112,7 @@ void ControllerCore::Appended(MetadataPosition position, const v1::MetadataBatch
 }
 
 absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   const ClusterId known = speculative_.cluster_id();
   if (known == id && !speculative_.history().quorum.IsNone()) return Change<NoResponse>();
   if (known != id && !known.IsNone()) {
@@ -134,8 +135,8 @@ absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now n
 
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroker(
     const v1::RegisterBrokerRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
-  if (auto status = CheckClusterId(speculative_, request.cluster_id()); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
+  RETURN_IF_ERROR(CheckClusterId(speculative_, request.cluster_id()));
   const BrokerId broker(request.broker_id());
   other_histories_.erase(broker);
   if (auto status = CheckBrokerHistory(speculative_, request); !status.ok()) {
@@ -148,12 +149,12 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroke
 }
 
 absl::StatusOr<Change<NoResponse>> ControllerCore::UnregisterBroker(BrokerId broker, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::UnregisterBroker(speculative_, sessions_, broker, now);
 }
 
 absl::Status ControllerCore::StreamOpened(BrokerId broker, BrokerEpoch epoch, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   const auto found = FindIncarnation(speculative_, broker, epoch);
   if (!found.ok()) return found.status();
   sessions_.OnStreamOpened(broker, epoch, now.time);
@@ -166,14 +167,12 @@ void ControllerCore::StreamBroken(BrokerId broker, BrokerEpoch epoch, Now now) {
 
 absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
     const v1::BrokerHeartbeat& heartbeat, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
-  if (auto status = CheckClusterId(speculative_, heartbeat.cluster_id()); !status.ok()) {
-    return status;
-  }
+  RETURN_IF_ERROR(CheckActive());
+  RETURN_IF_ERROR(CheckClusterId(speculative_, heartbeat.cluster_id()));
   const BrokerId id(heartbeat.broker_id());
-  const auto found = FindIncarnation(speculative_, id, BrokerEpoch(heartbeat.broker_epoch()));
-  if (!found.ok()) return found.status();
-  const Broker& broker = **found;
+  ASSIGN_OR_RETURN(const auto found,
+                   FindIncarnation(speculative_, id, BrokerEpoch(heartbeat.broker_epoch())));
+  const Broker& broker = *found;
   sessions_.OnHeartbeat(id, broker.epoch, now.time);
   const bool reports = reports_.Update(id, heartbeat, now.time);
   const LogIndex at(heartbeat.metadata_index());
@@ -354,49 +353,49 @@ MonotonicTime ControllerCore::NextDeadline() const {
 
 absl::StatusOr<Change<v1::AlterPartitionResponse>> ControllerCore::AlterPartition(
     const v1::AlterPartitionRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::AlterPartition(speculative_, request, now);
 }
 
 absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> ControllerCore::AllocateProducerIds(
     const v1::AllocateProducerIdsRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::AllocateProducerIds(speculative_, request, now);
 }
 
 absl::StatusOr<Change<v1::CreateTopicsResponse>> ControllerCore::CreateTopics(
     const v1::CreateTopicsRequest& request, Requester requester, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::CreateTopics(speculative_, request, requester, random_, now);
 }
 
 absl::StatusOr<Change<v1::DeleteTopicsResponse>> ControllerCore::DeleteTopics(
     const v1::DeleteTopicsRequest& request, Requester requester, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::DeleteTopics(speculative_, request, requester, now);
 }
 
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> ControllerCore::CreatePartitions(
     const v1::CreatePartitionsRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::CreatePartitions(speculative_, request, random_, now);
 }
 
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ControllerCore::ReassignPartitions(
     const v1::ReassignPartitionsRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::ReassignPartitions(speculative_, request, random_, now);
 }
 
 absl::StatusOr<Change<v1::AlterConfigsResponse>> ControllerCore::AlterConfigs(
     const v1::AlterConfigsRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::AlterConfigs(speculative_, reports_, request, now);
 }
 
 absl::StatusOr<Change<v1::ElectLeadersResponse>> ControllerCore::ElectLeaders(
     const v1::ElectLeadersRequest& request, Now now) {
-  if (auto status = CheckActive(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckActive());
   return controller::ElectLeaders(speculative_, reports_, request, now);
 }
 

@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/config/offsets_topic.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "common/metadata/offsets_topic.h"
 #include "controller/core/broker_names.h"
 #include "controller/core/health.h"
 #include "controller/core/unknown_topic.h"

@@ -44,7 +44,7 @@ std::string Count(size_t partitions) {
   return partitions == 1 ? "1 partition" : absl::StrCat(partitions, " partitions");
 }
 
-std::string Describe(v1::HealthProblem problem, size_t count) {
+std::string DescribeProblem(v1::HealthProblem problem, size_t count) {
   const std::string partitions = Count(count);
   const char* const have = count == 1 ? " has" : " have";
   switch (problem) {
@@ -113,7 +113,7 @@ class HealthAssessment {
     if (problem == v1::HEALTH_PROBLEM_UNSPECIFIED) return std::nullopt;
     if (problem == v1::HEALTH_PROBLEM_PARTITIONS_OFFLINE) {
       return Group{problem, partition.note,
-                   "Do what the cause says. 'A partition has no leader' in docs/operations.md has "
+                   "Do what the cause says. 'A partition has no leader' in docs/emergencies.md has "
                    "more"};
     }
     std::vector<Reason> reasons;
@@ -169,7 +169,7 @@ class HealthAssessment {
       count += indexes.size();
     }
     finding.set_problem(std::get<v1::HealthProblem>(group));
-    finding.set_what(Describe(finding.problem(), count));
+    finding.set_what(DescribeProblem(finding.problem(), count));
     finding.set_cause(std::get<1>(group));
     finding.set_next_step(std::get<2>(group));
   }
@@ -241,7 +241,7 @@ class HealthAssessment {
     finding.set_broker_id(id.value());
     finding.set_what(absl::StrCat("broker ", id.value(), " cannot register"));
     finding.set_cause(why);
-    finding.set_next_step("Follow 'The quorum is lost' in docs/operations.md");
+    finding.set_next_step("Follow 'The quorum is lost' in docs/emergencies.md");
   }
 
   void AddDown(const Broker& broker) {
@@ -278,7 +278,7 @@ class HealthAssessment {
     if (first == nullptr) return;
     AddPartitions({v1::HEALTH_PROBLEM_REPLICAS_DAMAGED, *first,
                    "If another replica is in sync, the broker copies all records from it. If not, "
-                   "see 'A disk is damaged' in docs/operations.md"},
+                   "see 'A disk is damaged' in docs/emergencies.md"},
                   partitions);
     v1::HealthFinding& finding = *response_.mutable_findings()->rbegin();
     finding.set_broker_id(broker.id.value());
@@ -303,7 +303,7 @@ class HealthAssessment {
                       all.size() == 1 ? "" : ", and those in the directories beside it"),
          "Read the .log files there with 'conclave dump segment --records FILE', and "
          "produce them again if you need them. Then move or delete the directory; that ends this "
-         "entry. See 'Records were set aside' in docs/operations.md"},
+         "entry. See 'Records were set aside' in docs/emergencies.md"},
         partitions);
     v1::HealthFinding& finding = *response_.mutable_findings()->rbegin();
     finding.set_broker_id(broker.id.value());

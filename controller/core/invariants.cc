@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/config/topic_config.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::controller {
 namespace {
@@ -87,7 +88,7 @@ absl::Status ForEachPartition(const MetadataImage& image, Visit visit) {
   for (const auto& [topic_id, topic] : image.topics()) {
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
-      if (auto status = visit(id, topic->partitions[i]); !status.ok()) return status;
+      RETURN_IF_ERROR(visit(id, topic->partitions[i]));
     }
   }
   return absl::OkStatus();
@@ -103,7 +104,7 @@ absl::Status CheckIndexes(const MetadataImage& image) {
     led[partition.leader].insert(id);
     return absl::OkStatus();
   };
-  if (auto status = ForEachPartition(image, gather); !status.ok()) return status;
+  RETURN_IF_ERROR(ForEachPartition(image, gather));
   bool agree =
       count == image.partition_count() && led[kNoBroker] == image.PartitionsLedBy(kNoBroker);
   for (const auto& [id, broker] : image.brokers()) {
@@ -117,12 +118,12 @@ absl::Status CheckIndexes(const MetadataImage& image) {
 
 absl::Status CheckImage(const MetadataImage& image) {
   const auto check = [&](const PartitionId& id, const Partition& partition) {
-    if (auto status = CheckLeader(image, id, partition); !status.ok()) return status;
-    if (auto status = CheckIsr(image, id, partition); !status.ok()) return status;
-    if (auto status = CheckElr(image, id, partition); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckLeader(image, id, partition));
+    RETURN_IF_ERROR(CheckIsr(image, id, partition));
+    RETURN_IF_ERROR(CheckElr(image, id, partition));
     return CheckReassignment(image, id, partition);
   };
-  if (auto status = ForEachPartition(image, check); !status.ok()) return status;
+  RETURN_IF_ERROR(ForEachPartition(image, check));
   return CheckIndexes(image);
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/leadership_plan.h"
@@ -26,8 +27,8 @@ class IsrChange {
   // equals the current one. A leader uses this to make sure that its earlier proposals can no
   // longer take effect.
   absl::StatusOr<Partition> Check() {
-    if (auto status = Locate(); !status.ok()) return status;
-    if (auto status = CheckEpochs(); !status.ok()) return status;
+    RETURN_IF_ERROR(Locate());
+    RETURN_IF_ERROR(CheckEpochs());
     auto after = proposal_.hand_over() ? HandOver() : WithProposedIsr();
     if (!after.ok()) return after.status();
     after->partition_epoch = before_->partition_epoch + 1;
@@ -60,7 +61,7 @@ class IsrChange {
   }
 
   absl::StatusOr<Partition> WithProposedIsr() const {
-    if (auto status = CheckMembers(); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckMembers());
     Partition after = *before_;
     ChangeIsr(after, ProposedIsr(), Minimum());
     if (proposal_.synced() && !IsUnsyncedAcknowledged(image_.FindTopic(id_.topic)->configs)) {
@@ -149,9 +150,7 @@ class IsrChange {
             absl::StrCat("the ISR proposed for ", name_, " names broker ", id.value(),
                          before_->HasReplica(id) ? " twice" : ", which has no replica of it"));
       }
-      if (auto status = CheckEligible(id, BrokerEpoch(member.broker_epoch())); !status.ok()) {
-        return status;
-      }
+      RETURN_IF_ERROR(CheckEligible(id, BrokerEpoch(member.broker_epoch())));
     }
     if (!seen.contains(proposer_)) {
       return MakeError(v1::INVALID_REQUEST,

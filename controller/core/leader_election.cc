@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/leadership_plan.h"
 #include "controller/core/named_partitions.h"
@@ -46,12 +47,12 @@ absl::StatusOr<Change<v1::ElectLeadersResponse>> ElectLeaders(
                      absl::StrCat("election type ", static_cast<int>(request.type()),
                                   " is unknown; use preferred or unclean"));
   }
-  const auto ids = FindPartitions(image, request.topic(),
-                                  {request.partitions().begin(), request.partitions().end()});
-  if (!ids.ok()) return ids.status();
+  ASSIGN_OR_RETURN(const auto ids,
+                   FindPartitions(image, request.topic(),
+                                  {request.partitions().begin(), request.partitions().end()}));
   LeadershipPlan plan(image, reports);
   Change<v1::ElectLeadersResponse> change;
-  for (const PartitionId& id : *ids) {
+  for (const PartitionId& id : ids) {
     if (request.type() == v1::ELECTION_TYPE_UNCLEAN) {
       plan.ElectUncleanly(id);
     } else {

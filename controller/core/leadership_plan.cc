@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/offsets_topic.h"
 #include "common/config/topic_config.h"
+#include "common/metadata/offsets_topic.h"
 #include "controller/core/broker_names.h"
 #include "controller/core/reassignment.h"
 #include "controller/core/recovered_metadata.h"

@@ -29,8 +29,7 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 //   are neither fenced nor stopping. If the ISR has no eligible member, the new leader comes from
 //   the ELR.
 // - A broker whose disk hangs leads only if no other member of ISR and ELR can. A broker that
-// cannot
-//   write leaves each ISR that keeps its minimum size without it.
+//   cannot write leaves each ISR that keeps its minimum size without it.
 // - If ISR and ELR are empty because of unclean stops, the controller waits until all replicas that
 //   stopped uncleanly are back. The one with the greatest log end becomes the leader. After a power
 //   loss under FLUSH_POLICY_FSYNC, the wait has a time limit; see PowerLossElection.
@@ -75,8 +74,8 @@ class LeadershipPlan {
   // because it may have lost acknowledged records there. Call this after an unclean stop. The
   // broker must be fenced.
   void HandleUncleanStop(BrokerId broker);
-  // Does the same for the partitions with flush.policy=fsync. Call this if the broker's disk may
-  // not show everything that it has synced, as after a power loss.
+  // Like HandleUncleanStop(), for the partitions with flush.policy=fsync. Call this if the broker's
+  // disk may have lost synced records, as after a power loss.
   void HandlePowerLoss(BrokerId broker);
   // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync, even as
   // the last member, because its journal has lost records. `what` describes the damage to an
@@ -146,8 +145,8 @@ class LeadershipPlan {
   // nullopt until all of them are back, and while ISR or ELR has a member.
   std::optional<BrokerId> FurthestCandidate(const PartitionId& id,
                                             const Partition& partition) const;
-  // Returns true if the replicas in `stopped_uncleanly` are there under FLUSH_POLICY_FSYNC, and not
-  // because of a recovery of the quorum.
+  // Returns true if the partition uses FLUSH_POLICY_FSYNC and has replicas in `stopped_uncleanly`
+  // because of a power loss. Returns false if a recovery of the quorum has put them there.
   bool HasLostPower(const Partition& partition) const;
   std::optional<PowerLossElection> PowerLossCandidate(const PartitionId& id,
                                                       const Partition& partition) const;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/metadata/topic_name.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/creation_limits.h"
@@ -66,7 +67,7 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
         absl::StrCat("topic ", topic->name,
                      " belongs to the cluster; its number of partitions cannot be changed"));
   }
-  if (absl::Status good = CheckCount(image, *topic, request.partitions()); !good.ok()) return good;
+  RETURN_IF_ERROR(CheckCount(image, *topic, request.partitions()));
   // The new partitions get as many replicas as the first partition. Replicas that a running
   // reassignment is removing do not count.
   const Partition& first = topic->partitions.front();

@@ -13,10 +13,10 @@
 
 namespace conclave::controller {
 
-// The election among replicas that have lost power under FLUSH_POLICY_FSYNC
-// (docs/decisions/0039-one-bad-copy.md). Each of them should have all acknowledged records. But a
-// disk that has lost its last write looks like one that was interrupted during that write, so only
-// a comparison shows the loss.
+// The result of an election among replicas that have lost power under FLUSH_POLICY_FSYNC
+// (docs/decisions/0039-one-bad-copy.md). Each of them should have all acknowledged records, but a
+// faulty disk may have lost its last synced write. The broker cannot distinguish that from an
+// interrupted write, so the controller compares the log ends.
 struct PowerLossElection {
   // The replica with the greatest log end.
   BrokerId leader;
@@ -26,9 +26,9 @@ struct PowerLossElection {
   std::vector<BrokerId> not_compared;
 };
 
-// Chooses among the replicas in `stopped_uncleanly` that are eligible and have reported their log
-// ends. Returns nullopt if there is none. Also returns nullopt if another electable replica is
-// missing, until one of them has waited for it long enough.
+// Chooses the leader among the replicas in `stopped_uncleanly` that are eligible and have reported
+// their log ends. Returns nullopt if there is no such candidate. Also returns nullopt while another
+// electable replica is missing, until a candidate has waited for `power.loss.election.wait.ms`.
 std::optional<PowerLossElection> ChooseAfterPowerLoss(
     const PartitionId& id, const Partition& partition, const ReplicaReports& reports,
     const std::function<bool(BrokerId)>& is_eligible);

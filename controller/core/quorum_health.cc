@@ -104,8 +104,7 @@ void AddOtherQuorums(const v1::DescribeQuorumResponse& quorum, const ControllerA
           other, v1::HEALTH_PROBLEM_OTHER_QUORUM, "is running, but is no member of this quorum",
           "it is new, or it has started with its directory from before a recovery of the quorum",
           "If it is new, use 'conclave quorum add-voter'. Otherwise stop it, and see 'The quorum "
-          "is "
-          "lost' in docs/operations.md"));
+          "is lost' in docs/emergencies.md"));
       continue;
     }
     findings.push_back(Finding(
@@ -113,7 +112,7 @@ void AddOtherQuorums(const v1::DescribeQuorumResponse& quorum, const ControllerA
         "it has run with its old directory since the quorum was recovered or formatted again. "
         "Changes that it accepts do not reach the brokers of this quorum",
         "Stop it. To use it again, give it an empty directory; see 'The quorum is lost' in "
-        "docs/operations.md"));
+        "docs/emergencies.md"));
   }
 }
 

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/named_partitions.h"
 #include "controller/core/placement.h"
@@ -63,13 +64,11 @@ class Reassigner {
   // Returns the partition after the start of its reassignment.
   absl::StatusOr<Partition> Reassign(const PartitionId& id) {
     const Partition& before = *image_.FindPartition(id);
-    const auto brokers = request_.brokers().empty() ? Choose(id, before) : Named();
-    if (!brokers.ok()) return brokers.status();
+    ASSIGN_OR_RETURN(const auto brokers, request_.brokers().empty() ? Choose(id, before) : Named());
     std::vector<PartitionReplica> target;
-    for (const BrokerId broker : *brokers) {
-      auto replica = ReplicaOn(id, before, broker);
-      if (!replica.ok()) return replica.status();
-      target.push_back(*replica);
+    for (const BrokerId broker : brokers) {
+      ASSIGN_OR_RETURN(auto replica, ReplicaOn(id, before, broker));
+      target.push_back(replica);
     }
     Partition after = BeginReassignment(before, target);
     MaybeFinishReassignment(
@@ -105,11 +104,12 @@ class Reassigner {
     }
     const auto brokers = placement_.Replace(present, gone, replicas, random_);
     if (brokers) return *brokers;
-    return MakeError(v1::INVALID_REPLICATION_FACTOR,
-                     absl::StrCat(NameOf(id), " cannot have ", replicas,
-                                  " replicas: ", placement_.broker_count(), " brokers are active",
-                                  without_.empty() ? "" : ", including those that are to be left",
-                                  "; start more brokers or request fewer replicas"));
+    return MakeError(
+        v1::INVALID_REPLICATION_FACTOR,
+        absl::StrCat(NameOf(id), " cannot have ", replicas,
+                     " replicas: ", placement_.broker_count(), " brokers are active",
+                     without_.empty() ? "" : ", including those that the partition must leave",
+                     "; start more brokers or request fewer replicas"));
   }
 
   absl::StatusOr<PartitionReplica> ReplicaOn(const PartitionId& id, const Partition& before,
@@ -140,8 +140,8 @@ class Reassigner {
   std::set<BrokerId> without_;
 };
 
-void FillResult(const PartitionId& id, const Partition& before, const Partition& after,
-                v1::PartitionReassignment& result) {
+void FillReassignment(const PartitionId& id, const Partition& before, const Partition& after,
+                      v1::PartitionReassignment& result) {
   result.set_partition(id.index.value());
   for (const PartitionReplica& replica : after.replicas) {
     if (after.Stays(replica.broker)) result.add_brokers(replica.broker.value());
@@ -160,22 +160,21 @@ void FillResult(const PartitionId& id, const Partition& before, const Partition&
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
     const MetadataImage& image, const v1::ReassignPartitionsRequest& request, Random& random,
     Now now) {
-  const auto ids = FindPartitions(image, request.topic(),
-                                  {request.partitions().begin(), request.partitions().end()});
-  if (!ids.ok()) return ids.status();
+  ASSIGN_OR_RETURN(const auto ids,
+                   FindPartitions(image, request.topic(),
+                                  {request.partitions().begin(), request.partitions().end()}));
   Reassigner reassigner(image, request, random);
-  if (absl::Status good = reassigner.Check(); !good.ok()) return good;
+  RETURN_IF_ERROR(reassigner.Check());
   Change<v1::ReassignPartitionsResponse> change;
   change.response.set_topic_id(image.FindTopic(request.topic())->id.ToBytes());
   BatchBuilder builder(now.wall);
-  for (const PartitionId& id : *ids) {
-    auto after = reassigner.Reassign(id);
-    if (!after.ok()) return after.status();
+  for (const PartitionId& id : ids) {
+    ASSIGN_OR_RETURN(auto after, reassigner.Reassign(id));
     const Partition& before = *image.FindPartition(id);
-    FillResult(id, before, *after, *change.response.add_partitions());
-    if (*after == before) continue;
-    after->partition_epoch = before.partition_epoch + 1;
-    builder.Add(RecordOfChange(id, before, *after));
+    FillReassignment(id, before, after, *change.response.add_partitions());
+    if (after == before) continue;
+    after.partition_epoch = before.partition_epoch + 1;
+    builder.Add(RecordOfChange(id, before, after));
   }
   if (!request.validate_only()) change.batches = builder.Take();
   return change;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/leadership_plan.h"
@@ -111,25 +112,24 @@ bool MayHaveLostSyncedRecords(const v1::RegisterBrokerRequest& request, const Br
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
     const MetadataImage& image, const Sessions& sessions, const ReplicaReports& reports,
     const v1::RegisterBrokerRequest& request, Random& random, Now now) {
-  if (auto status = CheckClusterId(image, request.cluster_id()); !status.ok()) return status;
-  const auto broker = ReadRequest(request);
-  if (!broker.ok()) return broker.status();
-  if (auto status = CheckDirectories(image, *broker); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckClusterId(image, request.cluster_id()));
+  ASSIGN_OR_RETURN(const auto broker, ReadRequest(request));
+  RETURN_IF_ERROR(CheckDirectories(image, broker));
   Change<v1::RegisterBrokerResponse> change;
   BatchBuilder builder(now.wall);
-  if (const Broker* old = image.FindBroker(broker->id); old != nullptr) {
-    if (old->incarnation == broker->incarnation) {
+  if (const Broker* old = image.FindBroker(broker.id); old != nullptr) {
+    if (old->incarnation == broker.incarnation) {
       change.response.set_broker_epoch(old->epoch.value());
       return change;
     }
-    if (auto status = CheckReplaceable(*old, *broker, sessions); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckReplaceable(*old, broker, sessions));
     LeadershipPlan plan(image, reports);
     // The old incarnation is fenced even if the same broker is back at once. It must lead only
     // under a new leader epoch, because followers may have records of the old epoch that it had not
     // synced and has lost.
     if (!old->fenced) plan.Fence({{old->id, "it was restarted"}});
     if (BrokerEpoch(request.clean_stop_epoch()) != old->epoch) plan.HandleUncleanStop(old->id);
-    plan.HandleLostDirectories(old->id, broker->directories, random);
+    plan.HandleLostDirectories(old->id, broker.directories, random);
     if (!request.journal_damage().empty()) {
       plan.HandleJournalDamage(old->id, ShortenedReport(request.journal_damage()));
     } else if (MayHaveLostSyncedRecords(request, *old)) {
@@ -141,7 +141,7 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
   // Besides, the registration leaves the broker fenced, and a fenced broker must not lead any
   // partition.
   v1::MetadataRecord record;
-  *record.mutable_register_broker() = ToRegistration(*broker);
+  *record.mutable_register_broker() = ToRegistration(broker);
   builder.Add(std::move(record));
   change.batches = builder.Take();
   return change;

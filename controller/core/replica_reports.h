@@ -74,7 +74,8 @@ class ReplicaReports {
   bool CannotReach(BrokerId follower, BrokerId leader) const;
   // Returns nullopt if the broker has not reported the end of this replica.
   std::optional<ReplicaEnd> EndOf(BrokerId broker, const PartitionId& id) const;
-  // Returns true if the broker has been reporting the end of this replica for power_loss_wait().
+  // Returns true if power_loss_wait() has passed since the broker first reported the log end of
+  // this replica.
   bool HasWaited(BrokerId broker, const PartitionId& id) const;
   Duration power_loss_wait() const { return power_loss_wait_; }
   const std::vector<SetAside>& SetAsideOn(BrokerId broker) const;

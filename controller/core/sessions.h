@@ -69,7 +69,8 @@ class Sessions {
     bool live = true;
     int open_streams = 0;
     MonotonicTime timeout_at;
-    // The time of the early end; Never() if none is pending.
+    // When the session ends before its timeout, because its stream has broken and the broker has
+    // not opened a new one. Never() if only the timeout applies.
     MonotonicTime early_at = MonotonicTime::Never();
     // The session cannot end early before this time.
     MonotonicTime full_until;

@@ -31,7 +31,7 @@ std::optional<Need> NeedOf(const MetadataImage& image, const Topic& topic,
   return partition.ReplicasForMinIsr() <= minimum ? Need::kAlwaysMinimum : Need::kMinimum;
 }
 
-void Describe(Need need, BrokerId broker, v1::HealthFinding& finding) {
+void DescribeNeed(Need need, BrokerId broker, v1::HealthFinding& finding) {
   const std::string name = absl::StrCat("broker ", broker.value());
   const std::string wait =
       "Wait until 'conclave cluster health' does not list these partitions any more";
@@ -92,7 +92,7 @@ absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(const Metadat
   std::vector<v1::HealthFinding> findings;
   for (const auto& [need, topics] : needed) {
     v1::HealthFinding& finding = findings.emplace_back();
-    Describe(need, broker, finding);
+    DescribeNeed(need, broker, finding);
     for (const auto& [topic, indexes] : topics) {
       v1::TopicPartitions& partitions = *finding.add_partitions();
       partitions.set_topic(topic);

@@ -5,10 +5,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/offsets_topic.h"
 #include "common/config/retention_changes.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/metadata/offsets_topic.h"
 #include "common/metadata/topic_name.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/leadership_plan.h"
@@ -154,25 +155,23 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
   }
   const Topic* topic = image.FindTopic(request.name());
   if (topic == nullptr) return UnknownTopic(request.name());
-  const auto after = ApplyAlterations(*topic, request);
-  if (!after.ok()) return after.status();
-  const absl::Status allowed = CheckRequiredTopicConfigs(topic->name, topic->configs, *after);
-  if (!allowed.ok()) return allowed;
+  ASSIGN_OR_RETURN(const auto after, ApplyAlterations(*topic, request));
+  RETURN_IF_ERROR(CheckRequiredTopicConfigs(topic->name, topic->configs, after));
   if (!request.allow_deletion()) {
-    if (absl::Status keeps = CheckKeepsRecords(*topic, *after); !keeps.ok()) return keeps;
+    RETURN_IF_ERROR(CheckKeepsRecords(*topic, after));
   }
   Change<v1::AlterConfigsResponse> change;
   if (request.validate_only()) return change;
   BatchBuilder builder(now.wall);
-  AddConfigRecords(*topic, *after, builder);
+  AddConfigRecords(*topic, after, builder);
   LeadershipPlan plan(image, reports);
-  if (IsUncleanElectionEnabled(*after) && !IsUncleanElectionEnabled(topic->configs)) {
+  if (IsUncleanElectionEnabled(after) && !IsUncleanElectionEnabled(topic->configs)) {
     plan.AllowUncleanElection(topic->id);
   }
-  if (MinimumChanges(*topic, *after)) plan.ClearElrs(topic->id);
+  if (MinimumChanges(*topic, after)) plan.ClearElrs(topic->id);
   // A change of flush.policy to `replicated` takes effect at once. A change to `fsync` takes effect
   // later, when the leader of each partition reports that its ISR has synced everything.
-  if (IsUnsyncedAcknowledged(*after)) {
+  if (IsUnsyncedAcknowledged(after)) {
     plan.SetFlushPolicy(topic->id, v1::FLUSH_POLICY_REPLICATED);
   }
   plan.AddRecords(builder);

@@ -10,6 +10,7 @@
 #include "common/config/replication_factor.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/metadata/topic_name.h"
 #include "controller/core/creation_limits.h"
 #include "controller/core/partition_creation.h"
@@ -51,25 +52,23 @@ class TopicCreation {
 
  private:
   absl::Status TryCreate(const v1::NewTopic& topic, v1::CreateTopicResult& result) {
-    const auto requested_id = RequestedId(topic);
-    if (!requested_id.ok()) return requested_id.status();
-    if (const Topic* made = FindEarlierCreation(topic.name(), *requested_id)) {
+    ASSIGN_OR_RETURN(const auto requested_id, RequestedId(topic));
+    if (const Topic* made = FindEarlierCreation(topic.name(), requested_id)) {
       Describe(*made, result);
       return absl::OkStatus();
     }
-    if (auto status = CheckName(topic.name()); !status.ok()) return status;
-    const auto configs = CheckTopicConfigs({topic.configs().begin(), topic.configs().end()});
-    if (!configs.ok()) return configs.status();
-    const auto assignments = topic.assignments().empty() ? Place(topic) : ReadAssignments(topic);
-    if (!assignments.ok()) return assignments.status();
-    const TopicId new_id = requested_id->IsNone() ? NewTopicId() : *requested_id;
-    auto id = AddRecords(topic.name(), new_id, *configs, *assignments);
-    if (!id.ok()) return id.status();
+    RETURN_IF_ERROR(CheckName(topic.name()));
+    ASSIGN_OR_RETURN(const auto configs,
+                     CheckTopicConfigs({topic.configs().begin(), topic.configs().end()}));
+    ASSIGN_OR_RETURN(const auto assignments,
+                     topic.assignments().empty() ? Place(topic) : ReadAssignments(topic));
+    const TopicId new_id = requested_id.IsNone() ? NewTopicId() : requested_id;
+    ASSIGN_OR_RETURN(auto id, AddRecords(topic.name(), new_id, configs, assignments));
     canonical_names_.emplace(CanonicalTopicName(topic.name()), topic.name());
-    partitions_ += assignments->size();
-    result.set_partitions(static_cast<int32_t>(assignments->size()));
-    result.set_replication_factor(static_cast<int32_t>(assignments->front().size()));
-    if (!request_.validate_only()) result.set_topic_id(id->ToBytes());
+    partitions_ += assignments.size();
+    result.set_partitions(static_cast<int32_t>(assignments.size()));
+    result.set_replication_factor(static_cast<int32_t>(assignments.front().size()));
+    if (!request_.validate_only()) result.set_topic_id(id.ToBytes());
     return absl::OkStatus();
   }
 
@@ -121,7 +120,7 @@ class TopicCreation {
   }
 
   absl::Status CheckName(const std::string& name) const {
-    if (auto status = CheckTopicName(name); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckTopicName(name));
     // A colliding name would keep the cluster from creating its own topic later.
     if (requester_ == Requester::kUser && IsInternalTopicName(CanonicalTopicName(name))) {
       return MakeError(v1::INVALID_TOPIC, absl::StrCat("topic name ", name,
@@ -175,7 +174,7 @@ class TopicCreation {
 
   absl::StatusOr<Assignments> Place(const v1::NewTopic& topic) {
     const int32_t partitions = topic.has_partitions() ? topic.partitions() : kDefaultPartitions;
-    if (auto status = CheckPartitionCount(partitions); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckPartitionCount(partitions));
     // Brokers that are down count, too. Otherwise the topic would have too few replicas for good.
     const size_t registered = placement_.registered_count();
     const int64_t replicas =
@@ -202,12 +201,12 @@ class TopicCreation {
                        absl::StrCat("topic ", topic.name(),
                                     " has both assignments and counts; omit the counts"));
     }
-    if (auto status = CheckPartitionCount(topic.assignments_size()); !status.ok()) return status;
+    RETURN_IF_ERROR(CheckPartitionCount(topic.assignments_size()));
     Assignments assignments;
     for (const v1::ReplicaAssignment& given : topic.assignments()) {
       std::vector<BrokerId> brokers;
       for (int32_t id : given.broker_ids()) brokers.emplace_back(id);
-      if (auto status = CheckAssignment(assignments, brokers); !status.ok()) return status;
+      RETURN_IF_ERROR(CheckAssignment(assignments, brokers));
       assignments.push_back(std::move(brokers));
     }
     return assignments;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/metrics/node_metrics.h"
 #include "controller/server/metadata_log.h"
 #include "controller/server/quorum_requests.h"
@@ -74,7 +75,7 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       sessions_({.opened = [this](const v1::BrokerHeartbeat& first) { return OpenSession(first); },
                  .heartbeat = [this](const v1::BrokerHeartbeat& heartbeat)
                      -> absl::StatusOr<v1::BrokerHeartbeatReply> {
-                   if (absl::Status known = CheckHistory(heartbeat); !known.ok()) return known;
+                   RETURN_IF_ERROR(CheckHistory(heartbeat));
                    auto change = core_.Heartbeat(heartbeat, Now());
                    if (!change.ok()) return WithLeader(change.status());
                    if (!Append(change->batches)) return NotController();
@@ -309,8 +310,8 @@ absl::Status ControllerNode::CheckHistory(const v1::BrokerHeartbeat& heartbeat) 
 
 absl::Status ControllerNode::OpenSession(const v1::BrokerHeartbeat& first) {
   // A broker of another cluster may have the same id as one of this cluster.
-  if (absl::Status ours = CheckCluster(first.cluster_id()); !ours.ok()) return ours;
-  if (absl::Status known = CheckHistory(first); !known.ok()) return known;
+  RETURN_IF_ERROR(CheckCluster(first.cluster_id()));
+  RETURN_IF_ERROR(CheckHistory(first));
   const absl::Status opened =
       core_.StreamOpened(BrokerId(first.broker_id()), BrokerEpoch(first.broker_epoch()), Now());
   ArmCoreTimer();

@@ -110,10 +110,12 @@ class ControllerNode : private raft::RaftListener {
   // Checks the cluster id in a request. Returns INCONSISTENT_CLUSTER_ID if the caller expects
   // another cluster at this address. Requests without a cluster id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
-  // Also refuses a request from a broker that knows that this quorum was replaced. Operators can
-  // still examine a quorum through brokers that refuse it for another reason.
+  // Like CheckCluster(), but also refuses a request from a broker that knows that a recovery has
+  // replaced this quorum. It accepts other differences in the history of the metadata, so that
+  // operators can still examine the quorum through such a broker.
   absl::Status CheckQuorum(const std::string& cluster_id, const RequestContext& context) const;
-  // Also refuses a request from a broker with any other history of the metadata.
+  // Like CheckQuorum(), but refuses a request from every broker whose history of the metadata this
+  // controller does not continue.
   absl::Status CheckCaller(const std::string& cluster_id, const RequestContext& context) const;
 
   // Appends the batches of a change and answers the request once they are committed. If `change` is

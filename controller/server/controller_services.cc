@@ -4,10 +4,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/controller_methods.h"
-#include "common/text/utf8.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/describe.h"
 #include "controller/core/health.h"
@@ -71,13 +72,13 @@ absl::Status ControllerNode::CheckCluster(const std::string& bytes) const {
 
 absl::Status ControllerNode::CheckQuorum(const std::string& cluster_id,
                                          const RequestContext& context) const {
-  if (absl::Status ours = CheckCluster(cluster_id); !ours.ok()) return ours;
+  RETURN_IF_ERROR(CheckCluster(cluster_id));
   return CheckNotReplaced(core_.committed(), HistoryOf(context));
 }
 
 absl::Status ControllerNode::CheckCaller(const std::string& cluster_id,
                                          const RequestContext& context) const {
-  if (absl::Status ours = CheckQuorum(cluster_id, context); !ours.ok()) return ours;
+  RETURN_IF_ERROR(CheckQuorum(cluster_id, context));
   if (!core_.active()) return NotController();
   return CheckSameHistory(core_.committed(), HistoryOf(context));
 }
@@ -151,9 +152,8 @@ void ControllerNode::AddAdminMethods(MethodTable& table) {
       table, admin_methods::kUnregisterBroker,
       [this](const v1::UnregisterBrokerRequest& request,
              controller::Now now) -> absl::StatusOr<Change<v1::UnregisterBrokerResponse>> {
-        auto change = core_.UnregisterBroker(BrokerId(request.broker_id()), now);
-        if (!change.ok()) return change.status();
-        return Change<v1::UnregisterBrokerResponse>{std::move(change->batches), {}};
+        ASSIGN_OR_RETURN(auto change, core_.UnregisterBroker(BrokerId(request.broker_id()), now));
+        return Change<v1::UnregisterBrokerResponse>{std::move(change.batches), {}};
       });
   AddChangeMethod<v1::AlterConfigsRequest, v1::AlterConfigsResponse>(
       table, admin_methods::kAlterConfigs,

@@ -8,6 +8,7 @@
 #include "common/clock/system_clock.h"
 #include "common/config/controller_config.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/executor/thread_executor.h"
 #include "common/fs/posix_file_system.h"
 #include "common/identity/identity.h"
@@ -34,27 +35,22 @@ struct Opened {
 
 absl::StatusOr<Opened> OpenData(FileSystem& fs, const ControllerConfig& config) {
   Opened opened;
-  auto identity = OpenIdentity(fs, config.data_dir, NodeRole::kController, config.node_id.value());
-  if (!identity.ok()) return identity.status();
-  opened.identity = *identity;
-  auto lock = LockDirectory(fs, config.data_dir);
-  if (!lock.ok()) return lock.status();
-  opened.lock = *std::move(lock);
-  auto log = raft::RocksDbLogStorage::Open(JoinPath(config.data_dir, "raft"));
-  if (!log.ok()) return log.status();
-  opened.log = *std::move(log);
-  auto state = opened.log->Load();
-  if (!state.ok()) return state.status();
-  opened.state = *std::move(state);
+  ASSIGN_OR_RETURN(auto identity, OpenIdentity(fs, config.data_dir, NodeRole::kController,
+                                               config.node_id.value()));
+  opened.identity = identity;
+  ASSIGN_OR_RETURN(auto lock, LockDirectory(fs, config.data_dir));
+  opened.lock = std::move(lock);
+  ASSIGN_OR_RETURN(auto log, raft::RocksDbLogStorage::Open(JoinPath(config.data_dir, "raft")));
+  opened.log = std::move(log);
+  ASSIGN_OR_RETURN(auto state, opened.log->Load());
+  opened.state = std::move(state);
   return opened;
 }
 
 absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
-  auto config = MakeControllerConfig(settings);
-  if (!config.ok()) return config.status();
+  ASSIGN_OR_RETURN(auto config, MakeControllerConfig(settings));
   PosixFileSystem fs;
-  auto opened = OpenData(fs, *config);
-  if (!opened.ok()) return opened.status();
+  ASSIGN_OR_RETURN(auto opened, OpenData(fs, config));
 
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "controller", .takes_lent_threads = true});
@@ -64,11 +60,11 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   // them.
   GrpcTransport transport;
   // The node owns the log from now on.
-  const raft::RocksDbLogStorage* const log = opened->log.get();
+  const raft::RocksDbLogStorage* const log = opened.log.get();
   // After a fatal error the process ends at once, without any cleanup, so that it acknowledges
   // nothing more.
   auto node = ControllerNode::Create(
-      *config, opened->identity, std::move(opened->state), std::move(opened->log),
+      config, opened.identity, std::move(opened.state), std::move(opened.log),
       {.transport = transport,
        .executor = executor,
        .storage_executor = storage_executor,
@@ -80,32 +76,32 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
 
   MethodTable methods;
   (*node)->AddMethods(methods);
-  auto server = transport.Listen(ToString(config->listener), methods.ServerMethods());
-  if (!server.ok()) return server.status();
-  (*server)->SetServing(true);
+  ASSIGN_OR_RETURN(auto server,
+                   transport.Listen(ToString(config.listener), methods.ServerMethods()));
+  server->SetServing(true);
   const Monitoring monitoring(
       {{executor, [&node](MetricSamples& samples) { (*node)->AddMetrics(samples); }},
        {storage_executor,
-        [data_dir = config->data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); }}},
-      [&methods, log, listener = (*server)->endpoint()](MetricSamples& samples) {
+        [data_dir = config.data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); }}},
+      [&methods, log, listener = server->endpoint()](MetricSamples& samples) {
         AddProcessMetrics(samples);
         AddNodeMetrics(listener, samples);
         AddSyncMetrics("raft", log->sync_durations(), samples);
         AddRequestMetrics(methods, samples);
       },
       [&node](bool) { return (*node)->WhyNotReady(); });
-  auto http = ServeMonitoring(config->http_listener, config->requires_http, monitoring);
-  if (!http.ok()) return http.status();
-  const std::string endpoint = AdvertisedEndpoint(config->advertised_listener, **server);
+  ASSIGN_OR_RETURN(auto http,
+                   ServeMonitoring(config.http_listener, config.requires_http, monitoring));
+  const std::string endpoint = AdvertisedEndpoint(config.advertised_listener, *server);
   executor.Post([&node, endpoint] { (*node)->Start(endpoint); });
-  LOG(INFO) << "Controller " << config->node_id << " of cluster " << opened->identity.cluster_id
-            << ", directory " << opened->identity.directory_id;
-  AnnounceAndWait(**server, signals);
+  LOG(INFO) << "Controller " << config.node_id << " of cluster " << opened.identity.cluster_id
+            << ", directory " << opened.identity.directory_id;
+  AnnounceAndWait(*server, signals);
   executor.Stop();
   storage_executor.Stop();
   snapshot_executor.Stop();
-  http->reset();
-  server->reset();
+  http.reset();
+  server.reset();
   return absl::OkStatus();
 }
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::controller {
 namespace {
@@ -84,11 +85,10 @@ absl::StatusOr<v1::ChangeVotersResponse> ChangeVoters(raft::RaftNode& node,
       request.has_remove() != change.remove.has_value()) {
     return MakeError(v1::INVALID_REQUEST, "a directory id must have 16 bytes");
   }
-  const auto waiting_for = node.ChangeVoters(change, arrival);
-  if (!waiting_for.ok()) return waiting_for.status();
+  ASSIGN_OR_RETURN(const auto waiting_for, node.ChangeVoters(change, arrival));
   v1::ChangeVotersResponse response;
-  response.set_waiting_for(*waiting_for);
-  if (waiting_for->empty() && !node.core().log().voters().Contains(node.core().self())) {
+  response.set_waiting_for(waiting_for);
+  if (waiting_for.empty() && !node.core().log().voters().Contains(node.core().self())) {
     response.set_waiting_for("the removed controller is still the active one");
   }
   return response;

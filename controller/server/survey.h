@@ -22,8 +22,8 @@ inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
                 std::function<void(BrokerAnswers)> done);
 
-// Does the same for the voters of `quorum`, and for the controllers in the configurations of the
-// `brokers`. Among the latter may be controllers of another quorum.
+// Like AskBrokers(), for the voters of `quorum` and for the controllers that the `brokers` have in
+// their configuration. These may include controllers of another quorum.
 void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,
                     Transport& transport, Executor& executor,
                     std::function<void(ControllerAnswers)> done);

@@ -12,7 +12,7 @@
 namespace conclave::raft {
 namespace {
 
-RaftLog LogOf(const std::vector<uint64_t>& terms) {
+RaftLog LogWithTerms(const std::vector<uint64_t>& terms) {
   RaftLog log;
   for (size_t i = 0; i < terms.size(); ++i) {
     log.Append({.index = LogIndex(i + 1),
@@ -23,14 +23,14 @@ RaftLog LogOf(const std::vector<uint64_t>& terms) {
 }
 
 TEST(CommitRuleTest, R2_AnOldEntryIsCommittedOnlyWithALaterEntryOfTheLeadersTerm) {
-  const RaftLog log = LogOf({1, 2, 4});
+  const RaftLog log = LogWithTerms({1, 2, 4});
   EXPECT_EQ(NextCommitIndex(log, LogIndex(2), Term(4)), LogIndex(0));
   EXPECT_EQ(NextCommitIndex(log, LogIndex(3), Term(4)), LogIndex(3));
 }
 
 // The rule of figure 2, literally: an N > commitIndex, a majority of match >= N, log[N].term ==
 // term.
-LogIndex Naive(const RaftLog& log, const std::vector<LogIndex>& durable, Term term) {
+LogIndex NaiveCommitIndex(const RaftLog& log, const std::vector<LogIndex>& durable, Term term) {
   LogIndex best = log.commit_index();
   for (LogIndex n = log.commit_index() + 1; n <= log.last_index(); ++n) {
     size_t have = 0;
@@ -46,12 +46,13 @@ TEST(CommitRuleTest, AgreesWithFigure2OfThePaper) {
     std::vector<uint64_t> terms(1 + random.Below(8));
     uint64_t term = 1;
     for (uint64_t& t : terms) t = term += random.Below(3);
-    RaftLog log = LogOf(terms);
+    RaftLog log = LogWithTerms(terms);
     log.CommitTo(LogIndex(random.Below(terms.size() + 1)));
     std::vector<LogIndex> durable(1 + random.Below(7));
     for (LogIndex& d : durable) d = LogIndex(random.Below(terms.size() + 1));
     const Term own(term + random.Below(2));
-    ASSERT_EQ(NextCommitIndex(log, ReachedByMajority(durable), own), Naive(log, durable, own));
+    ASSERT_EQ(NextCommitIndex(log, ReachedByMajority(durable), own),
+              NaiveCommitIndex(log, durable, own));
   }
 }
 

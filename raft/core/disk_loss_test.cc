@@ -7,7 +7,7 @@
 namespace conclave::raft {
 namespace {
 
-constexpr Duration kElectionTimeout = Duration::Milliseconds(1000);
+constexpr Duration kOneElection = Duration::Milliseconds(1000);
 
 // Two of three controllers had X. One of them loses its disk while the other one is down.
 TEST(RaftDiskLoss, AReformattedControllerCannotElectALeaderThatLacksCommittedEntries) {
@@ -21,19 +21,19 @@ TEST(RaftDiskLoss, AReformattedControllerCannotElectALeaderThatLacksCommittedEnt
   c.Restart(2);
   c.Crash(1);
   c.Rejoin(3);
-  c.Advance(kElectionTimeout * 20);
+  c.Advance(kOneElection * 20);
   EXPECT_NE(c.core(2).role(), Role::kLeader);
   EXPECT_NE(c.core(3).role(), Role::kLeader);
 
   c.Restart(1);
-  c.Advance(kElectionTimeout * 5);
+  c.Advance(kOneElection * 5);
   for (int id : {1, 2, 3}) {
     ASSERT_GE(c.core(id).commit_index(), x.index) << "node " << id;
     EXPECT_EQ(*c.committed(id).at(x.index.value() - 1).data, "x") << "node " << id;
   }
   // Node 2 has caught up, so its vote counts again.
   c.Crash(1);
-  c.Advance(kElectionTimeout * 10);
+  c.Advance(kOneElection * 10);
   EXPECT_TRUE(c.core(2).leader());
 }
 
@@ -57,7 +57,7 @@ TEST(RaftDiskLoss, AControllerThatHasNotCaughtUpCannotElectALeader) {
   c.Crash(1);
   c.DeliverOnlyIf(nullptr);
   c.Rejoin(3);
-  c.Advance(kElectionTimeout * 20);
+  c.Advance(kOneElection * 20);
   EXPECT_NE(c.core(2).role(), Role::kLeader);
   EXPECT_NE(c.core(3).role(), Role::kLeader);
 }
@@ -79,7 +79,7 @@ TEST(RaftDiskLoss, EntriesOnALostDiskAreNotCounted) {
   EXPECT_LT(c.core(1).commit_index(), y.index);
   c.DeliverOnlyIf(nullptr);
   c.Rejoin(3);
-  c.Advance(kElectionTimeout * 3);
+  c.Advance(kOneElection * 3);
   for (int id : {1, 2, 3}) EXPECT_GE(c.core(id).commit_index(), y.index) << "node " << id;
 }
 
@@ -94,12 +94,12 @@ TEST(RaftDiskLoss, AControllerThatLosesItsDiskAgainWhileJoiningCatchesUp) {
     return message.append_request().entries_size() == 0 ||
            message.append_request().prev_index() < 5;
   });
-  c.Advance(kElectionTimeout);
+  c.Advance(kOneElection);
   ASSERT_EQ(c.core(2).log().last_index(), LogIndex(5));
   c.FormatAgain(2);
   c.Restart(2);
   c.DeliverOnlyIf(nullptr);
-  c.Advance(kElectionTimeout);
+  c.Advance(kOneElection);
   EXPECT_EQ(c.core(2).commit_index(), c.core(1).commit_index());
 }
 
@@ -110,7 +110,7 @@ void WaitForAllVoters(Config& config) { config.first_election_wait = kFirstElect
 // Nodes 1 and 2 commit "x". All nodes stop, and the disk of node 2 loses the entry.
 LogPosition LoseASyncedEntry(TestCluster& c) {
   c.Elect(1);
-  c.Advance(kElectionTimeout);
+  c.Advance(kOneElection);
   c.Crash(3);
   const RecoveredState old_copy = c.disk(2);
   const LogPosition x = c.Propose(1, "x");
@@ -130,15 +130,15 @@ TEST(RaftFirstElection, TheMostCompleteLogWinsAlthoughItsVoterStartsLast) {
     c.Restart(3);
     c.Advance(alone);
     c.Restart(2);
-    c.Advance(kElectionTimeout * 3);
+    c.Advance(kOneElection * 3);
     c.Restart(1);
     // The refusals of node 1 arrive, but it cannot win yet. The others must not outvote it.
     c.DeliverOnlyIf([](const v1::RaftMessage& message) {
       return message.from().node_id() != 1 || !message.has_pre_vote_request();
     });
-    c.Advance(kElectionTimeout * 3);
+    c.Advance(kOneElection * 3);
     c.DeliverOnlyIf(nullptr);
-    c.Advance(kElectionTimeout * 2);
+    c.Advance(kOneElection * 2);
     EXPECT_EQ(c.core(1).role(), Role::kLeader);
     for (int id : {1, 2, 3})
       EXPECT_EQ(c.core(id).OutcomeOf(x), ProposalOutcome::kCommitted) << "node " << id;
@@ -153,7 +153,7 @@ TEST(RaftFirstElection, AMajorityIsEnoughAfterTheWait) {
   c.Advance(kFirstElectionWait);
   EXPECT_FALSE(c.core(2).leader());
   EXPECT_TRUE(c.core(2).waits_for_all_voters());
-  c.Advance(kElectionTimeout * 3);
+  c.Advance(kOneElection * 3);
   EXPECT_TRUE(c.core(2).leader());
   EXPECT_FALSE(c.core(2).waits_for_all_voters());
 }
@@ -162,7 +162,7 @@ TEST(RaftFirstElection, NobodyWaitsIfAllVotersStartOrALeaderFails) {
   for (const int voters : {1, 3, 5}) {
     TestCluster c(voters, 0, WaitForAllVoters);
     c.Elect(1);
-    c.Advance(kElectionTimeout);
+    c.Advance(kOneElection);
     for (int id = 1; id <= voters; ++id) c.Crash(id);
     for (int id = 1; id <= voters; ++id) c.Restart(id);
     c.Elect(1);

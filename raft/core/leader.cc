@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/error/status_macros.h"
 #include "raft/core/commit_rule.h"
 #include "raft/core/quorum.h"
 #include "raft/core/raft_core.h"
@@ -72,7 +73,7 @@ absl::StatusOr<LogPosition> RaftCore::ProposeVoters(const VoterSet& voters, Mono
   if (log_.UncommittedVoters()) {
     return absl::FailedPreconditionError("another change of the voters is not committed yet");
   }
-  if (absl::Status status = CheckSuccession(log_.voters(), voters); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckSuccession(log_.voters(), voters));
   const LogPosition position = AppendOwn(EntryKind::kVoters, voters.Serialize());
   UpdatePeers();
   return position;

@@ -33,7 +33,7 @@ TEST(QuorumTest, ReachedByMajorityAgreesWithItsDefinition) {
 }
 
 // Tries every way in which the remaining voters could still vote.
-VoteResult Naive(size_t voters, size_t granted, size_t refused) {
+VoteResult NaiveVoteResult(size_t voters, size_t granted, size_t refused) {
   bool can_win = false, can_lose = false;
   for (size_t more = 0; more <= voters - granted - refused; ++more) {
     ((granted + more) * 2 > voters ? can_win : can_lose) = true;
@@ -46,7 +46,8 @@ TEST(QuorumTest, CountVotesAgreesWithTryingAllRemainingVotes) {
   for (size_t voters = 1; voters <= 9; ++voters) {
     for (size_t granted = 0; granted <= voters; ++granted) {
       for (size_t refused = 0; granted + refused <= voters; ++refused) {
-        EXPECT_EQ(CountVotes(voters, granted, 0, refused), Naive(voters, granted, refused))
+        EXPECT_EQ(CountVotes(voters, granted, 0, refused),
+                  NaiveVoteResult(voters, granted, refused))
             << granted << " for, " << refused << " against, of " << voters;
       }
     }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/error/status_macros.h"
 #include "raft/core/quorum.h"
 
 namespace conclave::raft {
@@ -35,22 +36,22 @@ absl::Status CheckConfig(const Config& config) {
 
 absl::StatusOr<std::unique_ptr<RaftCore>> RaftCore::Create(Config config, RecoveredState recovered,
                                                            Random random, MonotonicTime now) {
-  if (absl::Status status = CheckConfig(config); !status.ok()) return status;
-  auto log = RaftLog::Recover(std::move(recovered.entries), std::move(recovered.removed));
-  if (!log.ok()) return log.status();
-  if (recovered.hard_state.term < log->last().term || recovered.hard_state.term > kGreatestTerm) {
+  RETURN_IF_ERROR(CheckConfig(config));
+  ASSIGN_OR_RETURN(auto log,
+                   RaftLog::Recover(std::move(recovered.entries), std::move(recovered.removed)));
+  if (recovered.hard_state.term < log.last().term || recovered.hard_state.term > kGreatestTerm) {
     return absl::DataLossError(
         "the stored Raft term is older than the last entry of the stored log, or out of range");
   }
-  if (recovered.snapshot && recovered.snapshot->index() + 1 < log->first_index())
+  if (recovered.snapshot && recovered.snapshot->index() + 1 < log.first_index())
     recovered.snapshot.reset();
-  if (recovered.snapshot && recovered.snapshot->index() < log->first_index() &&
-      !log->Holds(recovered.snapshot->prefix.last)) {
+  if (recovered.snapshot && recovered.snapshot->index() < log.first_index() &&
+      !log.Holds(recovered.snapshot->prefix.last)) {
     return absl::DataLossError(
         "the snapshot contradicts the stored Raft log; it may be from another quorum");
   }
   return std::unique_ptr<RaftCore>(new RaftCore(std::move(config), recovered.hard_state,
-                                                *std::move(log), std::move(recovered.snapshot),
+                                                std::move(log), std::move(recovered.snapshot),
                                                 std::move(random), now));
 }
 

@@ -20,8 +20,9 @@ struct Write {
   std::optional<HardState> hard_state;
   // If set, storage removes the entry at this index and all entries after it.
   std::optional<LogIndex> truncate_from;
-  // If set, storage removes these first entries and stores their description. They may reach beyond
-  // the end of the stored log.
+  // If set, a snapshot replaces the entries up to `remove->last`, which may be beyond the end of
+  // the stored log. Storage deletes these entries. It keeps only the position of the last one and
+  // the voters at that position.
   std::optional<LogPrefix> remove = {};
   // Contiguous entries. The first one follows the last entry in storage, or the removed ones.
   std::vector<Entry> entries;

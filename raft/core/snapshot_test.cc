@@ -14,7 +14,7 @@
 namespace conclave::raft {
 namespace {
 
-constexpr Duration kSecond = Duration::Seconds(1);
+constexpr Duration kOneSecond = Duration::Seconds(1);
 
 // Node 1 leads three voters. A snapshot has five chunks.
 class RaftSnapshot : public testing::Test {
@@ -97,7 +97,7 @@ TEST_F(RaftSnapshot, ARestartReplaysOnlyTheEntriesAfterTheNewestSnapshot) {
   const Snapshot newest = CommitAndSave(2);
   Commit(2);
   RestartWith(2, newest);
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   EXPECT_EQ(c.restored(2).at(0).prefix, newest.prefix);
   EXPECT_EQ(c.committed(2).size(), 2u);
   EXPECT_EQ(c.core(2).role(), Role::kFollower) << "the voters survive the removal of their entry";
@@ -107,7 +107,7 @@ TEST_F(RaftSnapshot, ThePreviousSnapshotIsEnoughForARestart) {
   const Snapshot previous = CommitAndSave(2);
   CommitAndSave(2);
   RestartWith(2, previous);
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   EXPECT_EQ(c.committed(2).size(), 5u);
   EXPECT_EQ(c.core(2).counters().snapshots_installed, 0u);
 }
@@ -124,11 +124,11 @@ TEST_F(RaftSnapshot, ASnapshotThatDoesNotReachTheLogIsNotUsed) {
 TEST_F(RaftSnapshot, AReplicaWithoutItsSnapshotsGetsOneFromTheLeaderAndKeepsItsLog) {
   LoseSnapshots(2);
   const LogIndex first = c.core(2).log().first_index();
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   EXPECT_TRUE(c.core(1).PeerNeedsNewerSnapshot());
   c.SaveSnapshot(1);
   const LogIndex last = Commit(1);
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   EXPECT_FALSE(c.core(1).PeerNeedsNewerSnapshot());
   EXPECT_TRUE(c.disk(2).snapshot);
   EXPECT_EQ(c.committed(2).at(0).index, last);
@@ -138,7 +138,7 @@ TEST_F(RaftSnapshot, AReplicaWithoutItsSnapshotsGetsOneFromTheLeaderAndKeepsItsL
 TEST_F(RaftSnapshot, AReplicaWithoutItsSnapshotsVotesAndStoresButNeitherAppliesNorLeads) {
   LoseSnapshots(2);
   c.Crash(1);
-  c.Advance(kSecond * 5);
+  c.Advance(kOneSecond * 5);
   EXPECT_TRUE(c.core(3).leader_serves());
   EXPECT_EQ(c.core(2).counters().campaigns, 0u);
   EXPECT_TRUE(c.committed(2).empty());
@@ -147,7 +147,7 @@ TEST_F(RaftSnapshot, AReplicaWithoutItsSnapshotsVotesAndStoresButNeitherAppliesN
 TEST_F(RaftSnapshot, AFollowerBehindTheFirstEntryGetsTheSnapshotAndThenEntries) {
   const Snapshot snapshot = LeaveNode3Behind();
   const LogIndex last = Commit(1);
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   ASSERT_EQ(c.restored(3).size(), 1u);
   EXPECT_EQ(*c.restored(3)[0].data, *snapshot.data);
   EXPECT_EQ(c.disk(3).removed, snapshot.prefix);
@@ -157,11 +157,11 @@ TEST_F(RaftSnapshot, AFollowerBehindTheFirstEntryGetsTheSnapshotAndThenEntries) 
 TEST_F(RaftSnapshot, ASnapshotIsAcknowledgedOnlyWhenItIsDurable) {
   const Snapshot snapshot = LeaveNode3Behind();
   c.HoldSync(3);
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   ASSERT_EQ(c.restored(3).size(), 1u);
   EXPECT_EQ(c.core(1).GetStatus().peers[1].match, LogIndex(2));
   c.Sync(3);
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   EXPECT_EQ(c.core(1).GetStatus().peers[1].match, snapshot.index());
 }
 
@@ -189,7 +189,7 @@ TEST_F(RaftSnapshot, AStaleSnapshotIsNotInstalled) {
 TEST_F(RaftSnapshot, AnOwnSnapshotThatIsOlderThanTheInstalledOneIsIgnored) {
   const Snapshot older = CommitAndSave(2);
   const Snapshot installed = LeaveNode3Behind();
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   c.core(3).SnapshotSaved(older, c.now());
   EXPECT_EQ(c.core(3).snapshot_index(), installed.index());
 }
@@ -217,10 +217,10 @@ TEST_F(RaftSnapshot, ATransferResumesAfterAnInterruption) {
     if (!chunk.data().empty()) offsets.push_back(chunk.offset());
     return true;
   });
-  c.Advance(kSecond * 3);
+  c.Advance(kOneSecond * 3);
   ASSERT_TRUE(c.restored(3).empty());
   interrupted = false;
-  c.Advance(kSecond);
+  c.Advance(kOneSecond);
   EXPECT_EQ(c.restored(3).size(), 1u);
   EXPECT_EQ(offsets, (std::vector<uint64_t>{0, 2, 4, 6, 8}));
 }

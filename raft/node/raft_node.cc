@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "raft/core/admission.h"
 #include "raft/storage/snapshot_codec.h"
 
@@ -15,18 +16,15 @@ absl::StatusOr<std::unique_ptr<RaftNode>> RaftNode::Create(Options options,
                                                            RecoveredState recovered,
                                                            std::unique_ptr<LogStorage> storage,
                                                            Environment environment, Random random) {
-  const auto file = environment.snapshots.Open();
-  if (!file.ok()) return file.status();
-  if (*file) {
-    auto snapshot = FromFile(**file);
-    if (!snapshot.ok()) return snapshot.status();
-    recovered.snapshot = *std::move(snapshot);
+  ASSIGN_OR_RETURN(const auto file, environment.snapshots.Open());
+  if (file) {
+    ASSIGN_OR_RETURN(auto snapshot, FromFile(*file));
+    recovered.snapshot = std::move(snapshot);
   }
-  auto core = RaftCore::Create(options.config, std::move(recovered), random,
-                               environment.executor.clock().Now());
-  if (!core.ok()) return core.status();
-  if ((*core)->lacks_snapshot()) {
-    const RaftLog& log = (*core)->log();
+  ASSIGN_OR_RETURN(auto core, RaftCore::Create(options.config, std::move(recovered), random,
+                                               environment.executor.clock().Now()));
+  if (core->lacks_snapshot()) {
+    const RaftLog& log = core->log();
     const std::string what = absl::StrCat(environment.snapshots.path(),
                                           " has no valid snapshot of the metadata before index ",
                                           log.first_index().value());
@@ -40,7 +38,7 @@ absl::StatusOr<std::unique_ptr<RaftNode>> RaftNode::Create(Options options,
         << ". This controller cannot become active until it has got a copy from the active one";
   }
   return std::unique_ptr<RaftNode>(
-      new RaftNode(options, *std::move(core), std::move(storage), environment));
+      new RaftNode(options, std::move(core), std::move(storage), environment));
 }
 
 RaftNode::RaftNode(const Options& options, std::unique_ptr<RaftCore> core,
@@ -125,12 +123,11 @@ void RaftNode::StepDown() {
 }
 
 absl::StatusOr<std::string> RaftNode::ChangeVoters(const VoterChange& change, MonotonicTime since) {
-  const auto step = NextVoterStep(core_->GetStatus(), change, since);
-  if (!step.ok()) return step.status();
-  if (!step->voters) return step->waiting_for;
-  const absl::Status proposed = core_->ProposeVoters(*step->voters, Now()).status();
+  ASSIGN_OR_RETURN(const auto step, NextVoterStep(core_->GetStatus(), change, since));
+  if (!step.voters) return step.waiting_for;
+  const absl::Status proposed = core_->ProposeVoters(*step.voters, Now()).status();
   ProcessSoon();
-  return proposed.ok() ? step->waiting_for : std::string(proposed.message());
+  return proposed.ok() ? step.waiting_for : std::string(proposed.message());
 }
 
 std::string RaftNode::EndpointOf(const ReplicaKey& key) const {

@@ -24,9 +24,9 @@ using conclave::raft::testing::MakeEntry;
 using conclave::raft::testing::ToText;
 using Loss = FaultyDisk::Loss;
 
-constexpr char kPath[] = "/data/raft";
+constexpr char kCrashedPath[] = "/data/raft";
 
-RecoveredState Initial() {
+RecoveredState StateBeforeCrashes() {
   RecoveredState state;
   state.hard_state.term = Term(1);
   state.entries.push_back(MakeEntry(1, 1, "founded", EntryKind::kVoters));
@@ -34,7 +34,7 @@ RecoveredState Initial() {
 }
 
 absl::StatusOr<RecoveredState> Reopened(FaultyDisk& disk) {
-  auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+  auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
   if (!storage.ok()) return storage.status();
   return (*storage)->Load();
 }
@@ -53,10 +53,11 @@ class CrashTest : public ::testing::Test {
  protected:
   enum class Crash { kPowerLost, kPowerLostTorn, kKilled };
 
-  explicit CrashTest() : history_(Initial()) {}
+  explicit CrashTest() : history_(StateBeforeCrashes()) {}
 
   static void Create(FaultyDisk& disk) {
-    const absl::Status created = RocksDbLogStorage::Create(kPath, Initial(), disk.env());
+    const absl::Status created =
+        RocksDbLogStorage::Create(kCrashedPath, StateBeforeCrashes(), disk.env());
     ASSERT_TRUE(created.ok()) << created;
   }
 
@@ -87,7 +88,7 @@ class CrashTest : public ::testing::Test {
   }
 
   void Run(FaultyDisk& disk, Random& random, int batches, size_t max_data) {
-    auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+    auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
     ASSERT_TRUE(storage.ok()) << storage.status();
     ASSERT_TRUE((*storage)->Load().ok());
     for (int i = 0; i < batches; ++i) {
@@ -206,19 +207,20 @@ TEST_F(CrashTest, ACrashDuringCreateLeavesACompleteLogOrNoneAndCreateCanBeRepeat
   for (const Moment& moment : moments()) {
     FaultyDisk after(moment.image);
     const bool there = std::any_of(moment.image.begin(), moment.image.end(), [](const auto& file) {
-      return file.first.rfind(std::string(kPath) + "/", 0) == 0;
+      return file.first.rfind(std::string(kCrashedPath) + "/", 0) == 0;
     });
     const auto state = Reopened(after);
     EXPECT_EQ(state.ok(), there) << "after " << moment.step << ": " << state.status();
     if (state.ok()) {
       ++whole;
-      EXPECT_EQ(ToText(*state), ToText(Initial())) << "after " << moment.step;
+      EXPECT_EQ(ToText(*state), ToText(StateBeforeCrashes())) << "after " << moment.step;
     }
-    const absl::Status again = RocksDbLogStorage::Create(kPath, Initial(), after.env());
+    const absl::Status again =
+        RocksDbLogStorage::Create(kCrashedPath, StateBeforeCrashes(), after.env());
     ASSERT_TRUE(again.ok()) << "after " << moment.step << ": " << again;
     const auto remade = Reopened(after);
     ASSERT_TRUE(remade.ok()) << "after " << moment.step << ": " << remade.status();
-    EXPECT_EQ(ToText(*remade), ToText(Initial())) << "after " << moment.step;
+    EXPECT_EQ(ToText(*remade), ToText(StateBeforeCrashes())) << "after " << moment.step;
     for (const auto& [path, bytes] : after.Contents()) {
       EXPECT_EQ(path.find(RocksDbLogStorage::kTemporarySuffix), std::string::npos) << path;
     }
@@ -235,9 +237,9 @@ TEST_F(CrashTest, R12_NothingIsAcknowledgedAfterAFailedSync) {
     for (bool retriable : {false, true}) {
       FaultyDisk disk;
       Create(disk);
-      History history(Initial());
+      History history(StateBeforeCrashes());
       Random random(static_cast<uint64_t>(nth));
-      auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+      auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
       ASSERT_TRUE(storage.ok());
       ASSERT_TRUE((*storage)->Load().ok());
       disk.FailSync(nth, retriable);
@@ -256,7 +258,8 @@ TEST_F(CrashTest, R12_NothingIsAcknowledgedAfterAFailedSync) {
         } else {
           failed = true;
           EXPECT_EQ(ErrorCodeOf(appended), v1::STORAGE_ERROR);
-          EXPECT_NE(std::string(appended.message()).find(kPath), std::string::npos) << appended;
+          EXPECT_NE(std::string(appended.message()).find(kCrashedPath), std::string::npos)
+              << appended;
         }
       }
       EXPECT_TRUE(failed);
@@ -284,8 +287,8 @@ TEST_F(CrashTest, R12_TheStateThatIsLoadedAfterAFailedSyncIsDurable) {
       FaultyDisk disk;
       Create(disk);
       Random random(static_cast<uint64_t>(nth));
-      History before(Initial());
-      auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+      History before(StateBeforeCrashes());
+      auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
       ASSERT_TRUE(storage.ok());
       ASSERT_TRUE((*storage)->Load().ok());
       disk.FailSync(nth, /*retriable=*/false);
@@ -298,7 +301,7 @@ TEST_F(CrashTest, R12_TheStateThatIsLoadedAfterAFailedSyncIsDurable) {
       ASSERT_FALSE(appended.ok());
       storage->reset();
 
-      storage = RocksDbLogStorage::Open(kPath, disk.env());
+      storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
       ASSERT_TRUE(storage.ok()) << storage.status();
       const auto loaded = (*storage)->Load();
       ASSERT_TRUE(loaded.ok()) << loaded.status();
@@ -323,7 +326,7 @@ TEST_F(CrashTest, R12_NothingIsAcknowledgedAfterAFailedFlush) {
   for (bool retriable : {false, true}) {
     FaultyDisk disk;
     Create(disk);
-    auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+    auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
     ASSERT_TRUE(storage.ok());
     ASSERT_TRUE((*storage)->Load().ok());
     std::atomic<bool> table_begun = false;
@@ -360,10 +363,10 @@ TEST_F(CrashTest, R21_TheLogOpensAfterEachOfTwoHundredKills) {
     Create(disk);
     image = disk.Contents();
   }
-  std::string expected = ToText(Initial());
+  std::string expected = ToText(StateBeforeCrashes());
   for (int kill = 0; kill < 200; ++kill) {
     FaultyDisk disk(image);
-    auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+    auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
     ASSERT_TRUE(storage.ok()) << "kill " << kill << ": " << storage.status();
     const auto state = (*storage)->Load();
     ASSERT_TRUE(state.ok()) << "kill " << kill << ": " << state.status();

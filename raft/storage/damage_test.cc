@@ -22,9 +22,9 @@ using conclave::raft::testing::History;
 using conclave::raft::testing::MakeEntry;
 using conclave::raft::testing::ToText;
 
-constexpr char kPath[] = "/data/raft";
+constexpr char kDamagedPath[] = "/data/raft";
 
-RecoveredState Initial() {
+RecoveredState StateBeforeDamage() {
   RecoveredState state;
   state.hard_state.term = Term(1);
   state.entries.push_back(MakeEntry(1, 1, "founded", EntryKind::kVoters));
@@ -37,13 +37,15 @@ bool IsOf(const std::string& path, const std::string& kind) {
 
 class DamageTest : public ::testing::Test {
  protected:
-  DamageTest() : history_(Initial()) {}
+  DamageTest() : history_(StateBeforeDamage()) {}
 
-  void Create() { ASSERT_TRUE(RocksDbLogStorage::Create(kPath, Initial(), disk_.env()).ok()); }
+  void Create() {
+    ASSERT_TRUE(RocksDbLogStorage::Create(kDamagedPath, StateBeforeDamage(), disk_.env()).ok());
+  }
 
   // Opens the log, appends random batches and closes it, as one process would.
   void Run(int batches, size_t max_data) {
-    auto storage = RocksDbLogStorage::Open(kPath, disk_.env());
+    auto storage = RocksDbLogStorage::Open(kDamagedPath, disk_.env());
     ASSERT_TRUE(storage.ok()) << storage.status();
     ASSERT_TRUE((*storage)->Load().ok());
     for (int i = 0; i < batches; ++i) {
@@ -63,7 +65,7 @@ class DamageTest : public ::testing::Test {
 
   Outcome OutcomeOf(const DiskImage& image) {
     FaultyDisk disk(image);
-    auto storage = RocksDbLogStorage::Open(kPath, disk.env());
+    auto storage = RocksDbLogStorage::Open(kDamagedPath, disk.env());
     if (!storage.ok()) return Outcome::kRefused;
     const auto state = (*storage)->Load();
     if (!state.ok()) return Outcome::kRefused;
@@ -207,11 +209,11 @@ TEST_F(DamageTest, TheErrorContainsTheFileAndTheOffset) {
   WalOf(bad)[sizes_after_[3] + 5] = '\x7f';
   FaultyDisk disk(bad);
   for (bool read_only : {false, true}) {
-    const auto opened = read_only ? RocksDbLogStorage::OpenReadOnly(kPath, disk.env())
-                                  : RocksDbLogStorage::Open(kPath, disk.env());
+    const auto opened = read_only ? RocksDbLogStorage::OpenReadOnly(kDamagedPath, disk.env())
+                                  : RocksDbLogStorage::Open(kDamagedPath, disk.env());
     EXPECT_EQ(ErrorCodeOf(opened.status()), v1::STORAGE_ERROR);
     const std::string text(opened.status().message());
-    EXPECT_NE(text.find(kPath), std::string::npos) << text;
+    EXPECT_NE(text.find(kDamagedPath), std::string::npos) << text;
     EXPECT_NE(text.find(".log: the record at byte " + std::to_string(sizes_after_[3])),
               std::string::npos)
         << text;

@@ -4,8 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "conclave/v1/raft.pb.h"
 
 namespace conclave::raft::codec {
@@ -35,10 +36,9 @@ absl::StatusOr<std::string_view> Checked(const char* what, std::string_view valu
 
 template <class Message>
 absl::StatusOr<Message> Parsed(const char* what, std::string_view value) {
-  const auto body = Checked(what, value);
-  if (!body.ok()) return body.status();
+  ASSIGN_OR_RETURN(const auto body, Checked(what, value));
   Message message;
-  if (!message.ParseFromArray(body->data(), static_cast<int>(body->size()))) {
+  if (!message.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
     return Damaged(what,
                    "its checksum matches but it cannot be parsed; it may have been written "
                    "by another version");
@@ -76,11 +76,10 @@ std::optional<EntryKind> FromProto(v1::RaftEntryKind kind) {
 std::string EncodeFormat() { return WithChecksum(std::string(kFormatVersion)); }
 
 absl::Status CheckFormat(std::string_view value) {
-  const auto body = Checked("format record", value);
-  if (!body.ok()) return body.status();
-  if (*body == kFormatVersion) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const auto body, Checked("format record", value));
+  if (body == kFormatVersion) return absl::OkStatus();
   return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("the log's format is \"", std::string(*body),
+                   absl::StrCat("the log's format is \"", std::string(body),
                                 "\", but this version "
                                 "reads \"",
                                 std::string(kFormatVersion), "\""));
@@ -111,18 +110,17 @@ std::string EncodeEntry(const Entry& entry) {
 }
 
 absl::StatusOr<Entry> DecodeEntry(std::string_view value) {
-  auto message = Parsed<v1::RaftEntry>("entry", value);
-  if (!message.ok()) return message.status();
-  const auto kind = FromProto(message->kind());
+  ASSIGN_OR_RETURN(auto message, Parsed<v1::RaftEntry>("entry", value));
+  const auto kind = FromProto(message.kind());
   if (!kind) {
     return Damaged("entry",
-                   absl::StrCat("it has the unknown kind ", static_cast<int>(message->kind())));
+                   absl::StrCat("it has the unknown kind ", static_cast<int>(message.kind())));
   }
   Entry entry;
-  entry.index = LogIndex(message->index());
-  entry.term = Term(message->term());
+  entry.index = LogIndex(message.index());
+  entry.term = Term(message.term());
   entry.kind = *kind;
-  entry.data = std::make_shared<const std::string>(std::move(*message->mutable_data()));
+  entry.data = std::make_shared<const std::string>(std::move(*message.mutable_data()));
   return entry;
 }
 
@@ -139,16 +137,15 @@ std::string EncodeHardState(const HardState& state) {
 }
 
 absl::StatusOr<HardState> DecodeHardState(std::string_view value) {
-  const auto message = Parsed<v1::HardState>("term and vote", value);
-  if (!message.ok()) return message.status();
+  ASSIGN_OR_RETURN(const auto message, Parsed<v1::HardState>("term and vote", value));
   HardState state;
-  state.term = Term(message->term());
-  state.joining = message->joining();
-  state.quorum = QuorumId::FromBytes(message->quorum_id()).value_or(QuorumId());
-  if (message->has_vote()) {
-    const auto directory = DirectoryId::FromBytes(message->vote().directory_id());
+  state.term = Term(message.term());
+  state.joining = message.joining();
+  state.quorum = QuorumId::FromBytes(message.quorum_id()).value_or(QuorumId());
+  if (message.has_vote()) {
+    const auto directory = DirectoryId::FromBytes(message.vote().directory_id());
     if (!directory) return Damaged("term and vote", "the directory id does not have 16 bytes");
-    state.vote = ReplicaKey{NodeId(message->vote().node_id()), *directory};
+    state.vote = ReplicaKey{NodeId(message.vote().node_id()), *directory};
   }
   return state;
 }
@@ -158,9 +155,8 @@ std::string EncodeRemoved(const LogPrefix& removed) {
 }
 
 absl::StatusOr<LogPrefix> DecodeRemoved(std::string_view value) {
-  const auto message = Parsed<v1::LogPrefix>("start of the log", value);
-  if (!message.ok()) return message.status();
-  auto removed = LogPrefix::FromProto(*message);
+  ASSIGN_OR_RETURN(const auto message, Parsed<v1::LogPrefix>("start of the log", value));
+  auto removed = LogPrefix::FromProto(message);
   if (!removed) return Damaged("start of the log", "its position or its voters are invalid");
   return *std::move(removed);
 }

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
 #include "raft/storage/testing/history.h"
 

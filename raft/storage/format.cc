@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "raft/core/bootstrap.h"
 #include "raft/storage/rocksdb_log_storage.h"
 
@@ -48,9 +49,8 @@ absl::StatusOr<VoterSet::Member> ParseVoter(const std::string& part) {
     return Bad(part, "needs a node id of 0 or more before the @");
   }
   VoterSet::Member member;
-  auto endpoint = ParseVoterEndpoint(part, part.substr(at + 1, hash - at - 1));
-  if (!endpoint.ok()) return endpoint.status();
-  member.endpoint = *std::move(endpoint);
+  ASSIGN_OR_RETURN(auto endpoint, ParseVoterEndpoint(part, part.substr(at + 1, hash - at - 1)));
+  member.endpoint = std::move(endpoint);
   const auto directory = DirectoryId::Parse(part.substr(hash + 1));
   if (!directory || directory->IsNone()) {
     return Bad(part,
@@ -67,9 +67,8 @@ absl::StatusOr<VoterSet> ParseInitialVoters(const std::string& text) {
   for (size_t begin = 0; begin <= text.size();) {
     size_t end = text.find(',', begin);
     if (end == std::string::npos) end = text.size();
-    auto member = ParseVoter(text.substr(begin, end - begin));
-    if (!member.ok()) return member.status();
-    members.push_back(*std::move(member));
+    ASSIGN_OR_RETURN(auto member, ParseVoter(text.substr(begin, end - begin)));
+    members.push_back(std::move(member));
     begin = end + 1;
   }
   auto voters = VoterSet::Of(std::move(members));

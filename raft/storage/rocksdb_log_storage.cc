@@ -15,6 +15,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "raft/storage/entry_codec.h"
 #include "raft/storage/tail_check.h"
 
@@ -225,12 +226,11 @@ class RocksDbLogStorage::Impl {
     auto hard_state = codec::DecodeHardState(value);
     if (!hard_state.ok()) return InLog(path_, "term and vote", hard_state.status());
     state.hard_state = *hard_state;
-    const auto removed = LoadRemoved();
-    if (!removed.ok()) return removed.status();
-    state.removed = *removed;
-    first_index_ = removed->last.index + 1;
-    if (absl::Status entries = LoadEntries(state.entries); !entries.ok()) return entries;
-    last_index_ = removed->last.index + state.entries.size();
+    ASSIGN_OR_RETURN(const auto removed, LoadRemoved());
+    state.removed = removed;
+    first_index_ = removed.last.index + 1;
+    RETURN_IF_ERROR(LoadEntries(state.entries));
+    last_index_ = removed.last.index + state.entries.size();
     return state;
   }
 
@@ -323,16 +323,15 @@ RocksDbLogStorage::~RocksDbLogStorage() = default;
 absl::Status RocksDbLogStorage::Create(const std::string& path, const RecoveredState& initial,
                                        rocksdb::Env* env) {
   if (env == nullptr) env = rocksdb::Env::Default();
-  const auto there = HoldsData(path, env);
-  if (!there.ok()) return there.status();
-  if (*there) return CheckHasInitialState(path, initial, env);
-  if (absl::Status cleared = RemoveDirectory(path, env); !cleared.ok()) return cleared;
+  ASSIGN_OR_RETURN(const auto there, HoldsData(path, env));
+  if (there) return CheckHasInitialState(path, initial, env);
+  RETURN_IF_ERROR(RemoveDirectory(path, env));
   // The database is created in another directory and renamed when all of it is durable. A database
   // at `path` is therefore always complete, and an incomplete one was never in use.
   const std::string side = path + kTemporarySuffix;
-  if (absl::Status cleared = RemoveDirectory(side, env); !cleared.ok()) return cleared;
-  if (absl::Status made = CreateDatabase(side, initial, env); !made.ok()) return made;
-  if (absl::Status synced = SyncDirectory(side, env); !synced.ok()) return synced;
+  RETURN_IF_ERROR(RemoveDirectory(side, env));
+  RETURN_IF_ERROR(CreateDatabase(side, initial, env));
+  RETURN_IF_ERROR(SyncDirectory(side, env));
   const rocksdb::Status renamed = env->RenameFile(side, path);
   if (!renamed.ok()) return StorageError(path, "rename", renamed);
   return SyncDirectory(ParentOf(path), env);
@@ -340,26 +339,26 @@ absl::Status RocksDbLogStorage::Create(const std::string& path, const RecoveredS
 
 absl::StatusOr<std::unique_ptr<RocksDbLogStorage>> RocksDbLogStorage::Open(const std::string& path,
                                                                            rocksdb::Env* env) {
-  if (absl::Status tails = CheckTails(path, env); !tails.ok()) return tails;
+  RETURN_IF_ERROR(CheckTails(path, env));
   auto listener = std::make_shared<ErrorListener>();
   rocksdb::DB* raw = nullptr;
   const rocksdb::Status opened = rocksdb::DB::Open(MakeOptions(env, listener), path, &raw);
   if (!opened.ok()) return StorageError(path, "open", opened);
   auto impl = std::make_unique<Impl>(path, listener, std::unique_ptr<rocksdb::DB>(raw));
-  if (absl::Status format = impl->CheckFormat(); !format.ok()) return format;
+  RETURN_IF_ERROR(impl->CheckFormat());
   return std::unique_ptr<RocksDbLogStorage>(new RocksDbLogStorage(std::move(impl)));
 }
 
 absl::StatusOr<std::unique_ptr<RocksDbLogStorage>> RocksDbLogStorage::OpenReadOnly(
     const std::string& path, rocksdb::Env* env) {
-  if (absl::Status tails = CheckTails(path, env); !tails.ok()) return tails;
+  RETURN_IF_ERROR(CheckTails(path, env));
   auto listener = std::make_shared<ErrorListener>();
   rocksdb::DB* raw = nullptr;
   const rocksdb::Status opened =
       rocksdb::DB::OpenForReadOnly(MakeOptions(env, listener), path, &raw);
   if (!opened.ok()) return StorageError(path, "open", opened);
   auto impl = std::make_unique<Impl>(path, listener, std::unique_ptr<rocksdb::DB>(raw));
-  if (absl::Status format = impl->CheckFormat(); !format.ok()) return format;
+  RETURN_IF_ERROR(impl->CheckFormat());
   return std::unique_ptr<RocksDbLogStorage>(new RocksDbLogStorage(std::move(impl)));
 }
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "common/error/error.h"
 #include "raft/core/voter_set.h"
 #include "raft/storage/entry_codec.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 
 namespace conclave::raft {
 namespace {

@@ -14,7 +14,7 @@
 namespace conclave {
 namespace {
 
-std::string Table(const SettingsSchema& schema) {
+std::string SettingsTable(const SettingsSchema& schema) {
   std::string table = "| key | allowed | default | |\n| --- | --- | --- | --- |\n";
   for (const SettingDefinition& d : schema.definitions()) {
     const std::string value = d.required        ? "(required)"
@@ -33,7 +33,7 @@ TEST(ConfigurationDocTest, DocumentsEverySettingCorrectly) {
   ASSERT_FALSE(text.str().empty());
   for (const SettingsSchema* schema :
        {&ControllerSettings(), &BrokerSettings(), &TopicSettings()}) {
-    const std::string table = Table(*schema);
+    const std::string table = SettingsTable(*schema);
     EXPECT_NE(text.str().find(table), std::string::npos)
         << "docs/configuration.md lacks this table of the settings of a " << schema->scope()
         << ":\n\n"

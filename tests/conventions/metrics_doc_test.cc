@@ -6,9 +6,9 @@
 #include <sstream>
 #include <string>
 
-#include "broker/server/broker_metrics.h"
-#include "broker/server/group_lag.h"
-#include "broker/server/partition_metrics.h"
+#include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/metrics/group_lag.h"
+#include "broker/server/metrics/partition_metrics.h"
 #include "common/metrics/metric_samples.h"
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
@@ -18,7 +18,7 @@
 namespace conclave {
 namespace {
 
-std::string Table(std::span<const Metric* const> metrics) {
+std::string MetricsTable(std::span<const Metric* const> metrics) {
   std::string table = "| metric | type | |\n| --- | --- | --- |\n";
   for (const Metric* metric : metrics) {
     const char* const type = metric->type == MetricType::kCounter ? "counter"
@@ -41,7 +41,7 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }
-    const std::string table = Table(metrics);
+    const std::string table = MetricsTable(metrics);
     EXPECT_NE(text.str().find(table), std::string::npos) << "docs/metrics.md lacks this table:\n\n"
                                                          << table;
   }

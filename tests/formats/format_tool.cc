@@ -114,10 +114,10 @@ int Decode() {
 // Appends the batches of the input one by one to a log in `directory`, and stops the log cleanly.
 int Append(const std::string& directory, int64_t index_interval, int64_t segment_bytes) {
   PosixFileSystem fs;
-  PartitionLog::OpenOptions options;
+  log::PartitionLog::OpenOptions options;
   options.config.index_interval_bytes = index_interval;
   options.config.segment_bytes = segment_bytes;
-  auto log = PartitionLog::Open(fs, directory, options);
+  auto log = log::PartitionLog::Open(fs, directory, options);
   CHECK(log.ok()) << log.status();
   const Buffer run(ReadInput());
   const auto batches = CheckBatchRun(run);
@@ -135,8 +135,8 @@ int Append(const std::string& directory, int64_t index_interval, int64_t segment
 int Dump(const std::string& path) {
   PosixFileSystem fs;
   const auto emit = [](const std::string& line) { std::cout << line << "\n"; };
-  const absl::Status status =
-      path.ends_with(".log") ? DumpSegment(fs, path, true, emit) : DumpIndex(fs, path, emit);
+  const absl::Status status = path.ends_with(".log") ? log::DumpSegment(fs, path, true, emit)
+                                                     : log::DumpIndex(fs, path, emit);
   if (!status.ok()) std::cerr << status << "\n";
   return status.ok() ? 0 : 1;
 }

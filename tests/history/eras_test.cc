@@ -11,7 +11,7 @@
 namespace conclave::history {
 namespace {
 
-std::set<int> RulesOf(const CheckReport& report) {
+std::set<int> BrokenRules(const CheckReport& report) {
   std::set<int> rules;
   for (const auto& [rule, count] : report.counts) rules.insert(rule);
   return rules;
@@ -51,7 +51,7 @@ class Eras : public testing::Test {
     history_.Add(Done<PowerLoss>(node, from, until));
   }
   std::set<int> Replicated() {
-    return RulesOf(Check(history_, {.flush_policy = CheckOptions::FlushPolicy::kReplicated}));
+    return BrokenRules(Check(history_, {.flush_policy = CheckOptions::FlushPolicy::kReplicated}));
   }
 
   // Two records are acknowledged and polled. Then the second is lost, and another one takes its
@@ -73,7 +73,7 @@ TEST_F(Eras, WithFsyncAPowerLossExcusesNothing) {
   LoseTheSecond();
   LostPower("node-0", 100, 150);
   LostPower("node-1", 100, 150);
-  EXPECT_EQ(RulesOf(Check(history_)), (std::set<int>{1, 4, 7, 11}));
+  EXPECT_EQ(BrokenRules(Check(history_)), (std::set<int>{1, 4, 7, 11}));
 }
 
 TEST_F(Eras, SimultaneousPowerLossesOfTheMinimumIsrExcuseEarlierRecords) {
@@ -192,9 +192,9 @@ TEST_F(Eras, ASkippedRecordIsAViolationUnlessItMayBeDeleted) {
   start(8, 300);
   // Between two known starts, the log may begin at either of them.
   Polled({{6, "v6"}}, 170);
-  EXPECT_EQ(RulesOf(Check(history_)), std::set<int>{});
+  EXPECT_EQ(BrokenRules(Check(history_)), std::set<int>{});
   Polled({{8, "v8"}}, 180);
-  EXPECT_EQ(RulesOf(Check(history_)), std::set<int>{7});
+  EXPECT_EQ(BrokenRules(Check(history_)), std::set<int>{7});
 }
 
 TEST_F(Eras, ViolationsBeyondTheLimitAreCounted) {
@@ -227,7 +227,7 @@ TEST_F(Eras, AMillionOperations) {
     history_.Add(read);
   }
   EXPECT_GE(history_.operations(), 1'000'000u);
-  EXPECT_EQ(RulesOf(Check(history_)), std::set<int>{});
+  EXPECT_EQ(BrokenRules(Check(history_)), std::set<int>{});
 }
 
 }  // namespace

@@ -100,7 +100,12 @@ class Fields {
       const std::string digits = hex->get<std::string>();
       if (digits.size() % 2 == 0 &&
           digits.find_first_not_of("0123456789abcdefABCDEF") == std::string::npos) {
-        return absl::HexStringToBytes(digits);
+        // Abseil has no function for this that both Debian 12 and Debian 13 accept.
+        std::string bytes;
+        for (size_t at = 0; at < digits.size(); at += 2) {
+          bytes.push_back(static_cast<char>(std::stoi(digits.substr(at, 2), nullptr, 16)));
+        }
+        return bytes;
       }
     }
     Fail("a value is neither a string nor {\"hex\": digits}");

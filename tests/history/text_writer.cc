@@ -12,7 +12,7 @@ namespace conclave::history {
 namespace {
 
 // Keeps the fields in the order of this code.
-using Json = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 
 class Writer {
  public:
@@ -20,7 +20,7 @@ class Writer {
 
   template <class Kind>
   std::string Line(const Kind& operation) const {
-    Json out;
+    OrderedJson out;
     out["op"] = NameOf(operation);
     out["process"] = Text(operation.process);
     out["invoke"] = operation.invoke;
@@ -30,7 +30,7 @@ class Writer {
                                                            : "info";
     Write(operation, out);
     // Invalid UTF-8 in names is replaced.
-    return out.dump(-1, ' ', false, Json::error_handler_t::replace);
+    return out.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
   }
 
  private:
@@ -49,92 +49,93 @@ class Writer {
 
   std::string Text(Name name) const { return std::string(history_.TextOf(name)); }
 
-  static Json Value(const std::string& value) {
-    Json json = value;
+  static OrderedJson Value(const std::string& value) {
+    OrderedJson json = value;
     try {
       json.dump();
-    } catch (const Json::exception&) {  // The value is not valid UTF-8.
+    } catch (const OrderedJson::exception&) {  // The value is not valid UTF-8.
       return {{"hex", absl::BytesToHexString({value.data(), value.size()})}};
     }
     return json;
   }
 
-  void Log(KeyIndex key, Json& out) const {
+  void Log(KeyIndex key, OrderedJson& out) const {
     if (key == KeyIndex::kNone) return;
     out["topic"] = history_.KeyAt(key).topic_id;
     out["partition"] = history_.KeyAt(key).partition;
   }
-  static void Optional(const char* name, int64_t number, Json& out) {
+  static void Optional(const char* name, int64_t number, OrderedJson& out) {
     if (number >= 0) out[name] = number;
   }
-  void Group(Name group, Json& out) const {
+  void Group(Name group, OrderedJson& out) const {
     if (group != Name::kNone) out["group"] = Text(group);
   }
-  static void Records(const std::vector<Record>& records, Json& out) {
-    Json& all = out["records"] = Json::array();
+  static void Records(const std::vector<Record>& records, OrderedJson& out) {
+    OrderedJson& all = out["records"] = OrderedJson::array();
     for (const Record& record : records) {
-      all.push_back(Json::array({record.offset, Value(record.value)}));
+      all.push_back(OrderedJson::array({record.offset, Value(record.value)}));
     }
   }
-  void Partitions(const std::vector<KeyIndex>& keys, Json& out) const {
-    Json& all = out["partitions"] = Json::array();
+  void Partitions(const std::vector<KeyIndex>& keys, OrderedJson& out) const {
+    OrderedJson& all = out["partitions"] = OrderedJson::array();
     for (const KeyIndex key : keys) {
-      all.push_back(Json::array({history_.KeyAt(key).topic_id, history_.KeyAt(key).partition}));
+      all.push_back(
+          OrderedJson::array({history_.KeyAt(key).topic_id, history_.KeyAt(key).partition}));
     }
   }
 
-  void Write(const Send& send, Json& out) const {
+  void Write(const Send& send, OrderedJson& out) const {
     Log(send.key, out);
     out["value"] = Value(send.value);
     out["acks"] = send.acks == Acks::kAll ? "all" : send.acks == Acks::kLeader ? "leader" : "none";
     out["idempotent"] = send.idempotent;
     Optional("offset", send.offset, out);
   }
-  void Write(const Poll& poll, Json& out) const {
+  void Write(const Poll& poll, OrderedJson& out) const {
     Log(poll.key, out);
     Group(poll.group, out);
     Records(poll.records, out);
   }
-  void Write(const Position& position, Json& out) const {
+  void Write(const Position& position, OrderedJson& out) const {
     Log(position.key, out);
     Group(position.group, out);
     Optional("from", position.from, out);
   }
-  void Write(const Assignment& assignment, Json& out) const {
+  void Write(const Assignment& assignment, OrderedJson& out) const {
     out["group"] = Text(assignment.group);
     out["member"] = Text(assignment.member);
     out["epoch"] = assignment.epoch;
     Partitions(assignment.keys, out);
   }
-  void Write(const GroupEpoch& epoch, Json& out) const {
+  void Write(const GroupEpoch& epoch, OrderedJson& out) const {
     out["group"] = Text(epoch.group);
     out["epoch"] = epoch.epoch;
-    Json& members = out["members"] = Json::array();
+    OrderedJson& members = out["members"] = OrderedJson::array();
     for (const auto& [member, since] : epoch.members) {
-      members.push_back(Json::array({Text(member), since}));
+      members.push_back(OrderedJson::array({Text(member), since}));
     }
     Partitions(epoch.keys, out);
   }
-  void Write(const Commit& commit, Json& out) const {
+  void Write(const Commit& commit, OrderedJson& out) const {
     out["group"] = Text(commit.group);
     Log(commit.key, out);
     out["offset"] = commit.offset;
   }
-  void Write(const CommittedRead& read, Json& out) const {
+  void Write(const CommittedRead& read, OrderedJson& out) const {
     out["group"] = Text(read.group);
     Log(read.key, out);
     Optional("offset", read.offset, out);
   }
-  void Write(const LogStart& start, Json& out) const {
+  void Write(const LogStart& start, OrderedJson& out) const {
     Log(start.key, out);
     out["offset"] = start.offset;
   }
-  void Write(const FinalRead& read, Json& out) const {
+  void Write(const FinalRead& read, OrderedJson& out) const {
     Log(read.key, out);
     out["log_start"] = read.log_start;
     Records(read.records, out);
   }
-  void Write(const Metadata& metadata, Json& out) const {
+  void Write(const Metadata& metadata, OrderedJson& out) const {
     if (metadata.controller) {
       out["controller"] = {{"term", metadata.controller->term},
                            {"leader", metadata.controller->leader}};
@@ -149,16 +150,16 @@ class Writer {
                     {"end", metadata.log->end}};
     }
   }
-  void Write(const Dump& dump, Json& out) const {
+  void Write(const Dump& dump, OrderedJson& out) const {
     Log(dump.key, out);
     out["log_start"] = dump.log_start;
     out["high_watermark"] = dump.high_watermark;
-    Json& rows = out["rows"] = Json::array();
+    OrderedJson& rows = out["rows"] = OrderedJson::array();
     for (const DumpRow& row : dump.rows) {
-      rows.push_back(Json::array({row.offset, row.epoch, row.crc}));
+      rows.push_back(OrderedJson::array({row.offset, row.epoch, row.crc}));
     }
   }
-  void Write(const PowerLoss&, Json&) const {}
+  void Write(const PowerLoss&, OrderedJson&) const {}
 
   const History& history_;
 };

@@ -10,6 +10,8 @@ import unittest
 
 import test_main
 from conclave_cluster import BROKER, CONCLAVE, CONTROLLER, Cluster, run, wait_until
+from loopback import unused_address
+from waiting import pause
 
 
 class CliTest(unittest.TestCase):
@@ -145,14 +147,14 @@ class CliTest(unittest.TestCase):
         self.assertEqual(run(CONCLAVE, "--help").returncode, 0)
 
     def test_no_answer_is_exit_code_3(self):
-        result = run(CONCLAVE, "topic", "list", "--bootstrap", "127.0.0.1:1", "--timeout", 1)
+        nobody = unused_address()
+        result = run(CONCLAVE, "topic", "list", "--bootstrap", nobody, "--timeout", 1)
         self.assertEqual(result.returncode, 3)
-        self.assertIn("127.0.0.1:1", result.stderr)
+        self.assertIn(nobody, result.stderr)
 
     def test_without_a_cluster_the_error_explains_how_to_choose_one(self):
-        env = {k: v for k, v in os.environ.items() if k != "CONCLAVE_BOOTSTRAP"}
         with tempfile.TemporaryDirectory() as empty:
-            result = run(CONCLAVE, "topic", "list", cwd=empty, env=env)
+            result = run(CONCLAVE, "topic", "list", cwd=empty)
         self.assertEqual(result.returncode, 2)
         self.assertIn("--bootstrap", result.stderr)
 
@@ -335,8 +337,7 @@ class LocalClusterTest(unittest.TestCase):
         link = os.path.join(self.here.name, ".conclave")
         if not os.path.islink(link):
             os.symlink(cluster.dir, link)
-        env = {k: v for k, v in os.environ.items() if k != "CONCLAVE_BOOTSTRAP"}
-        return run(CONCLAVE, *arguments, cwd=self.here.name, env=env)
+        return run(CONCLAVE, *arguments, cwd=self.here.name)
 
     def states(self, cluster):
         nodes = cluster.json("cluster", "status", "--dir", cluster.dir)["nodes"]
@@ -360,7 +361,7 @@ class LocalClusterTest(unittest.TestCase):
         other = tempfile.mkdtemp(dir=os.environ.get("TEST_TMPDIR"))
         self.addCleanup(run, CONCLAVE, "cluster", "kill", "--all", "--dir", other)
         started = run(CONCLAVE, "cluster", "start", "--dir", other, "--controllers", 1,
-                      "--brokers", 1, "--output", "json")
+                      "--brokers", 1, "--host", cluster.host, "--output", "json")
         self.assertEqual(started.returncode, 0, started.stderr)
         self.assertIn("free ones were chosen", started.stderr)
         description = json.loads(started.stdout)
@@ -442,15 +443,15 @@ class LocalClusterTest(unittest.TestCase):
 
     def test_restart_finds_a_broker_at_its_new_address(self):
         cluster = self.make(controllers=1, brokers=1)
-        port = cluster.node("broker-1")["endpoint"].split(":")[1]
+        advertised = unused_address()
         with open(os.path.join(cluster.dir, "broker-1", "conclave.toml"), "a",
                   encoding="utf-8") as config:
-            config.write(f'advertised.listener = "localhost:{port}"\n')
+            config.write(f'advertised.listener = "{advertised}"\n')
         cluster.kill("broker-1", "TERM")
         cluster.must("cluster", "restart", "broker-1", "--dir", cluster.dir)
         cluster.must("cluster", "start", "--dir", cluster.dir)
         self.assertEqual([b["endpoint"] for b in cluster.json("broker", "list")["brokers"]],
-                         [f"localhost:{port}"])
+                         [advertised])
 
     def test_create_reports_fewer_replicas_than_usual(self):
         cluster = self.make(controllers=1, brokers=2)
@@ -516,7 +517,7 @@ class LifecycleTest(unittest.TestCase):
         with Cluster(controllers=1, brokers=1) as cluster:
             pid = cluster.node("broker-1")["pid"]
             # A paused process cannot stop in time.
-            os.kill(pid, signal.SIGSTOP)
+            pause(pid)
             stopped = cluster.cli("cluster", "kill", "broker-1", "--signal", "TERM", "--dir",
                                   cluster.dir, "--timeout", 1)
             self.assertIn("is still running", stopped.stderr)

@@ -91,9 +91,8 @@ class CompletionTest(unittest.TestCase):
         script = run(CONCLAVE, "completion", "zsh")
         self.assertEqual(script.returncode, 0)
         self.assertTrue(script.stdout.startswith("#compdef conclave\n"))
-        if shutil.which("zsh"):
-            subprocess.run(["zsh", "-n"], input=script.stdout, text=True, check=True,
-                           timeout=COMMAND_TIMEOUT_S)
+        subprocess.run(["zsh", "-n"], input=script.stdout, text=True, check=True,
+                       timeout=COMMAND_TIMEOUT_S)
 
 
 if __name__ == "__main__":

@@ -6,15 +6,15 @@ import shutil
 import subprocess
 import tempfile
 
+from loopback import new_host
 from waiting import wait_until
 
 # For one command. A slow machine must not fail the test.
 COMMAND_TIMEOUT_S = 120
 
-# Tests have their own list of local clusters, which is not the user's. All tests share it, so that
-# no cluster gets the ports of a stopped node in a test that runs at the same time.
-if "TEST_TMPDIR" in os.environ:
-    os.environ["XDG_STATE_HOME"] = f"/tmp/conclave-tests-{os.getuid()}"
+# Each test program has its own list of local clusters, which is not the user's.
+_STATE = tempfile.TemporaryDirectory(prefix="state.", dir=os.environ.get("TEST_TMPDIR"))
+os.environ["XDG_STATE_HOME"] = _STATE.name
 
 
 def runfile(path):
@@ -43,12 +43,13 @@ class CommandFailed(AssertionError):
 
 
 class Cluster:
-    """A local cluster in its own directory. close() stops the cluster and removes the directory,
-    unless the directory is kept for inspection."""
+    """A local cluster with its own directory and its own loopback host. close() stops the cluster
+    and removes the directory."""
 
     def __init__(self, controllers=3, brokers=3):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
-        self.description = self.json("cluster", "start", "--dir", self.dir,
+        self.host = new_host()
+        self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
                                      "--controllers", controllers, "--brokers", brokers)
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
@@ -68,7 +69,8 @@ class Cluster:
     def cli(self, *arguments):
         """Runs a command for this cluster and returns the result for any exit code."""
         extra = []
-        if arguments[0] not in ("cluster", "storage", "dump") and "--bootstrap" not in arguments:
+        local = arguments[0] in ("cluster", "storage", "dump") and arguments[1:2] != ("health",)
+        if not local and "--bootstrap" not in arguments:
             extra = ["--bootstrap", self.bootstrap]
         return run(CONCLAVE, *extra, *arguments)
 

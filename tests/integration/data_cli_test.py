@@ -6,7 +6,6 @@ import fcntl
 import json
 import os
 import signal
-import socket
 import subprocess
 import tempfile
 import termios
@@ -15,7 +14,9 @@ import unittest
 
 import test_main
 from conclave_cluster import CONCLAVE, COMMAND_TIMEOUT_S, runfile, wait_until
+from loopback import unused_address
 from terminal import open_terminal
+from waiting import pause
 
 FAKE_BROKERS = runfile("client/testing/fake_brokers")
 
@@ -179,7 +180,7 @@ class DataCliTest(unittest.TestCase):
 
     def have_read(self, producing, lines):
         """Makes the command read these lines while no broker answers."""
-        self.brokers.send_signal(signal.SIGSTOP)
+        pause(self.brokers.pid)
         producing.stdin.write(b"".join(lines))
         producing.stdin.flush()
         unread = array.array("i", [1])
@@ -434,7 +435,7 @@ class DataCliTest(unittest.TestCase):
 
     def test_a_record_is_retried_until_its_timeout(self):
         producing, terminal, shown = self.produce_on_a_terminal("--timeout", "2", "--output", "json")
-        self.brokers.send_signal(signal.SIGSTOP)
+        pause(self.brokers.pid)
         began = time.monotonic()
         out, _ = producing.communicate(b"another\n", timeout=COMMAND_TIMEOUT_S)
         took = time.monotonic() - began
@@ -474,11 +475,9 @@ class DataCliTest(unittest.TestCase):
                       ["consume", "one", "--offset", "1", "--from-beginning"],
                       ["bench", "produce"], ["bench"]):
             self.cli(*wrong, code=2)
-        with socket.socket() as taken:  # Nobody listens on this port.
-            taken.bind(("127.0.0.1", 0))
-            nobody = "127.0.0.1:%d" % taken.getsockname()[1]
-            self.cli("--timeout", 1, "consume", "one", bootstrap=nobody, code=3)
-            self.cli("--timeout", 1, "produce", "one", bootstrap=nobody, code=3)
+        nobody = unused_address()
+        self.cli("--timeout", 1, "consume", "one", bootstrap=nobody, code=3)
+        self.cli("--timeout", 1, "produce", "one", bootstrap=nobody, code=3)
 
     def test_invalid_numbers_and_names_are_wrong_usage(self):
         for option in ("--offset", "--timestamp", "--count"):

@@ -50,7 +50,7 @@ class ExamplesTest(unittest.TestCase):
         must_run("cmake", "--build", build, timeout=280)
         self.check_blocking_clients(f"{build}/greet")
         self.check_worker(f"{build}/worker")
-        self.check_replaced_grpc_functions(f"{build}/greet")
+        self.check_grpc_is_unchanged(f"{build}/greet")
         self.check_pkg_config(prefix)
 
     def check_blocking_clients(self, greet):
@@ -79,11 +79,18 @@ class ExamplesTest(unittest.TestCase):
         group = self.cluster.json("group", "describe", "workers")["groups"][0]
         self.assertEqual([offset["committed"] for offset in group["offsets"]], [2])
 
-    def check_replaced_grpc_functions(self, program):
-        """Checks that the program contains the functions of docs/decisions/0017 and 0018."""
+    def check_grpc_is_unchanged(self, program):
+        """Checks that the library replaces no function of gRPC in the program of a user."""
         symbols = must_run("nm", "--dynamic", "--defined-only", "--demangle", program)
-        self.assertIn("grpc_core::chttp2::StreamFlowControl::UpdateAction(", symbols)
-        self.assertIn("grpc_core::BdpEstimator::CompletePing(", symbols)
+        self.assertNotIn("grpc_core::chttp2::StreamFlowControl::", symbols)
+        self.assertNotIn("grpc_core::BdpEstimator::", symbols)
+
+    def test_only_the_servers_replace_a_function_of_grpc(self):
+        """See docs/decisions/0017."""
+        for program in ("broker/conclave-broker", "controller/conclave-controller"):
+            symbols = must_run("nm", "--dynamic", "--defined-only", "--demangle", runfile(program))
+            self.assertIn("grpc_core::chttp2::StreamFlowControl::UpdateAction(", symbols)
+        self.check_grpc_is_unchanged(runfile("tools/conclave"))
 
     def check_pkg_config(self, prefix):
         flags = must_run("pkg-config", "--cflags", "--libs", "conclave",

@@ -12,7 +12,7 @@
 namespace conclave {
 namespace {
 
-using Kind = GroupEvent::Kind;
+using Kind = client::GroupEvent::Kind;
 using Member = GroupWorld::Member;
 
 std::vector<int64_t> Range(int64_t from, int64_t to) {
@@ -87,7 +87,7 @@ TEST_F(GroupConsumerTest, CommitsOnlyRecordsThatALaterPollOrCommitConfirms) {
 // Without auto_commit, only the position that the reset policy chose is committed automatically.
 TEST_F(GroupConsumerTest, CloseCommitsConsumedRecordsOnlyWithAutoCommit) {
   Begin(1, 10);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.auto_commit = false;
   Member& manual = world_.Join(options);
   while (manual.total() < 5) ASSERT_TRUE(world_.PollOnce(manual, 5).ok());
@@ -106,7 +106,7 @@ TEST_F(GroupConsumerTest, CloseCommitsConsumedRecordsOnlyWithAutoCommit) {
 
 TEST_F(GroupConsumerTest, ACommitThatWaitsForAnotherOneSurvivesClose) {
   Begin(1, 10);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.auto_commit = false;
   Member& member = world_.Join(options);
   while (member.total() < 4) ASSERT_TRUE(world_.PollOnce(member, 4).ok());
@@ -128,8 +128,8 @@ TEST_F(GroupConsumerTest, ACommitThatWaitsForAnotherOneSurvivesClose) {
 TEST_F(GroupConsumerTest, RecordsThatArriveAfterAMemberDiedEarlyAreNotSkipped) {
   Begin(2, 10);
   for (const bool auto_commit : {true, false}) {
-    GroupConsumerOptions options = world_.Options();
-    options.consumer.reset = ResetPolicy::kLatest;
+    client::GroupConsumerOptions options = world_.Options();
+    options.consumer.reset = client::ResetPolicy::kLatest;
     options.group = auto_commit ? "automatic" : "manual";
     options.auto_commit = auto_commit;
     const auto end = world_.cluster.world().At("t", 0).end().value();
@@ -150,21 +150,21 @@ TEST_F(GroupConsumerTest, RecordsThatArriveAfterAMemberDiedEarlyAreNotSkipped) {
 
 TEST_F(GroupConsumerTest, ContinuesAtTheLogStartAfterUnreadRecordsWereDeleted) {
   Begin(1, 100);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   Member& first = world_.Join(options);
   while (first.total() < 10) ASSERT_TRUE(world_.PollOnce(first, 10).ok());
   ASSERT_TRUE(world_.Commit(first).ok());
   ASSERT_TRUE(world_.Close(first).ok());
   world_.cluster.world().At("t", 0).DeleteBefore(Offset(50));
-  std::vector<ConsumerEvent> skipped;
-  options.consumer.reset = ResetPolicy::kLatest;
-  options.consumer.on_event = [&](const ConsumerEvent& event) { skipped.push_back(event); };
+  std::vector<client::ConsumerEvent> skipped;
+  options.consumer.reset = client::ResetPolicy::kLatest;
+  options.consumer.on_event = [&](const client::ConsumerEvent& event) { skipped.push_back(event); };
   Member& second = world_.Join(options);
   second.PollOn();
   ASSERT_TRUE(world_.Until([&] { return second.total() == 50; }));
   EXPECT_EQ(second.read[0], Range(50, 100));
   ASSERT_EQ(skipped.size(), 1u);
-  EXPECT_EQ(skipped[0].kind, ConsumerEvent::Kind::kSkipped);
+  EXPECT_EQ(skipped[0].kind, client::ConsumerEvent::Kind::kSkipped);
   EXPECT_EQ(skipped[0].from, Offset(10));
   EXPECT_EQ(skipped[0].to, Offset(50));
   ASSERT_TRUE(world_.Close(second).ok());
@@ -217,7 +217,7 @@ TEST_F(GroupConsumerTest, PartitionsAreRevokedAfterTheirRecordsWereProcessed) {
 
 TEST_F(GroupConsumerTest, WaitsHalfTheRebalanceTimeoutForTheNextPoll) {
   Begin(2, 10);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.rebalance_timeout = Duration::Seconds(10);
   Member& first = world_.Join(options);
   ReadAllInOnePoll(first, 20);
@@ -300,7 +300,7 @@ TEST_F(GroupConsumerTest, AnUnavailableCoordinatorDoesNotResetThePosition) {
 
 TEST_F(GroupConsumerTest, R33_ACommitOfARemovedMemberIsRefused) {
   Begin(1, 100);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.session_timeout = Duration::Seconds(2);
   Member& zombie = world_.Join(options);
   while (zombie.total() < 100) ASSERT_TRUE(world_.PollOnce(zombie).ok());
@@ -323,9 +323,9 @@ TEST_F(GroupConsumerTest, R33_ACommitOfARemovedMemberIsRefused) {
       << *committed;
   EXPECT_EQ(world_.Committed(0), 200);
   ASSERT_TRUE(world_.Until([&] { return zombie.Count(Kind::kLost) == 1; }));
-  const GroupEvent& lost = zombie.events[1];
+  const client::GroupEvent& lost = zombie.events[1];
   EXPECT_EQ(lost.kind, Kind::kLost);
-  EXPECT_EQ(lost.partitions, (std::vector<TopicPartition>{{"t", PartitionIndex(0)}}));
+  EXPECT_EQ(lost.partitions, (std::vector<client::TopicPartition>{{"t", PartitionIndex(0)}}));
   EXPECT_EQ(ErrorCodeOf(lost.status), v1::UNKNOWN_MEMBER_ID);
   EXPECT_NE(lost.status.message().find("session timeout of 2000 ms"), std::string::npos);
   // It joins again as a new member and continues at the committed offset.
@@ -357,7 +357,7 @@ TEST_F(GroupConsumerTest, ABrokenStreamCausesNoRebalance) {
 
 TEST_F(GroupConsumerTest, CommitsAreRetriedUntilTheirTimeout) {
   Begin(1, 10);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.commit_timeout = Duration::Seconds(3);
   options.auto_commit = false;
   Member& member = world_.Join(options);
@@ -390,7 +390,7 @@ TEST_F(GroupConsumerTest, CommitsAreRetriedUntilTheirTimeout) {
 
 TEST_F(GroupConsumerTest, AMemberThatIsNotPolledLeavesWithAReason) {
   Begin(2, 10);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.max_poll_interval = Duration::Seconds(30);
   Member& idle = world_.Join(options);
   while (idle.total() < 20) ASSERT_TRUE(world_.PollOnce(idle).ok());
@@ -412,7 +412,7 @@ TEST_F(GroupConsumerTest, AMemberThatIsNotPolledLeavesWithAReason) {
 
 TEST_F(GroupConsumerTest, AStaticMemberReturnsWithoutARebalance) {
   Begin(4, 10);
-  GroupConsumerOptions options = world_.Options();
+  client::GroupConsumerOptions options = world_.Options();
   options.instance_id = "one";
   Member& before = world_.Join(options);
   Member& other = world_.Join();
@@ -439,8 +439,8 @@ TEST_F(GroupConsumerTest, AStaticMemberReturnsWithoutARebalance) {
 
 TEST_F(GroupConsumerTest, APositionOfTheResetPolicyIsCommitted) {
   Begin(1, 10);
-  GroupConsumerOptions options = world_.Options();
-  options.consumer.reset = ResetPolicy::kLatest;
+  client::GroupConsumerOptions options = world_.Options();
+  options.consumer.reset = client::ResetPolicy::kLatest;
   Member& first = world_.Join(options);
   first.PollOn();
   ASSERT_TRUE(world_.Until([&] { return world_.Committed(0) == 10; }));
@@ -455,8 +455,8 @@ TEST_F(GroupConsumerTest, APositionOfTheResetPolicyIsCommitted) {
 
 TEST_F(GroupConsumerTest, PolicyNoneReturnsAnError) {
   Begin(1, 10);
-  GroupConsumerOptions options = world_.Options();
-  options.consumer.reset = ResetPolicy::kNone;
+  client::GroupConsumerOptions options = world_.Options();
+  options.consumer.reset = client::ResetPolicy::kNone;
   Member& member = world_.Join(options);
   member.PollOn();
   ASSERT_TRUE(world_.Until([&] { return !member.failures.empty(); }));
@@ -488,7 +488,7 @@ TEST_F(GroupConsumerTest, ADeletedTopicIsReportedAsAnEvent) {
   // The coordinator learns about the deletion later.
   world_.cluster.world().DeleteTopic("t");
   world_.cluster.world().Wake();
-  ASSERT_TRUE(world_.Until([&] { return member.Count(GroupEvent::Kind::kTrouble) > 0; }));
+  ASSERT_TRUE(world_.Until([&] { return member.Count(client::GroupEvent::Kind::kTrouble) > 0; }));
   EXPECT_EQ(ErrorCodeOf(member.events.back().status), v1::UNKNOWN_TOPIC_OR_PARTITION);
   world_.service().NotifyTopicsChanged();
   ASSERT_TRUE(world_.Until([&] { return member.Owned().empty(); }));

@@ -42,9 +42,9 @@ class GroupWorld {
   struct Member {
     GroupWorld* world = nullptr;
     std::unique_ptr<SimExecutor> executor;
-    std::unique_ptr<GroupConsumer> consumer;
+    std::unique_ptr<client::GroupConsumer> consumer;
     std::map<int, std::vector<int64_t>> read;
-    std::vector<GroupEvent> events;
+    std::vector<client::GroupEvent> events;
     std::vector<absl::Status> failures;
     bool polling = false;
     bool stop = false;
@@ -54,7 +54,7 @@ class GroupWorld {
       if (polling) return;
       polling = true;
       consumer->Poll(max, executor->clock().Now() + Duration::Milliseconds(100),
-                     [this, max](Consumer::PollResult result) {
+                     [this, max](client::Consumer::PollResult result) {
                        polling = false;
                        AddRecords(result);
                        if (!result.ok() || stop) return;
@@ -64,9 +64,9 @@ class GroupWorld {
                        });
                      });
     }
-    void AddRecords(const Consumer::PollResult& result) {
+    void AddRecords(const client::Consumer::PollResult& result) {
       if (!result.ok()) return failures.push_back(result.status());
-      for (const PartitionRecords& part : *result) {
+      for (const client::PartitionRecords& part : *result) {
         for (const RecordView& record : part.records) {
           const int partition = part.partition.partition.value();
           read[partition].push_back(record.offset.value());
@@ -79,34 +79,37 @@ class GroupWorld {
       for (const auto& [partition, offsets] : read) sum += offsets.size();
       return sum;
     }
-    int Count(GroupEvent::Kind kind) const {
+    int Count(client::GroupEvent::Kind kind) const {
       int count = 0;
-      for (const GroupEvent& event : events) count += event.kind == kind;
+      for (const client::GroupEvent& event : events) count += event.kind == kind;
       return count;
     }
     std::vector<int> Owned() const {
       std::vector<int> owned;
-      for (const TopicPartition& name : consumer->Owned()) owned.push_back(name.partition.value());
+      for (const client::TopicPartition& name : consumer->Owned())
+        owned.push_back(name.partition.value());
       return owned;
     }
   };
 
-  GroupConsumerOptions Options() {
-    GroupConsumerOptions options;
+  client::GroupConsumerOptions Options() {
+    client::GroupConsumerOptions options;
     options.consumer.bootstrap = cluster.bootstrap();
-    options.consumer.reset = ResetPolicy::kEarliest;
+    options.consumer.reset = client::ResetPolicy::kEarliest;
     options.group = "g";
     options.client_id = "test";
     return options;
   }
-  Member& Join(GroupConsumerOptions options) {
+  Member& Join(client::GroupConsumerOptions options) {
     members.push_back(std::make_unique<Member>());
     Member& member = *members.back();
     member.world = this;
     member.executor = std::make_unique<SimExecutor>(cluster.scheduler(), cluster.clock());
-    options.on_event = [&member](const GroupEvent& event) { member.events.push_back(event); };
-    member.consumer = std::make_unique<GroupConsumer>(options, cluster.transport(),
-                                                      *member.executor, Random(++last_member));
+    options.on_event = [&member](const client::GroupEvent& event) {
+      member.events.push_back(event);
+    };
+    member.consumer = std::make_unique<client::GroupConsumer>(
+        options, cluster.transport(), *member.executor, Random(++last_member));
     member.consumer->Subscribe({"t"});
     return member;
   }
@@ -115,10 +118,11 @@ class GroupWorld {
   // Polls once and waits for the result.
   absl::Status PollOnce(Member& member, size_t max = 100, Duration wait = Duration::Seconds(1)) {
     std::optional<absl::Status> status;
-    member.consumer->Poll(max, cluster.clock().Now() + wait, [&](Consumer::PollResult result) {
-      member.AddRecords(result);
-      status = result.status();
-    });
+    member.consumer->Poll(max, cluster.clock().Now() + wait,
+                          [&](client::Consumer::PollResult result) {
+                            member.AddRecords(result);
+                            status = result.status();
+                          });
     cluster.RunUntil([&] { return status.has_value(); });
     return status.value_or(absl::InternalError("the poll did not end"));
   }

@@ -24,7 +24,7 @@ TEST_P(GroupRandomTest, NoRecordIsSkipped) {
   world.CreateTopic(kPartitions);
   world.service().config.stream_grace = Duration::Milliseconds(random.Chance(0.5) ? 200 : 20);
   world.service().MoveTo(1);
-  GroupConsumerOptions options = world.Options();
+  client::GroupConsumerOptions options = world.Options();
   options.session_timeout = Duration::Seconds(2);
   options.auto_commit_interval = Duration::Milliseconds(700);
   std::vector<Member*> alive;

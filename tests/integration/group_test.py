@@ -11,6 +11,7 @@ import unittest
 import test_main
 from conclave_cluster import CONCLAVE, COMMAND_TIMEOUT_S, Cluster, wait_until
 from consuming import Consuming
+from waiting import pause
 
 
 class GroupTest(unittest.TestCase):
@@ -408,7 +409,7 @@ class GroupTest(unittest.TestCase):
         self.produce([b"k:%d" % i for i in range(100)])
         zombie = self.start("--session-timeout-ms", 2000)
         wait_until(lambda: len(zombie.lines) == 100, "the first member has printed all records")
-        zombie.signal(signal.SIGSTOP)
+        pause(zombie.process.pid)
         self.addCleanup(lambda: zombie.process.poll() is None and zombie.signal(signal.SIGCONT))
         self.produce([b"k:%d" % i for i in range(100, 200)])
         successor = self.start("--exit-at-end")

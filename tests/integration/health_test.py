@@ -12,6 +12,7 @@ from prometheus_client.parser import text_string_to_metric_families
 
 import test_main
 from conclave_cluster import CONCLAVE, Cluster, run
+from loopback import unused_address
 from waiting import wait_until
 
 
@@ -28,10 +29,9 @@ def metrics(address, page="/metrics"):
     """Returns the samples of a node as {(name, labels): value}."""
     status, text = get(address, page)
     assert status == 200, text
-    if shutil.which("promtool"):
-        check = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
-                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
-        assert check.returncode == 0, check.stdout
+    check = subprocess.run(["promtool", "check", "metrics"], input=text, text=True,
+                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    assert check.returncode == 0, check.stdout
     return {(sample.name, tuple(sorted(sample.labels.items()))): sample.value
             for family in text_string_to_metric_families(text) for sample in family.samples}
 
@@ -208,9 +208,8 @@ class HealthTest(unittest.TestCase):
         self.cluster.must("topic", "create", "t", "--partitions", 1, "--replicas", 3)
         self.cluster.must("offsets", "set", "g", "t", "--to", "beginning")
         self.cluster.kill("broker-3")
-        # No server can listen on port 1 without privileges.
         self.cluster.configure("broker-3", "broker.id",
-                               'advertised.listener = "127.0.0.1:1"\nbroker.id')
+                               f'advertised.listener = "{unused_address()}"\nbroker.id')
         self.cluster.restart("broker-3")
         self.cluster.wait_until_active()
 

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import test_main
 from conclave_cluster import CONCLAVE, files_of, run
-from manual_cluster import ANY_PORT, ManualCluster, must, random_id
+from manual_cluster import ManualCluster, must, random_id
 from waiting import wait_until
 
 FREQUENT_SNAPSHOTS = {"metadata.log.max.record.bytes.between.snapshots": 1000,
@@ -182,7 +182,7 @@ class VoterTest(QuorumTestCase):
                 node.kill()
             known = []
             for node in moved:
-                node.address = ANY_PORT
+                node.address = next(cluster.addresses)
                 if known:
                     node.settings["controller.bootstrap"] = ",".join(known)
                 known.append(f"{node.id}@{node.start().address}")

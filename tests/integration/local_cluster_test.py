@@ -4,19 +4,18 @@ version."""
 import json
 import os
 import shutil
-import socket
 import subprocess
 import tempfile
 import unittest
 
 import test_main
 from conclave_cluster import CONCLAVE, Cluster, files_of, run, wait_until
+from loopback import new_host, unused_address
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+def ports_of(description):
+    return [node[key].split(":")[1] for node in description["nodes"]
+            for key in ("endpoint", "http")]
 
 
 class DirectoryTest(unittest.TestCase):
@@ -34,10 +33,9 @@ class DirectoryTest(unittest.TestCase):
 
     def topics_in(self, directory):
         """Runs `topic list` for the cluster that is in `directory` as ./.conclave."""
-        env = {k: v for k, v in os.environ.items() if k != "CONCLAVE_BOOTSTRAP"}
         with tempfile.TemporaryDirectory() as here:
             os.symlink(directory, os.path.join(here, ".conclave"))
-            return run(CONCLAVE, "topic", "list", "--output", "json", cwd=here, env=env)
+            return run(CONCLAVE, "topic", "list", "--output", "json", cwd=here)
 
     def assert_done(self, result):
         self.assertEqual(result.returncode, 0, result.stderr)
@@ -131,7 +129,7 @@ class DirectoryTest(unittest.TestCase):
 
     def test_a_listener_that_was_changed_in_the_configuration_is_found(self):
         before = self.cluster.node("broker-1")["endpoint"]
-        after = f"127.0.0.1:{free_port()}"
+        after = unused_address()
         self.cluster.configure("broker-1", before, after)
         self.cluster.kill("broker-1", "TERM")
         self.cluster.restart("broker-1")
@@ -192,12 +190,41 @@ class DirectoryTest(unittest.TestCase):
         self.assertFalse(os.path.exists(
             os.path.join(self.cluster.dir, "broker-1/data/of-the-copy-0")))
 
-    # --- Ports
+    # --- Hosts and ports
+
+    def test_a_stopped_node_restarts_although_another_cluster_was_started_meanwhile(self):
+        self.cluster.must("topic", "create", "kept")
+        self.cluster.kill()
+        # Like the cluster of another test or user, this one cannot know about the stopped nodes.
+        with tempfile.TemporaryDirectory() as state:
+            started = self.assert_done(run(
+                CONCLAVE, "cluster", "start", "--dir", self.other, "--controllers", 1, "--brokers",
+                1, "--host", new_host(), "--output", "json",
+                env={**os.environ, "XDG_STATE_HOME": state}))
+        # Only the hosts keep the two clusters apart.
+        self.assertEqual(ports_of(json.loads(started.stdout)), ports_of(self.cluster.description))
+        self.cluster.restart()
+        self.assertIn("kept", self.cluster.topics())
+        self.assertEqual(self.states(self.other), ["running", "running"])
+
+    def test_a_cluster_keeps_its_host(self):
+        refused = self.on(self.cluster.dir, "start", "--host", new_host())
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("use another --dir", refused.stderr)
+        self.assert_done(self.on(self.cluster.dir, "start", "--host", self.cluster.host))
+
+    def test_the_host_must_be_a_loopback_address(self):
+        for host in ("", "0.0.0.0", "192.0.2.1", "localhost", "127.0.0.2:7401", "127.255.255.255"):
+            refused = self.on(self.other, "start", "--host", host)
+            self.assertEqual(refused.returncode, 2, host)
+            self.assertIn("--host", refused.stderr)
+        self.assertFalse(os.path.exists(self.other))
 
     def test_a_new_cluster_avoids_the_ports_of_a_stopped_one(self):
         self.assert_done(self.on(self.cluster.dir, "stop"))
         started = self.assert_done(self.on(
-            self.other, "start", "--controllers", 1, "--brokers", 1, "--output", "json"))
+            self.other, "start", "--controllers", 1, "--brokers", 1, "--host", self.cluster.host,
+            "--output", "json"))
         new = {node["endpoint"] for node in json.loads(started.stdout)["nodes"]}
         old = {self.cluster.node(name)["endpoint"] for name in ("controller-1", "broker-1")}
         self.assertEqual(new & old, set())
@@ -207,7 +234,7 @@ class DirectoryTest(unittest.TestCase):
     def test_a_cluster_starts_with_a_warning_if_the_list_of_clusters_cannot_be_written(self):
         env = {k: v for k, v in os.environ.items() if k not in ("XDG_STATE_HOME", "HOME")}
         result = run(CONCLAVE, "cluster", "start", "--dir", self.other, "--controllers", 1,
-                     "--brokers", 1, env=env)
+                     "--brokers", 1, "--host", new_host(), env=env)
         self.assert_done(result)
         self.assertIn("neither XDG_STATE_HOME nor HOME is set", result.stderr)
 

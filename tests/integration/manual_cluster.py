@@ -7,10 +7,8 @@ import subprocess
 import tempfile
 
 from conclave_cluster import BROKER, CONCLAVE, CONTROLLER, CommandFailed, run
+from loopback import new_addresses
 from waiting import wait_until
-
-# Outgoing connections use 127.0.0.1, so they cannot take the port of a node that is stopped.
-ANY_PORT = "127.0.0.2:0"
 
 
 def must(*arguments):
@@ -31,9 +29,10 @@ class Node:
     def __init__(self, cluster, role, node_id, settings):
         self.role, self.id, self.cluster_id = role, node_id, cluster.id
         self.dir = tempfile.mkdtemp(prefix=f"{role}-{node_id}.", dir=cluster.dir)
-        self.address = ANY_PORT
+        self.address = next(cluster.addresses)
         self.settings = {"node.id" if role == "controller" else "broker.id": node_id,
-                         "data.dir": self.dir, "http.listener": ANY_PORT, **settings}
+                         "data.dir": self.dir, "http.listener": next(cluster.addresses),
+                         **settings}
         self.process = None
         self.directory_id = None
         cluster.nodes.append(self)
@@ -56,7 +55,6 @@ class Node:
                 stdout=subprocess.PIPE, stderr=log, text=True)
         for line in self.process.stdout:
             if line.startswith("listening on "):
-                self.address = line.split()[-1]
                 break
         return self
 
@@ -86,10 +84,11 @@ class ManualCluster:
     def __init__(self, brokers, controller_settings):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.id = random_id()
+        self.addresses = new_addresses()
         self.nodes = []
         self.controller_settings = controller_settings
         # The controller replaces this address by its real one.
-        self.initial_voters = f"1@127.0.0.2:1#{random_id()}"
+        self.initial_voters = f"1@{next(self.addresses)}#{random_id()}"
         first = Node(self, "controller", 1, controller_settings).format(self.initial_voters).start()
         self.voters = {1: first}
         self.brokers = [Node(self, "broker", i + 1, {"controllers": first.address}).format().start()

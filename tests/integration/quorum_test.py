@@ -170,8 +170,8 @@ class QuorumTest(unittest.TestCase):
             bootstrap = ",".join(f"{v['node_id']}@{v['endpoint']}" for v in voters)
             observer = subprocess.Popen(
                 [*cluster.program("controller-1")[:1], "--set", "node.id=9", "--set",
-                 f"data.dir={data}", "--set", "listener=127.0.0.1:0", "--set",
-                 f"controller.bootstrap={bootstrap}"],
+                 f"data.dir={data}", "--set", f"listener={cluster.host}:0", "--set",
+                 f"http.listener={cluster.host}:0", "--set", f"controller.bootstrap={bootstrap}"],
                 stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
             try:
                 def observers():
@@ -247,8 +247,8 @@ class RefusalTest(unittest.TestCase):
             self.assertEqual(made.returncode, 0, made.stderr)
             before = files_of(data)
             result = run(*cluster.program("broker-1"), "--set", "broker.id=2", "--set",
-                         f"data.dir={data}", "--set", "listener=127.0.0.1:0", "--set",
-                         "http.listener=127.0.0.1:0")
+                         f"data.dir={data}", "--set", f"listener={cluster.host}:0", "--set",
+                         f"http.listener={cluster.host}:0")
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(foreign, result.stderr)
             self.assertIn(cluster.cluster_id, result.stderr)
@@ -257,7 +257,7 @@ class RefusalTest(unittest.TestCase):
     def test_a_directory_serves_one_process_at_a_time(self):
         with Cluster(controllers=1, brokers=1) as cluster:
             for name in ("controller-1", "broker-1"):
-                result = run(*cluster.program(name), "--set", "listener=127.0.0.1:0")
+                result = run(*cluster.program(name), "--set", f"listener={cluster.host}:0")
                 self.assertNotEqual(result.returncode, 0)
                 self.assertIn("another process", result.stderr)
 

@@ -39,7 +39,7 @@ class SlowMemberTest : public testing::Test {
   }
 
   GroupWorld world_;
-  GroupConsumerOptions options_ = world_.Options();
+  client::GroupConsumerOptions options_ = world_.Options();
 };
 
 TEST_F(SlowMemberTest, ARebalanceWaitsForWorkWithinTheMaxPollInterval) {

@@ -23,7 +23,16 @@ class _Recorder(unittest.TextTestResult):
         super().stopTest(test)
 
 
+def _hide_the_users_cluster():
+    """Makes sure that a command without --bootstrap finds no cluster."""
+    os.environ.pop("CONCLAVE_BOOTSTRAP", None)
+    if os.path.lexists(".conclave"):
+        sys.exit(f"The tests could change the cluster in {os.path.abspath('.conclave')}. Run them "
+                 "with Bazel, or in another directory.")
+
+
 def main(module_name):
+    _hide_the_users_cluster()
     module = sys.modules[module_name]
     suite = unittest.defaultTestLoader.loadTestsFromModule(module)
     result = unittest.TextTestRunner(verbosity=2, resultclass=_Recorder).run(suite)

@@ -2,6 +2,11 @@
 set -eu
 
 dir=$(mktemp -d)
+# Prints a loopback host that nothing else uses.
+new_host() { /usr/bin/python3 "$(dirname "$0")/../integration/loopback.py"; }
+host=$(new_host)
+# The tests use neither the user's cluster nor the user's list of clusters.
+export CONCLAVE_BOOTSTRAP=$host:1 XDG_STATE_HOME=$dir/state
 mounted=""
 cleanup() {
   conclave cluster kill --all --dir "$dir/cluster" >/dev/null 2>&1 || true
@@ -21,7 +26,8 @@ eventually() {
 }
 
 start_cluster() {
-  conclave cluster start --dir "$dir/cluster" "$@" >"$dir/start" 2>&1 || fail "$(cat "$dir/start")"
+  conclave cluster start --dir "$dir/cluster" --host "$host" "$@" >"$dir/start" 2>&1 ||
+    fail "$(cat "$dir/start")"
   CONCLAVE_BOOTSTRAP=$(conclave cluster status --dir "$dir/cluster" --output json |
     /usr/bin/python3 -c 'import json, sys; print(json.load(sys.stdin)["bootstrap"])')
   export CONCLAVE_BOOTSTRAP

@@ -44,4 +44,4 @@ check INT 0 prints consume t --group g
 check TERM 143 stores produce t
 check INT 130 stores produce t
 # This command waits for an answer from an address where nobody listens.
-check TERM 143 handles_signals --bootstrap 127.0.0.1:1 --timeout 60 topic list
+check TERM 143 handles_signals --bootstrap "$host:1" --timeout 60 topic list

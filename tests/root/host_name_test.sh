@@ -17,15 +17,15 @@ format() {  # format ID [OPTION...]
 start() {  # start ID LISTENER [OPTION...]
   : >"$dir/out"
   conclave-controller --set node.id="$1" --set data.dir="$dir/$1" --set listener="$2" \
-    --set http.listener=127.0.0.2:0 "${@:3}" >>"$dir/out" 2>"$dir/$1.log" &
+    --set http.listener="$host:0" "${@:3}" >>"$dir/out" 2>"$dir/$1.log" &
   eventually grep -q '^listening on ' "$dir/out" || fail "$(cat "$dir/$1.log")"
   port=$(sed -n 's/^listening on .*://p' "$dir/out")
 }
 
-format 1 --initial-voters "1@127.0.0.2:1#$(conclave storage random-id)"
-start 1 127.0.0.2:0
-export CONCLAVE_BOOTSTRAP=127.0.0.2:$port
-echo "127.0.0.3 second.test" >"$dir/hosts"
+format 1 --initial-voters "1@$host:1#$(conclave storage random-id)"
+start 1 "$host:0"
+export CONCLAVE_BOOTSTRAP=$host:$port
+echo "$(new_host) second.test" >"$dir/hosts"
 format 2
 start 2 second.test:0 --set controller.bootstrap="1@$CONCLAVE_BOOTSTRAP"
 conclave quorum add-voter 2 >/dev/null
@@ -33,7 +33,7 @@ conclave quorum add-voter 2 >/dev/null
 
 kill $!
 wait $!
-echo "127.0.0.4 second.test" >"$dir/hosts"
+echo "$(new_host) second.test" >"$dir/hosts"
 start 2 "second.test:$port"
 # The quorum needs both voters. By default, gRPC would keep the old address for 30 s.
 conclave --timeout 20 cluster health --wait >"$dir/health" 2>&1 || fail "$(cat "$dir/health")"

@@ -97,15 +97,15 @@ class Load {
         [this] { FindEnds(); });
   }
   void FindEnds() {
-    ConsumerOptions options;
+    client::ConsumerOptions options;
     options.bootstrap = environment_.bootstrap;
-    options.reset = ResetPolicy::kNone;
-    last_ = std::make_unique<Consumer>(options, environment_.transport, environment_.executor,
-                                       random_.Fork("last"));
+    options.reset = client::ResetPolicy::kNone;
+    last_ = std::make_unique<client::Consumer>(options, environment_.transport,
+                                               environment_.executor, random_.Fork("last"));
     ends_.assign(static_cast<size_t>(environment_.partitions), -1);
     for (int i = 0; i < environment_.partitions; ++i) {
       last_->ListOffsets({.partition = {environment_.record.topic(), PartitionIndex(i)}}, give_up_,
-                         [this, i](const absl::StatusOr<OffsetAnswer>& found) {
+                         [this, i](const absl::StatusOr<client::OffsetAnswer>& found) {
                            if (found.ok()) ends_[static_cast<size_t>(i)] = found->offset.value();
                          });
     }
@@ -129,11 +129,12 @@ class Load {
            });
   }
   void ReadOnceMore() {
-    std::vector<Consumer::Assignment> all;
+    std::vector<client::Consumer::Assignment> all;
     for (int i = 0; i < environment_.partitions; ++i) {
-      all.push_back({{environment_.record.topic(), PartitionIndex(i)}, StartAt::At(Offset(0))});
-      auto read =
-          environment_.record.Completed<history::FinalRead>("final read", environment_.record.Now());
+      all.push_back(
+          {{environment_.record.topic(), PartitionIndex(i)}, client::StartAt::At(Offset(0))});
+      auto read = environment_.record.Completed<history::FinalRead>("final read",
+                                                                    environment_.record.Now());
       read.key = environment_.record.KeyOf(i);
       finals_.push_back(std::move(read));
     }
@@ -155,9 +156,9 @@ class Load {
     }
     if (const std::string trouble = Trouble(); !trouble.empty()) return done_(trouble);
     last_->Poll(5000, environment_.executor.clock().Now() + Duration::Seconds(1),
-                [this](Consumer::PollResult result) {
+                [this](client::Consumer::PollResult result) {
                   if (!result.ok()) return done_(Describe(result.status()));
-                  for (const PartitionRecords& part : *result) {
+                  for (const client::PartitionRecords& part : *result) {
                     auto& records =
                         finals_[static_cast<size_t>(part.partition.partition.value())].records;
                     for (const RecordView& record : part.records) {
@@ -174,7 +175,7 @@ class Load {
   std::vector<std::unique_ptr<Sender>> senders_;
   std::unique_ptr<Reader> reader_;
   std::vector<std::unique_ptr<Member>> members_;
-  std::unique_ptr<Consumer> last_;
+  std::unique_ptr<client::Consumer> last_;
   std::vector<int64_t> ends_;
   std::vector<history::FinalRead> finals_;
   std::function<void(std::string)> done_;

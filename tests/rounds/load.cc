@@ -16,8 +16,8 @@ constexpr Duration kDeliveryTimeout = Duration::Seconds(120);
 
 }  // namespace
 
-void Record::Polled(std::string_view process, const PartitionRecords& records, history::Time invoke,
-                    std::string_view group) {
+void Record::Polled(std::string_view process, const client::PartitionRecords& records,
+                    history::Time invoke, std::string_view group) {
   auto poll = Completed<history::Poll>(process, invoke);
   poll.key = KeyOf(records.partition.partition.value());
   if (!group.empty()) poll.group = NameOf(group);
@@ -35,12 +35,12 @@ Sender::Sender(Environment environment, int number, const Random& random)
       number_(number),
       process_("producer-" + std::to_string(number)),
       random_(random.Fork("sender")) {
-  ProducerOptions options;
+  client::ProducerOptions options;
   options.bootstrap = environment_.bootstrap;
   options.delivery_timeout = kDeliveryTimeout;
   options.request_timeout = Duration::Seconds(5);
-  producer_ = std::make_unique<Producer>(options, environment_.transport, environment_.executor,
-                                         random.Fork("producer"));
+  producer_ = std::make_unique<client::Producer>(options, environment_.transport,
+                                                 environment_.executor, random.Fork("producer"));
 }
 
 void Sender::Start() {
@@ -54,7 +54,7 @@ void Sender::Fill() {
 }
 
 void Sender::SendOne() {
-  ProducerRecord record;
+  client::ProducerRecord record;
   record.topic = environment_.record.topic();
   record.partition = PartitionIndex(
       static_cast<int32_t>(random_.Below(static_cast<uint64_t>(environment_.partitions))));
@@ -65,11 +65,11 @@ void Sender::SendOne() {
   const size_t place = environment_.record.Add(std::move(send));
   ++open_;
   const absl::Status taken = producer_->Send(
-      record, [this, place](const Delivery& delivery) { Delivered(place, delivery); });
+      record, [this, place](const client::Delivery& delivery) { Delivered(place, delivery); });
   if (!taken.ok()) Delivered(place, {.status = taken, .partition = {}});
 }
 
-void Sender::Delivered(size_t place, const Delivery& delivery) {
+void Sender::Delivered(size_t place, const client::Delivery& delivery) {
   --open_;
   history::Send& sent = environment_.record.At<history::Send>(place);
   sent.complete = environment_.record.Now();
@@ -90,21 +90,22 @@ Reader::Reader(Environment environment, std::string process, const Random& rando
     : environment_(std::move(environment)),
       process_(std::move(process)),
       next_(static_cast<size_t>(environment_.partitions)) {
-  ConsumerOptions options;
+  client::ConsumerOptions options;
   options.bootstrap = environment_.bootstrap;
-  options.reset = ResetPolicy::kNone;
+  options.reset = client::ResetPolicy::kNone;
   options.final_error_timeout = kDeliveryTimeout;
-  options.on_event = [this](const ConsumerEvent& event) {
-    if (event.kind != ConsumerEvent::Kind::kTrouble) trouble_ = Describe(event.status);
+  options.on_event = [this](const client::ConsumerEvent& event) {
+    if (event.kind != client::ConsumerEvent::Kind::kTrouble) trouble_ = Describe(event.status);
   };
-  consumer_ = std::make_unique<Consumer>(options, environment_.transport, environment_.executor,
-                                         random.Fork("reader"));
+  consumer_ = std::make_unique<client::Consumer>(options, environment_.transport,
+                                                 environment_.executor, random.Fork("reader"));
 }
 
 void Reader::Start() {
-  std::vector<Consumer::Assignment> all;
+  std::vector<client::Consumer::Assignment> all;
   for (int i = 0; i < environment_.partitions; ++i) {
-    all.push_back({{environment_.record.topic(), PartitionIndex(i)}, StartAt::At(Offset(0))});
+    all.push_back(
+        {{environment_.record.topic(), PartitionIndex(i)}, client::StartAt::At(Offset(0))});
   }
   consumer_->Assign(all);
   Poll();
@@ -113,12 +114,12 @@ void Reader::Start() {
 void Reader::Poll() {
   const history::Time invoke = environment_.record.Now();
   consumer_->Poll(1000, environment_.executor.clock().Now() + Duration::Seconds(1),
-                  [this, invoke](Consumer::PollResult result) {
+                  [this, invoke](client::Consumer::PollResult result) {
                     if (!result.ok()) {
                       trouble_ = Describe(result.status());
                       return;
                     }
-                    for (const PartitionRecords& records : *result) {
+                    for (const client::PartitionRecords& records : *result) {
                       environment_.record.Polled(process_, records, invoke, "");
                       next_[static_cast<size_t>(records.partition.partition.value())] =
                           records.next.value();
@@ -135,19 +136,21 @@ Member::Member(Environment environment, int number, const Random& random)
       shares_(static_cast<size_t>(environment_.partitions)),
       last_message_(environment_.record.Now()) {
   for (Share& share : shares_) share.free = last_message_;
-  GroupConsumerOptions options;
+  client::GroupConsumerOptions options;
   options.consumer.bootstrap = environment_.bootstrap;
-  options.consumer.reset = ResetPolicy::kEarliest;
+  options.consumer.reset = client::ResetPolicy::kEarliest;
   options.consumer.final_error_timeout = kDeliveryTimeout;
-  options.consumer.on_event = [this](const ConsumerEvent& event) {
-    const bool began = event.kind == ConsumerEvent::Kind::kReset && event.from == Offset(-1);
-    if (!began && event.kind != ConsumerEvent::Kind::kTrouble) trouble_ = Describe(event.status);
+  options.consumer.on_event = [this](const client::ConsumerEvent& event) {
+    const bool began =
+        event.kind == client::ConsumerEvent::Kind::kReset && event.from == Offset(-1);
+    if (!began && event.kind != client::ConsumerEvent::Kind::kTrouble)
+      trouble_ = Describe(event.status);
   };
   options.group = kGroup;
   options.auto_commit = false;
-  options.on_event = [this](const GroupEvent& event) { OnEvent(event); };
-  consumer_ = std::make_unique<GroupConsumer>(options, environment_.transport,
-                                              environment_.executor, random.Fork("member"));
+  options.on_event = [this](const client::GroupEvent& event) { OnEvent(event); };
+  consumer_ = std::make_unique<client::GroupConsumer>(options, environment_.transport,
+                                                      environment_.executor, random.Fork("member"));
 }
 
 void Member::Start() {
@@ -155,10 +158,10 @@ void Member::Start() {
   Poll();
 }
 
-void Member::OnEvent(const GroupEvent& event) {
-  if (event.kind == GroupEvent::Kind::kTrouble) return;
-  const bool assigned = event.kind == GroupEvent::Kind::kAssigned;
-  for (const TopicPartition& partition : event.partitions) {
+void Member::OnEvent(const client::GroupEvent& event) {
+  if (event.kind == client::GroupEvent::Kind::kTrouble) return;
+  const bool assigned = event.kind == client::GroupEvent::Kind::kAssigned;
+  for (const client::TopicPartition& partition : event.partitions) {
     if (assigned) {
       TakenUp(partition.partition.value());
       continue;
@@ -167,7 +170,7 @@ void Member::OnEvent(const GroupEvent& event) {
     share.owned = false;
     share.free = environment_.record.Now();
   }
-  if (event.kind == GroupEvent::Kind::kLost) {
+  if (event.kind == client::GroupEvent::Kind::kLost) {
     last_message_ = environment_.record.Now();
     return;
   }
@@ -202,7 +205,7 @@ void Member::RecordAssignment() {
   assignment.group = record.NameOf(kGroup);
   assignment.member = record.NameOf(consumer_->member_id());
   assignment.epoch = consumer_->member_epoch();
-  for (const TopicPartition& owned : consumer_->Owned()) {
+  for (const client::TopicPartition& owned : consumer_->Owned()) {
     assignment.keys.push_back(record.KeyOf(owned.partition.value()));
   }
   record.Add(std::move(assignment));
@@ -211,12 +214,12 @@ void Member::RecordAssignment() {
 void Member::Poll() {
   const history::Time invoke = environment_.record.Now();
   consumer_->Poll(500, environment_.executor.clock().Now() + Duration::Milliseconds(200),
-                  [this, invoke](Consumer::PollResult result) {
+                  [this, invoke](client::Consumer::PollResult result) {
                     if (!result.ok()) {
                       trouble_ = Describe(result.status());
                       return;
                     }
-                    for (const PartitionRecords& part : *result) {
+                    for (const client::PartitionRecords& part : *result) {
                       environment_.record.Polled(process_, part, invoke, kGroup);
                       shares_[static_cast<size_t>(part.partition.partition.value())].received =
                           part.next.value();

@@ -33,8 +33,8 @@ class Record : public history::Recording {
   const std::string& topic() const { return topic_; }
   history::KeyIndex KeyOf(int partition) { return history_.KeyOf(topic_id_, partition); }
 
-  void Polled(std::string_view process, const PartitionRecords& records, history::Time invoke,
-              std::string_view group);
+  void Polled(std::string_view process, const client::PartitionRecords& records,
+              history::Time invoke, std::string_view group);
 
  private:
   const std::string topic_;
@@ -63,13 +63,13 @@ class Sender {
  private:
   void Fill();
   void SendOne();
-  void Delivered(size_t place, const Delivery& delivery);
+  void Delivered(size_t place, const client::Delivery& delivery);
 
   Environment environment_;
   const int number_;
   const std::string process_;
   Random random_;
-  std::unique_ptr<Producer> producer_;
+  std::unique_ptr<client::Producer> producer_;
   bool running_ = false;
   bool filling_soon_ = false;
   size_t open_ = 0;
@@ -94,7 +94,7 @@ class Reader {
 
   Environment environment_;
   const std::string process_;
-  std::unique_ptr<Consumer> consumer_;
+  std::unique_ptr<client::Consumer> consumer_;
   std::vector<int64_t> next_;
   std::string trouble_;
 };
@@ -129,7 +129,7 @@ class Member {
     int64_t offset = 0;
   };
 
-  void OnEvent(const GroupEvent& event);
+  void OnEvent(const client::GroupEvent& event);
   void TakenUp(int partition);
   void RecordAssignment();
   void Poll();
@@ -139,7 +139,7 @@ class Member {
 
   Environment environment_;
   const std::string process_;
-  std::unique_ptr<GroupConsumer> consumer_;
+  std::unique_ptr<client::GroupConsumer> consumer_;
   std::vector<Share> shares_;
   history::Time last_message_ = 0;
   std::string trouble_;

@@ -5,12 +5,12 @@ import json
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 
 TESTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..")
 sys.path[:0] = [os.path.join(TESTS, "powerloss"), os.path.join(TESTS, "integration")]
+from loopback import new_addresses  # noqa: E402
 from power_loss import PowerLoss  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
@@ -39,21 +39,13 @@ def must(*arguments, **keywords):
 
 
 class Loopback:
-    """All nodes listen on 127.0.0.1."""
+    """All nodes listen on one loopback host that belongs to this cluster."""
 
     def __init__(self):
-        self._held = []
+        self._addresses = new_addresses()
 
     def address(self, name):
-        # Keeps the ports open until the nodes start, so that none is chosen twice.
-        held = socket.socket()
-        held.bind(("127.0.0.1", 0))
-        self._held.append(held)
-        return f"127.0.0.1:{held.getsockname()[1]}"
-
-    def chosen(self):
-        for held in self._held:
-            held.close()
+        return next(self._addresses)
 
     def inside(self, name):
         return []
@@ -77,11 +69,10 @@ class Namespaces:
         return None
 
     def __init__(self, names):
-        self.prefix = f"cv{os.getpid() % 10000}"
-        self.bridge = self.prefix + "br"
+        self.prefix = f"cv{os.getpid()}"
+        self.bridge, self.subnet = self._create_bridge()
         self.numbers = {name: number for number, name in enumerate(names, 2)}
-        must("ip", "link", "add", self.bridge, "type", "bridge")
-        must("ip", "addr", "add", "10.77.0.1/24", "dev", self.bridge)
+        must("ip", "addr", "add", f"{self.subnet}.1/24", "dev", self.bridge)
         must("ip", "link", "set", self.bridge, "up")
         for name, number in self.numbers.items():
             space = self._space(name)
@@ -93,17 +84,29 @@ class Namespaces:
             must(*self.inside(name), "ip", "link", "set", "eth0", "up")
             must(*self.inside(name), "ip", "link", "set", "lo", "up")
 
+    @staticmethod
+    def _create_bridge():
+        """Returns the name of a new bridge and the first three numbers of its subnet. The name
+        reserves the subnet, because the kernel refuses a second bridge with that name."""
+        for number in range(256):
+            bridge = f"conclave{number}"
+            try:
+                must("ip", "link", "add", bridge, "type", "bridge")
+                return bridge, f"10.77.{number}"
+            except AssertionError as failure:
+                if "File exists" not in str(failure):
+                    raise
+        raise AssertionError("the bridges conclave0 to conclave255 exist; remove those of earlier "
+                             "runs with 'ip link del NAME'")
+
     def _space(self, name):
         return f"{self.prefix}-{name}"
 
     def _host(self, name):
-        return f"10.77.0.{self.numbers[name]}"
+        return f"{self.subnet}.{self.numbers[name]}"
 
     def address(self, name):
         return f"{self._host(name)}:7400"
-
-    def chosen(self):
-        pass
 
     def inside(self, name):
         return ["ip", "netns", "exec", self._space(name)]
@@ -182,7 +185,9 @@ class Cluster:
             founding = ["--initial-voters", voters] if role == "controller" else []
             must(self.programs.conclave, "storage", "format", "--data-dir", node.data, "--role",
                  role, "--node-id", number, "--cluster-id", cluster, *founding)
-            lines = [f'listener = "{node.address}"', f'data.dir = "{node.data}"']
+            host = node.address.split(":")[0]
+            lines = [f'listener = "{node.address}"', f'http.listener = "{host}:0"',
+                     f'data.dir = "{node.data}"']
             if role == "controller":
                 lines.append(f"node.id = {number}")
             else:
@@ -199,7 +204,6 @@ class Cluster:
             node.power = PowerLoss(node.data, self.programs.sync_journal)
 
     def start(self):
-        self.network.chosen()
         for node in self.nodes.values():
             node.start()
         wait_until(lambda: len(self.active_brokers()) == len(self.brokers()),

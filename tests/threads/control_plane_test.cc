@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/partition/sync_pool.h"
+#include "broker/partition/disk/sync_pool.h"
 #include "broker/server/broker_node.h"
 #include "client/admin/admin_client.h"
 #include "client/consumer/consumer.h"
@@ -186,9 +186,10 @@ class ControlPlaneTest : public ::testing::Test {
     for (int id = 1; id <= 3; ++id) {
       brokers_.push_back(std::make_unique<BrokerProcess>(id, network_, clock_));
     }
-    admin_ = std::make_unique<AdminClient>(
-        AdminClient::Options{.bootstrap = {BrokerEndpoint(1), BrokerEndpoint(2), BrokerEndpoint(3)},
-                             .timeout = Duration::Seconds(60)},
+    admin_ = std::make_unique<client::AdminClient>(
+        client::AdminClient::Options{
+            .bootstrap = {BrokerEndpoint(1), BrokerEndpoint(2), BrokerEndpoint(3)},
+            .timeout = Duration::Seconds(60)},
         *admin_transport_, admin_executor_, Random(9));
   }
 
@@ -219,8 +220,9 @@ class ControlPlaneTest : public ::testing::Test {
   }
 
   template <class Request, class Response>
-  absl::StatusOr<Response> Ask(void (AdminClient::*method)(Request, AdminClient::Done<Response>),
-                               Request request) {
+  absl::StatusOr<Response> Ask(
+      void (client::AdminClient::*method)(Request, client::AdminClient::Done<Response>),
+      Request request) {
     std::promise<absl::StatusOr<Response>> answer;
     ((*admin_).*method)(std::move(request),
                         [&](absl::StatusOr<Response> r) { answer.set_value(std::move(r)); });
@@ -228,7 +230,7 @@ class ControlPlaneTest : public ::testing::Test {
   }
 
   int ActiveBrokers() {
-    const auto cluster = Ask(&AdminClient::DescribeCluster, v1::DescribeClusterRequest());
+    const auto cluster = Ask(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
     int active = 0;
     if (!cluster.ok()) return active;
     for (const auto& broker : cluster->brokers()) {
@@ -248,7 +250,7 @@ class ControlPlaneTest : public ::testing::Test {
   v1::ErrorCode Create(const std::string& name) {
     v1::CreateTopicsRequest request;
     request.add_topics()->set_name(name);
-    const auto response = Ask(&AdminClient::CreateTopics, std::move(request));
+    const auto response = Ask(&client::AdminClient::CreateTopics, std::move(request));
     return response.ok() ? response->topics(0).error().code() : ErrorCodeOf(response.status());
   }
 
@@ -261,7 +263,7 @@ class ControlPlaneTest : public ::testing::Test {
   std::vector<std::unique_ptr<BrokerProcess>> dead_brokers_;
   ThreadExecutor admin_executor_{clock_, {.name = "admin"}};
   std::unique_ptr<Transport> admin_transport_ = network_.Join("admin");
-  std::unique_ptr<AdminClient> admin_;
+  std::unique_ptr<client::AdminClient> admin_;
 };
 
 TEST_F(ControlPlaneTest, TopicsSurviveTheFailoverOfTheActiveController) {
@@ -278,7 +280,7 @@ TEST_F(ControlPlaneTest, TopicsSurviveTheFailoverOfTheActiveController) {
     EXPECT_EQ(Create("after-" + std::to_string(round)), v1::NONE);
     StartController(active);
   }
-  const auto topics = Ask(&AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
+  const auto topics = Ask(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
   ASSERT_TRUE(topics.ok()) << topics.status();
   EXPECT_EQ(topics->topics_size(), 18);
 }
@@ -289,13 +291,13 @@ TEST_F(ControlPlaneTest, ADeadBrokerIsFencedAndOthersLeadItsPartitions) {
   v1::CreateTopicsRequest request;
   request.add_topics()->set_name("led");
   request.mutable_topics(0)->set_partitions(6);
-  ASSERT_TRUE(Ask(&AdminClient::CreateTopics, std::move(request)).ok());
+  ASSERT_TRUE(Ask(&client::AdminClient::CreateTopics, std::move(request)).ok());
   KillBroker(1);
   while (ActiveBrokers() > 2) {
   }
   v1::DescribeTopicsRequest describe;
   describe.add_names("led");
-  const auto topics = Ask(&AdminClient::DescribeTopics, std::move(describe));
+  const auto topics = Ask(&client::AdminClient::DescribeTopics, std::move(describe));
   ASSERT_TRUE(topics.ok()) << topics.status();
   for (const auto& partition : topics->topics(0).partitions()) {
     EXPECT_NE(partition.leader(), 2);
@@ -314,23 +316,23 @@ TEST_F(ControlPlaneTest, RecordsAreProducedReplicatedAndConsumedWhileABrokerDies
   v1::CreateTopicsRequest request;
   request.add_topics()->set_name("data");
   request.mutable_topics(0)->set_partitions(3);
-  ASSERT_TRUE(Ask(&AdminClient::CreateTopics, std::move(request)).ok());
+  ASSERT_TRUE(Ask(&client::AdminClient::CreateTopics, std::move(request)).ok());
 
   const std::vector<std::string> bootstrap = {BrokerEndpoint(1), BrokerEndpoint(2),
                                               BrokerEndpoint(3)};
-  ProducerOptions options;
+  client::ProducerOptions options;
   options.bootstrap = bootstrap;
   auto producer =
-      std::make_unique<Producer>(options, *admin_transport_, admin_executor_, Random(10));
+      std::make_unique<client::Producer>(options, *admin_transport_, admin_executor_, Random(10));
   std::atomic<int> acknowledged = 0;
   for (int i = 0; i < kRecords; ++i) {
-    ProducerRecord record;
+    client::ProducerRecord record;
     record.topic = "data";
     record.key = std::to_string(i % 50);
     record.value = std::to_string(i);
     ASSERT_TRUE(producer
                     ->Send(record,
-                           [&acknowledged](const Delivery& delivery) {
+                           [&acknowledged](const client::Delivery& delivery) {
                              EXPECT_TRUE(delivery.status.ok()) << delivery.status;
                              ++acknowledged;
                            })
@@ -340,28 +342,29 @@ TEST_F(ControlPlaneTest, RecordsAreProducedReplicatedAndConsumedWhileABrokerDies
   while (acknowledged < kRecords) {
   }
 
-  ConsumerOptions reading;
+  client::ConsumerOptions reading;
   reading.bootstrap = bootstrap;
   auto consumer =
-      std::make_unique<Consumer>(reading, *admin_transport_, admin_executor_, Random(11));
+      std::make_unique<client::Consumer>(reading, *admin_transport_, admin_executor_, Random(11));
   std::set<std::string> values;
   std::promise<void> all_read;
   std::function<void()> poll = [&] {
-    consumer->Poll(500, clock_.Now() + Duration::Seconds(1), [&](Consumer::PollResult result) {
-      ASSERT_TRUE(result.ok()) << result.status();
-      for (const PartitionRecords& part : *result) {
-        for (const RecordView& record : part.records) {
-          EXPECT_TRUE(values.emplace(*record.value).second) << "twice: " << *record.value;
-        }
-      }
-      if (values.size() == kRecords) return all_read.set_value();
-      admin_executor_.Post([&] { poll(); });
-    });
+    consumer->Poll(
+        500, clock_.Now() + Duration::Seconds(1), [&](client::Consumer::PollResult result) {
+          ASSERT_TRUE(result.ok()) << result.status();
+          for (const client::PartitionRecords& part : *result) {
+            for (const RecordView& record : part.records) {
+              EXPECT_TRUE(values.emplace(*record.value).second) << "twice: " << *record.value;
+            }
+          }
+          if (values.size() == kRecords) return all_read.set_value();
+          admin_executor_.Post([&] { poll(); });
+        });
   };
   admin_executor_.Post([&] {
-    consumer->Assign({{{"data", PartitionIndex(0)}, StartAt::Earliest()},
-                      {{"data", PartitionIndex(1)}, StartAt::Earliest()},
-                      {{"data", PartitionIndex(2)}, StartAt::Earliest()}});
+    consumer->Assign({{{"data", PartitionIndex(0)}, client::StartAt::Earliest()},
+                      {{"data", PartitionIndex(1)}, client::StartAt::Earliest()},
+                      {{"data", PartitionIndex(2)}, client::StartAt::Earliest()}});
     poll();
   });
   all_read.get_future().wait();

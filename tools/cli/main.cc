@@ -3,11 +3,20 @@
 #include <string>
 
 #include "common/process/version.h"
-#include "tools/cli/cli.h"
-#include "tools/cli/command_line.h"
-#include "tools/cli/option_checks.h"
-#include "tools/cli/stop_signal.h"
-#include "tools/cli/warnings.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/base/stop_signal.h"
+#include "tools/cli/base/warnings.h"
+#include "tools/cli/bench/commands.h"
+#include "tools/cli/cluster/commands.h"
+#include "tools/cli/completion/commands.h"
+#include "tools/cli/consume/commands.h"
+#include "tools/cli/group/commands.h"
+#include "tools/cli/produce/commands.h"
+#include "tools/cli/quorum/commands.h"
+#include "tools/cli/storage/commands.h"
+#include "tools/cli/topic/commands.h"
 
 int main(int argc, char** argv) {
   using namespace conclave::tools;

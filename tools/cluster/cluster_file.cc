@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::tools {
 namespace {
@@ -40,11 +41,10 @@ std::string NodeName(NodeRole role, int32_t id) { return absl::StrCat(RoleName(r
 absl::StatusOr<std::vector<ClusterFileNode>> ReadClusterFile(FileSystem& fs,
                                                              const std::string& directory) {
   const std::string path = JoinPath(directory, kClusterFileName);
-  const auto text = ReadWholeFile(fs, path, kMaxFileBytes);
-  if (!text.ok()) return text.status();
+  ASSIGN_OR_RETURN(const auto text, ReadWholeFile(fs, path, kMaxFileBytes));
   std::vector<ClusterFileNode> nodes;
   try {
-    const Json json = Json::parse(*text);
+    const Json json = Json::parse(text);
     const int version = json.at("version");
     if (version != kVersion && version != kVersionWithPaths) {
       return MakeError(v1::UNSUPPORTED_VERSION,

@@ -12,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "common/clock/system_clock.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/types/time.h"
 #include "tools/cluster/cluster_file.h"
 
@@ -20,7 +21,7 @@ namespace {
 
 constexpr char kFileName[] = "clusters";
 constexpr char kLockFileName[] = "clusters.lock";
-constexpr uint64_t kMaxFileBytes = 1 << 20;
+constexpr uint64_t kMaxRegistryBytes = 1 << 20;
 constexpr Duration kLockTimeout = Duration::Seconds(10);
 constexpr int kLockPollMs = 20;
 
@@ -44,8 +45,8 @@ absl::Status ClusterRegistry::CheckDirectory() const {
 }
 
 absl::StatusOr<std::vector<std::string>> ClusterRegistry::List() const {
-  if (absl::Status known = CheckDirectory(); !known.ok()) return known;
-  const auto text = ReadWholeFile(fs_, JoinPath(directory_, kFileName), kMaxFileBytes);
+  RETURN_IF_ERROR(CheckDirectory());
+  const auto text = ReadWholeFile(fs_, JoinPath(directory_, kFileName), kMaxRegistryBytes);
   std::vector<std::string> clusters;
   if (absl::IsNotFound(text.status())) return clusters;
   if (!text.ok()) return text.status();
@@ -60,8 +61,8 @@ absl::StatusOr<std::vector<std::string>> ClusterRegistry::List() const {
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> ClusterRegistry::Lock() const {
-  if (absl::Status known = CheckDirectory(); !known.ok()) return known;
-  if (absl::Status made = CreateDirectories(fs_, directory_); !made.ok()) return made;
+  RETURN_IF_ERROR(CheckDirectory());
+  RETURN_IF_ERROR(CreateDirectories(fs_, directory_));
   const std::string path = JoinPath(directory_, kLockFileName);
   // If the file can be opened but not locked, another command holds the lock.
   const auto file = fs_.Open(path, FileSystem::OpenMode::kCreate);
@@ -76,22 +77,20 @@ absl::StatusOr<std::unique_ptr<FileLock>> ClusterRegistry::Lock() const {
 }
 
 absl::StatusOr<bool> ClusterRegistry::Add(const std::string& cluster) const {
-  auto clusters = List();
-  if (!clusters.ok()) return clusters.status();
+  ASSIGN_OR_RETURN(auto clusters, List());
   // A directory has only one entry, even if symbolic links lead to it.
   std::error_code error;
   const std::filesystem::path path = std::filesystem::canonical(cluster, error);
   if (error) {
     return MakeError(v1::STORAGE_ERROR, absl::StrCat("resolve ", cluster, ": ", error.message()));
   }
-  if (std::find(clusters->begin(), clusters->end(), path.string()) != clusters->end()) return false;
-  clusters->push_back(path.string());
+  if (std::find(clusters.begin(), clusters.end(), path.string()) != clusters.end()) return false;
+  clusters.push_back(path.string());
   std::string text;
-  for (const std::string& one : *clusters) {
+  for (const std::string& one : clusters) {
     absl::StrAppend(&text, absl::Utf8SafeCHexEscape(one), "\n");
   }
-  absl::Status written = WriteFileAtomically(fs_, JoinPath(directory_, kFileName), text);
-  if (!written.ok()) return written;
+  RETURN_IF_ERROR(WriteFileAtomically(fs_, JoinPath(directory_, kFileName), text));
   return true;
 }
 

@@ -1,17 +1,15 @@
 #include "tools/cluster/free_port.h"
 
+#include <string>
 #include <utility>
 
+#include "common/error/status_macros.h"
 #include "common/transport/listening_sockets.h"
 
 namespace conclave::tools {
-namespace {
 
-constexpr char kHost[] = "127.0.0.1";
-
-}  // namespace
-
-PortChooser::PortChooser(std::set<uint16_t> reserved) : unavailable_(std::move(reserved)) {}
+PortChooser::PortChooser(std::string host, std::set<uint16_t> reserved)
+    : host_(std::move(host)), unavailable_(std::move(reserved)) {}
 
 absl::StatusOr<uint16_t> PortChooser::Choose(uint16_t preferred) {
   // Tries `preferred` and then every 20th port after it. Ports from 32768 on, which the system
@@ -20,14 +18,13 @@ absl::StatusOr<uint16_t> PortChooser::Choose(uint16_t preferred) {
   constexpr uint16_t kStep = 20;
   constexpr uint16_t kFirstEphemeral = 32768;
   for (uint16_t port = preferred; port < kFirstEphemeral; port += kStep) {
-    if (unavailable_.contains(port) || !Listen({kHost, port}).ok()) continue;
+    if (unavailable_.contains(port) || !Listen({host_, port}).ok()) continue;
     unavailable_.insert(port);
     return port;
   }
   for (;;) {
-    const auto listening = Listen({kHost, 0});
-    if (!listening.ok()) return listening.status();
-    if (unavailable_.insert(listening->port).second) return listening->port;
+    ASSIGN_OR_RETURN(const auto listening, Listen({host_, 0}));
+    if (unavailable_.insert(listening.port).second) return listening.port;
   }
 }
 

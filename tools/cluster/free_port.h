@@ -3,22 +3,24 @@
 
 #include <cstdint>
 #include <set>
+#include <string>
 
 #include "absl/status/statusor.h"
 
 namespace conclave::tools {
 
-// Chooses ports on 127.0.0.1 on which no program listens, each of them once. Another program can
+// Chooses ports of one host on which no program listens, each of them once. Another program can
 // still take a port before it is used; the node that needs it then reports that.
 class PortChooser {
  public:
-  // Never chooses the ports in `reserved`.
-  explicit PortChooser(std::set<uint16_t> reserved);
+  // `host` is an address of this machine. Never chooses the ports in `reserved`.
+  PortChooser(std::string host, std::set<uint16_t> reserved);
 
   // Returns `preferred` if it is free, or else another port.
   absl::StatusOr<uint16_t> Choose(uint16_t preferred);
 
  private:
+  std::string host_;
   std::set<uint16_t> unavailable_;
 };
 

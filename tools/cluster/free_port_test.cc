@@ -2,26 +2,31 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
+
+#include "common/testing/loopback_host.h"
 #include "common/transport/listening_sockets.h"
 
 namespace conclave::tools {
 namespace {
 
 TEST(PortChooserTest, ChoosesEachPortOnce) {
-  const auto free = PortChooser({}).Choose(7601);
+  const std::string host = NewLoopbackHost();
+  const auto free = PortChooser(host, {}).Choose(7601);
   ASSERT_TRUE(free.ok()) << free.status();
-  PortChooser ports({});
+  PortChooser ports(host, {});
   EXPECT_EQ(ports.Choose(*free).value(), *free);
   EXPECT_NE(ports.Choose(*free).value(), *free);
 }
 
 TEST(PortChooserTest, AvoidsPortsThatAreReservedOrInUse) {
-  const auto free = PortChooser({}).Choose(7601);
+  const std::string host = NewLoopbackHost();
+  const auto free = PortChooser(host, {}).Choose(7601);
   ASSERT_TRUE(free.ok()) << free.status();
-  EXPECT_NE(PortChooser({*free}).Choose(*free).value(), *free);
-  const auto listening = Listen({"127.0.0.1", *free});
+  EXPECT_NE(PortChooser(host, {*free}).Choose(*free).value(), *free);
+  const auto listening = Listen({host, *free});
   ASSERT_TRUE(listening.ok()) << listening.status();
-  EXPECT_NE(PortChooser({}).Choose(*free).value(), *free);
+  EXPECT_NE(PortChooser(host, {}).Choose(*free).value(), *free);
 }
 
 }  // namespace

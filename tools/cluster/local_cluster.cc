@@ -14,7 +14,9 @@
 #include "absl/strings/str_cat.h"
 #include "broker/log/boot_file.h"
 #include "common/clock/system_clock.h"
+#include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/transport/listening_sockets.h"
 #include "common/types/time.h"
 #include "tools/cluster/cluster_registry.h"
@@ -24,7 +26,6 @@
 namespace conclave::tools {
 namespace {
 
-constexpr char kHost[] = "127.0.0.1";
 constexpr int kFirstControllerPort = 7301;
 constexpr int kFirstBrokerPort = 7401;
 // The usual port for monitoring is this much greater than that of the same node's listener.
@@ -46,6 +47,12 @@ bool IsSameFile(const std::string& a, const std::string& b) {
   // difference. A path that does not exist is no error, but a difference.
   std::error_code ignored;
   return std::filesystem::equivalent(a, b, ignored);
+}
+
+// Returns true if a node that listens on `endpoint` occupies that port on `host`.
+bool UsesHost(const Endpoint& endpoint, const std::string& host) {
+  return endpoint.host == host || IsWildcard(endpoint) ||
+         (endpoint.host == "localhost" && host == LocalCluster::kDefaultHost);
 }
 
 // The processes that cluster.json names and that run as nodes.
@@ -173,21 +180,20 @@ absl::Status CheckListener(const LocalNode& node, const Clock& clock, MonotonicT
 }  // namespace
 
 absl::StatusOr<ProgramPaths> FindPrograms(FileSystem& fs) {
-  const auto controller = FindProgram(fs, "conclave-controller", "controller");
-  if (!controller.ok()) return controller.status();
-  const auto broker = FindProgram(fs, "conclave-broker", "broker");
-  if (!broker.ok()) return broker.status();
-  return ProgramPaths{*controller, *broker};
+  ASSIGN_OR_RETURN(const auto controller, FindProgram(fs, "conclave-controller", "controller"));
+  ASSIGN_OR_RETURN(const auto broker, FindProgram(fs, "conclave-broker", "broker"));
+  return ProgramPaths{controller, broker};
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> LocalCluster::Lock(FileSystem& fs,
                                                              const std::string& dir) {
-  if (absl::Status made = CreateDirectories(fs, AbsolutePath(dir)); !made.ok()) return made;
+  RETURN_IF_ERROR(CreateDirectories(fs, AbsolutePath(dir)));
   return fs.Lock(JoinPath(AbsolutePath(dir), ".lock"));
 }
 
 std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
-                                                      const ClusterRegistry& registry) {
+                                                      const ClusterRegistry& registry,
+                                                      const std::string& host) {
   std::set<uint16_t> ports;
   const auto clusters = registry.List();
   if (!clusters.ok()) return ports;
@@ -196,42 +202,40 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
     // Skips a cluster that cannot be read. Commands that use that cluster report the error.
     if (!cluster.ok()) continue;
     for (const LocalNode& node : cluster->nodes_) {
-      if (node.listener) ports.insert(node.listener->port);
-      if (node.http) ports.insert(node.http->port);
+      if (node.listener && UsesHost(*node.listener, host)) ports.insert(node.listener->port);
+      if (node.http && UsesHost(*node.http, host)) ports.insert(node.http->port);
     }
   }
   return ports;
 }
 
 absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::string& dir,
-                                                  int controllers, int brokers, Random& random) {
+                                                  const std::string& host, int controllers,
+                                                  int brokers, Random& random) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
-  const auto exists = fs.Exists(JoinPath(cluster.dir_, kClusterFileName));
-  if (!exists.ok()) return exists.status();
-  if (*exists) {
+  ASSIGN_OR_RETURN(const auto exists, fs.Exists(JoinPath(cluster.dir_, kClusterFileName)));
+  if (exists) {
     return MakeError(v1::INVALID_REQUEST, absl::StrCat("there is already a cluster in ", dir));
   }
   // The lock is held until the new cluster is listed, so that two commands do not choose the same
   // ports. If the registry cannot be used, Register() reports why.
   const ClusterRegistry registry(fs, ClusterRegistry::UserDirectory());
   const auto lock = registry.Lock();
-  PortChooser ports(PortsOfOtherClusters(fs, registry));
+  PortChooser ports(host, PortsOfOtherClusters(fs, registry, host));
   for (int i = 1; i <= controllers + brokers; ++i) {
     const bool controller = i <= controllers;
     LocalNode node =
         ReadLocalNode(cluster.dir_, {.role = controller ? NodeRole::kController : NodeRole::kBroker,
                                      .id = controller ? i : i - controllers});
-    const auto port = ports.Choose(UsualPort(node));
-    if (!port.ok()) return port.status();
-    node.listener = Endpoint{kHost, *port};
-    const auto http = ports.Choose(UsualPort(node) + kHttpPortDistance);
-    if (!http.ok()) return http.status();
-    node.http = Endpoint{kHost, *http};
+    ASSIGN_OR_RETURN(const auto port, ports.Choose(UsualPort(node)));
+    node.listener = Endpoint{host, port};
+    ASSIGN_OR_RETURN(const auto http, ports.Choose(UsualPort(node) + kHttpPortDistance));
+    node.http = Endpoint{host, http};
     cluster.nodes_.push_back(std::move(node));
   }
-  if (absl::Status made = cluster.Format(fs, random); !made.ok()) return made;
-  if (absl::Status saved = cluster.Save(fs); !saved.ok()) return saved;
+  RETURN_IF_ERROR(cluster.Format(fs, random));
+  RETURN_IF_ERROR(cluster.Save(fs));
   if (lock.ok()) registry.Add(cluster.dir_).status().IgnoreError();
   return cluster;
 }
@@ -243,8 +247,7 @@ absl::Status LocalCluster::Format(FileSystem& fs, Random& random) {
   const std::string voters = VotersText(nodes_, random);
   const std::vector<std::string> controllers = Endpoints(NodeRole::kController);
   for (const LocalNode& node : nodes_) {
-    absl::Status formatted = FormatNode(fs, node, cluster_id, voters, controllers, random);
-    if (!formatted.ok()) return formatted;
+    RETURN_IF_ERROR(FormatNode(fs, node, cluster_id, voters, controllers, random));
   }
   return absl::OkStatus();
 }
@@ -272,7 +275,7 @@ absl::StatusOr<LocalCluster> LocalCluster::Read(FileSystem& fs, const std::strin
 absl::StatusOr<LocalCluster> LocalCluster::Load(FileSystem& fs, const std::string& dir) {
   auto cluster = Read(fs, dir);
   if (!cluster.ok()) return cluster.status();
-  if (absl::Status alone = cluster->CheckNoOtherCopyRuns(fs); !alone.ok()) return alone;
+  RETURN_IF_ERROR(cluster->CheckNoOtherCopyRuns(fs));
   return cluster;
 }
 
@@ -331,7 +334,7 @@ absl::Status LocalCluster::CheckBeforeStart(FileSystem& fs,
   const MonotonicTime deadline = clock.Now() + kPortTimeout;
   for (const LocalNode* node : nodes) {
     if (StateOf(node->process) != ProcessState::kGone) continue;
-    if (absl::Status usable = CheckListener(*node, clock, deadline); !usable.ok()) return usable;
+    RETURN_IF_ERROR(CheckListener(*node, clock, deadline));
   }
   for (const std::string& directory : copies_) {
     const auto other = Read(fs, directory);
@@ -354,13 +357,12 @@ absl::Status LocalCluster::Register(FileSystem& fs) const {
   const ClusterRegistry registry(fs, ClusterRegistry::UserDirectory());
   const auto lock = registry.Lock();
   if (!lock.ok()) return lock.status();
-  const auto is_new = registry.Add(dir_);
-  if (!is_new.ok()) return is_new.status();
+  ASSIGN_OR_RETURN(const auto is_new, registry.Add(dir_));
   // If the directory was copied from running brokers, logs can end within a record. Brokers accept
   // such logs only if the machine may have lost power. Their file `boot` would rule that out, so it
   // is removed before the first start in a new directory.
   for (const LocalNode& node : nodes_) {
-    if (*is_new && node.role == NodeRole::kBroker) ForgetBoot(fs, node.data_dir);
+    if (is_new && node.role == NodeRole::kBroker) log::ForgetBoot(fs, node.data_dir);
   }
   return absl::OkStatus();
 }
@@ -378,15 +380,15 @@ std::string LocalCluster::Bootstrap() const {
 absl::Status LocalCluster::Start(FileSystem& fs, const ProgramPaths& programs, LocalNode& node) {
   if (StateOf(node.process) != ProcessState::kGone) return absl::OkStatus();
   for (LocalNode& each : nodes_) {
-    if (absl::Status replaced = ReplaceFormerDataDir(fs, each); !replaced.ok()) return replaced;
+    RETURN_IF_ERROR(ReplaceFormerDataDir(fs, each));
   }
   // With relative paths the directory can be moved while the node runs.
   const bool controller = node.role == NodeRole::kController;
-  const auto process = StartDetached({controller ? programs.controller : programs.broker,
-                                      "--config", JoinPath(node.name, "conclave.toml")},
-                                     node.log_file, dir_);
-  if (!process.ok()) return process.status();
-  node.process = *process;
+  ASSIGN_OR_RETURN(const auto process,
+                   StartDetached({controller ? programs.controller : programs.broker, "--config",
+                                  JoinPath(node.name, "conclave.toml")},
+                                 node.log_file, dir_));
+  node.process = process;
   node.stopping = false;
   absl::Status saved = Save(fs);
   if (!saved.ok()) {

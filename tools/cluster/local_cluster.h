@@ -36,15 +36,20 @@ absl::StatusOr<ProgramPaths> FindPrograms(FileSystem& fs);
 // most one of them can run; Load() refuses the others meanwhile (decision 0025).
 class LocalCluster {
  public:
+  // The nodes of a new cluster listen on this host unless the user chooses another one.
+  static constexpr char kDefaultHost[] = "127.0.0.1";
+
   // Excludes other commands that start or stop nodes of this cluster. Creates the directory if it
   // does not exist.
   static absl::StatusOr<std::unique_ptr<FileLock>> Lock(FileSystem& fs, const std::string& dir);
 
-  // Creates and formats a new cluster. A node gets its usual port, or another one if that is in use
-  // or belongs to another local cluster of this user, running or not. INVALID_REQUEST if `dir`
-  // already contains a cluster.
+  // Creates and formats a new cluster whose nodes listen on `host`, an IPv4 address of this
+  // machine. A node gets its usual port, or another one if that is in use or belongs to another
+  // local cluster of this user, running or not. INVALID_REQUEST if `dir` already contains a
+  // cluster.
   static absl::StatusOr<LocalCluster> Create(FileSystem& fs, const std::string& dir,
-                                             int controllers, int brokers, Random& random);
+                                             const std::string& host, int controllers, int brokers,
+                                             Random& random);
   // NotFound if there is no cluster in `dir`. INVALID_REQUEST, naming the other directory, if
   // another copy of this cluster is running.
   static absl::StatusOr<LocalCluster> Load(FileSystem& fs, const std::string& dir);
@@ -91,7 +96,8 @@ class LocalCluster {
  private:
   // Reads the files of a cluster without checking for other copies.
   static absl::StatusOr<LocalCluster> Read(FileSystem& fs, const std::string& dir);
-  static std::set<uint16_t> PortsOfOtherClusters(FileSystem& fs, const ClusterRegistry& registry);
+  static std::set<uint16_t> PortsOfOtherClusters(FileSystem& fs, const ClusterRegistry& registry,
+                                                 const std::string& host);
   // Gives the cluster its id, and each node its configuration and a formatted data directory.
   absl::Status Format(FileSystem& fs, Random& random);
   absl::Status CheckNoOtherCopyRuns(FileSystem& fs);

@@ -7,8 +7,10 @@
 #include <set>
 
 #include "broker/log/boot_file.h"
+#include "common/config/endpoint.h"
 #include "common/error/error.h"
 #include "common/fs/posix_file_system.h"
+#include "common/testing/loopback_host.h"
 
 namespace conclave::tools {
 namespace {
@@ -25,7 +27,7 @@ class LocalClusterTest : public testing::Test {
   std::string Path(const std::string& name) { return JoinPath(base_, name); }
 
   LocalCluster Create(const std::string& name) {
-    auto cluster = LocalCluster::Create(fs_, Path(name), 1, 2, random_);
+    auto cluster = LocalCluster::Create(fs_, Path(name), host_, 1, 2, random_);
     EXPECT_TRUE(cluster.ok()) << cluster.status();
     return *std::move(cluster);
   }
@@ -33,6 +35,7 @@ class LocalClusterTest : public testing::Test {
   PosixFileSystem fs_;
   Random random_{1};
   std::string base_;
+  std::string host_ = NewLoopbackHost();
 };
 
 TEST_F(LocalClusterTest, StoppedClustersKeepTheirPorts) {
@@ -46,6 +49,16 @@ TEST_F(LocalClusterTest, StoppedClustersKeepTheirPorts) {
   EXPECT_EQ(ports.size(), 9u);
 }
 
+TEST_F(LocalClusterTest, ClustersOnDifferentHostsGetTheSamePorts) {
+  const LocalCluster first = Create("a");
+  host_ = NewLoopbackHost();
+  const LocalCluster second = Create("b");
+  for (size_t i = 0; i < first.nodes().size(); ++i) {
+    EXPECT_EQ(second.nodes()[i].listener, (Endpoint{host_, first.nodes()[i].listener->port}));
+    EXPECT_EQ(second.nodes()[i].http, (Endpoint{host_, first.nodes()[i].http->port}));
+  }
+}
+
 TEST_F(LocalClusterTest, LoadReadsWhatCreateWrote) {
   const LocalCluster created = Create("a");
   const auto loaded = LocalCluster::Load(fs_, Path("a"));
@@ -53,7 +66,7 @@ TEST_F(LocalClusterTest, LoadReadsWhatCreateWrote) {
   EXPECT_EQ(loaded->cluster_id(), created.cluster_id());
   EXPECT_EQ(loaded->Bootstrap(), created.Bootstrap());
   EXPECT_TRUE(loaded->copies().empty());
-  EXPECT_FALSE(LocalCluster::Create(fs_, Path("a"), 1, 2, random_).ok());
+  EXPECT_FALSE(LocalCluster::Create(fs_, Path("a"), host_, 1, 2, random_).ok());
   EXPECT_TRUE(absl::IsNotFound(LocalCluster::Load(fs_, Path("b")).status()));
 }
 

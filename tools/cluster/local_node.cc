@@ -6,6 +6,7 @@
 #include "common/config/controller_config.h"
 #include "common/config/settings_file.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::tools {
 namespace {
@@ -63,14 +64,12 @@ absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
 
 absl::Status ReplaceFormerDataDir(FileSystem& fs, LocalNode& node) {
   if (node.former_data_dir.empty()) return absl::OkStatus();
-  auto text = ReadWholeFile(fs, node.config_file, kMaxConfigBytes);
-  if (!text.ok()) return text.status();
+  ASSIGN_OR_RETURN(auto text, ReadWholeFile(fs, node.config_file, kMaxConfigBytes));
   const std::string former = absl::StrCat("\"", node.former_data_dir, "\"");
-  const size_t at = text->find(former);
+  const size_t at = text.find(former);
   if (at != std::string::npos) {
-    text->replace(at, former.size(), absl::StrCat("\"", kDataFolder, "\""));
-    absl::Status written = WriteFileAtomically(fs, node.config_file, *text);
-    if (!written.ok()) return written;
+    text.replace(at, former.size(), absl::StrCat("\"", kDataFolder, "\""));
+    RETURN_IF_ERROR(WriteFileAtomically(fs, node.config_file, text));
   } else if (node.former_data_dir != node.data_dir) {
     return MakeError(v1::INVALID_CONFIG,
                      absl::StrCat(node.config_file, " sets data.dir to ", node.former_data_dir,

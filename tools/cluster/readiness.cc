@@ -11,6 +11,7 @@
 #include "common/clock/system_clock.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/executor/thread_executor.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
@@ -87,7 +88,7 @@ absl::Status WaitFor(FileSystem& fs, const std::vector<const LocalNode*>& nodes,
   for (;;) {
     const std::optional<Missing> missing = check(prober);
     // Checked last, because a process may have ended after its answer.
-    if (absl::Status alive = CheckProcesses(fs, nodes); !alive.ok()) return alive;
+    RETURN_IF_ERROR(CheckProcesses(fs, nodes));
     if (!missing) return absl::OkStatus();
     if (prober.Now() >= deadline) {
       return MakeError(missing->code, absl::StrCat(missing->node->name, " ", missing->what,
@@ -232,7 +233,7 @@ absl::Status CheckClusterId(const LocalCluster& cluster,
                     absl::StrCat(node->name, " ", NotOurs(cluster, *node, response->cluster_id()),
                                  "; nothing was changed. Choose the cluster with --bootstrap, or "
                                  "restart the local one. If its controllers were formatted again, "
-                                 "see 'The quorum is lost' in docs/operations.md instead"));
+                                 "see 'The quorum is lost' in docs/emergencies.md instead"));
     }
   };
   check(brokers);

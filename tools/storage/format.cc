@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "raft/storage/format.h"
 #include "raft/storage/rocksdb_log_storage.h"
 
@@ -22,9 +23,8 @@ bool MayBeLeftOver(NodeRole role, const std::string& name) {
 // Accepts a directory that does not exist, is empty (the root of a new volume counts as empty), or
 // in which an earlier format was interrupted.
 absl::Status CheckEmpty(FileSystem& fs, const std::string& directory, NodeRole role) {
-  const auto exists = fs.Exists(directory);
-  if (!exists.ok()) return exists.status();
-  if (!*exists) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const auto exists, fs.Exists(directory));
+  if (!exists) return absl::OkStatus();
   const auto identity = ReadIdentity(fs, directory);
   if (identity.ok()) {
     return Refused(
@@ -32,9 +32,8 @@ absl::Status CheckEmpty(FileSystem& fs, const std::string& directory, NodeRole r
                      " ", identity->node_id, " of cluster ", identity->cluster_id.ToString(),
                      ". Nothing was changed; to delete its data, remove the directory first"));
   }
-  const auto entries = fs.List(directory);
-  if (!entries.ok()) return entries.status();
-  for (const DirectoryEntry& entry : *entries) {
+  ASSIGN_OR_RETURN(const auto entries, fs.List(directory));
+  for (const DirectoryEntry& entry : entries) {
     if (IsIgnoredEntry(entry.name) || MayBeLeftOver(role, entry.name)) continue;
     return Refused(absl::StrCat(
         directory, " is not empty (", entry.name,
@@ -61,15 +60,14 @@ absl::StatusOr<DirectoryId> OwnDirectory(const raft::VoterSet& voters, int32_t n
 absl::StatusOr<DirectoryId> FormatController(const FormatRequest& request, Random& random) {
   const std::string log = JoinPath(request.directory, kRaftDirectoryName);
   if (request.initial_voters.empty()) {
-    if (absl::Status made = raft::FormatObserverLog(log); !made.ok()) return made;
+    RETURN_IF_ERROR(raft::FormatObserverLog(log));
     return DrawDirectoryId(random);
   }
-  const auto voters = raft::ParseInitialVoters(request.initial_voters);
-  if (!voters.ok()) return voters.status();
-  const auto directory = OwnDirectory(*voters, request.node_id);
+  ASSIGN_OR_RETURN(const auto voters, raft::ParseInitialVoters(request.initial_voters));
+  const auto directory = OwnDirectory(voters, request.node_id);
   if (!directory.ok()) return directory.status();
   const raft::ReplicaKey self{.node = NodeId(request.node_id), .directory = *directory};
-  if (absl::Status made = raft::FormatVoterLog(log, *voters, self); !made.ok()) return made;
+  RETURN_IF_ERROR(raft::FormatVoterLog(log, voters, self));
   return directory;
 }
 
@@ -88,34 +86,29 @@ absl::Status CheckRequest(const FormatRequest& request) {
   if (request.role == NodeRole::kBroker) {
     return Refused("initial voters are only for controllers, not for brokers");
   }
-  const auto voters = raft::ParseInitialVoters(request.initial_voters);
-  if (!voters.ok()) return voters.status();
-  return OwnDirectory(*voters, request.node_id).status();
+  ASSIGN_OR_RETURN(const auto voters, raft::ParseInitialVoters(request.initial_voters));
+  return OwnDirectory(voters, request.node_id).status();
 }
 
 }  // namespace
 
 absl::StatusOr<Identity> FormatStorage(FileSystem& fs, const FormatRequest& request,
                                        Random& random) {
-  if (absl::Status good = CheckRequest(request); !good.ok()) return good;
-  if (absl::Status empty = CheckEmpty(fs, request.directory, request.role); !empty.ok())
-    return empty;
-  if (absl::Status made = CreateDirectories(fs, request.directory); !made.ok()) return made;
+  RETURN_IF_ERROR(CheckRequest(request));
+  RETURN_IF_ERROR(CheckEmpty(fs, request.directory, request.role));
+  RETURN_IF_ERROR(CreateDirectories(fs, request.directory));
   Identity identity{.role = request.role,
                     .node_id = request.node_id,
                     .cluster_id = request.cluster_id,
                     .directory_id = DirectoryId()};
   if (request.role == NodeRole::kController) {
-    const auto directory = FormatController(request, random);
-    if (!directory.ok()) return directory.status();
-    if (absl::Status synced = fs.SyncDirectory(request.directory); !synced.ok()) return synced;
-    identity.directory_id = *directory;
+    ASSIGN_OR_RETURN(const auto directory, FormatController(request, random));
+    RETURN_IF_ERROR(fs.SyncDirectory(request.directory));
+    identity.directory_id = directory;
   } else {
     identity.directory_id = DrawDirectoryId(random);
   }
-  if (absl::Status written = WriteIdentity(fs, request.directory, identity); !written.ok()) {
-    return written;
-  }
+  RETURN_IF_ERROR(WriteIdentity(fs, request.directory, identity));
   return identity;
 }
 

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "controller/core/recovered_metadata.h"
 #include "raft/storage/rocksdb_log_storage.h"
@@ -25,16 +26,16 @@ namespace {
 constexpr uint64_t kSkippedIndexes = 1'000'000'000;
 constexpr uint64_t kMaxFileBytes = uint64_t{2} << 30;
 
-absl::Status Refused(const std::string& why) {
+absl::Status RecoveryRefused(const std::string& why) {
   return MakeError(v1::INVALID_REQUEST, why + ". Nothing was changed");
 }
 
 absl::StatusOr<StoredMetadata> ReadAs(NodeRole role, FileSystem& fs, const std::string& directory) {
   auto stored = ReadStoredMetadata(fs, directory);
   if (!stored.ok() || stored->identity.role == role) return stored;
-  return Refused(absl::StrCat(directory, " belongs to a ", RoleName(stored->identity.role),
-                              ", not to a ", RoleName(role),
-                              role == NodeRole::kController ? "; name it with --from-broker" : ""));
+  return RecoveryRefused(absl::StrCat(
+      directory, " belongs to a ", RoleName(stored->identity.role), ", not to a ", RoleName(role),
+      role == NodeRole::kController ? "; name it with --from-broker" : ""));
 }
 
 bool HasMetadata(const StoredMetadata& stored) {
@@ -69,8 +70,7 @@ absl::Status CopyFiles(FileSystem& fs, const std::string& from, const std::strin
 // The backup is a complete data directory. Its identity comes last, so an incomplete one is not.
 absl::Status BackUp(FileSystem& fs, const StoredMetadata& stored, const std::string& to) {
   for (const char* folder : {kRaftDirectoryName, kSnapshotDirectoryName}) {
-    absl::Status copied = CopyFiles(fs, JoinPath(stored.directory, folder), JoinPath(to, folder));
-    if (!copied.ok()) return copied;
+    RETURN_IF_ERROR(CopyFiles(fs, JoinPath(stored.directory, folder), JoinPath(to, folder)));
   }
   return WriteIdentity(fs, to, stored.identity);
 }
@@ -78,16 +78,14 @@ absl::Status BackUp(FileSystem& fs, const StoredMetadata& stored, const std::str
 // Replaces the log by the snapshot, as a follower does with its leader's snapshot.
 absl::Status Install(FileSystem& fs, const std::string& directory, const raft::Snapshot& snapshot,
                      QuorumId quorum) {
-  auto log = raft::RocksDbLogStorage::Open(JoinPath(directory, kRaftDirectoryName));
-  if (!log.ok()) return log.status();
-  if (const auto state = (*log)->Load(); !state.ok()) return state.status();
-  if (absl::Status saved = SnapshotDirectory(fs, directory).Save(raft::ToFile(snapshot));
-      !saved.ok())
-    return saved;
+  ASSIGN_OR_RETURN(auto log,
+                   raft::RocksDbLogStorage::Open(JoinPath(directory, kRaftDirectoryName)));
+  if (const auto state = log->Load(); !state.ok()) return state.status();
+  RETURN_IF_ERROR(SnapshotDirectory(fs, directory).Save(raft::ToFile(snapshot)));
   raft::Write write;
   write.hard_state = {.term = snapshot.prefix.last.term, .vote = std::nullopt, .quorum = quorum};
   write.remove = snapshot.prefix;
-  return (*log)->Append({write});
+  return log->Append({write});
 }
 
 }  // namespace
@@ -109,18 +107,18 @@ absl::StatusOr<QuorumRecovery> QuorumRecovery::Prepare(FileSystem& fs,
 
 absl::Status QuorumRecovery::Add(const std::string& directory, NodeRole role) {
   if (std::ranges::count(directories_, directory, &StoredMetadata::directory) > 0)
-    return Refused(directory + " is named twice");
+    return RecoveryRefused(directory + " is named twice");
   if (const auto identity = ReadIdentity(*fs_, directory);
       identity.ok() && role == NodeRole::kController && identity->role == role) {
     auto lock = LockDirectory(*fs_, directory);
     if (!lock.ok())
-      return Refused(absl::StrCat("stop controller ", identity->node_id, " first (",
-                                  lock.status().message(), ")"));
+      return RecoveryRefused(absl::StrCat("stop controller ", identity->node_id, " first (",
+                                          lock.status().message(), ")"));
     locks_.push_back(*std::move(lock));
   }
   auto stored = ReadAs(role, *fs_, directory);
   if (ErrorCodeOf(stored.status()) == v1::STORAGE_ERROR) {
-    return Refused(absl::StrCat(
+    return RecoveryRefused(absl::StrCat(
         directory,
         " cannot be read. Leave it out, or use a newly formatted directory with --from-broker (",
         stored.status().message(), ")"));
@@ -128,7 +126,7 @@ absl::Status QuorumRecovery::Add(const std::string& directory, NodeRole role) {
   if (!stored.ok()) return stored.status();
   const ClusterId cluster = stored->identity.cluster_id;
   if (!directories_.empty() && directories_.front().identity.cluster_id != cluster) {
-    return Refused(absl::StrCat(
+    return RecoveryRefused(absl::StrCat(
         directory, " belongs to cluster ", cluster.ToString(), ", but ",
         directories_.front().directory, " to cluster ",
         directories_.front().identity.cluster_id.ToString(),
@@ -149,7 +147,7 @@ absl::Status QuorumRecovery::ChooseSource(NodeRole deciding_role) {
   std::erase_if(deciding,
                 [&](const auto* stored) { return stored->identity.role != deciding_role; });
   if (deciding.empty()) {
-    return Refused(absl::StrCat(
+    return RecoveryRefused(absl::StrCat(
         "none of these ", RoleName(deciding_role),
         "s has readable metadata. Name a broker that has been running with --from-broker. After "
         "accept-history, a broker's old files are in snapshots/before-*"));
@@ -165,7 +163,7 @@ absl::Status QuorumRecovery::ChooseSource(NodeRole deciding_role) {
       absl::StrJoin(deciding, "; ", [](std::string* out, const auto* stored) {
         absl::StrAppend(out, stored->directory, " has ", ToString(stored->image->history()));
       });
-  return Refused(
+  return RecoveryRefused(
       "the histories differ: " + histories +
       ". Name only directories of one history; 'conclave dump metadata' shows their contents");
 }
@@ -181,17 +179,17 @@ raft::LogPosition QuorumRecovery::FirstPosition() const {
 
 absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime now) {
   const raft::LogPosition position = FirstPosition();
-  const auto contents =
-      controller::RecoverMetadata(*source().image, quorum, {position.index, position.term}, now);
-  if (!contents.ok()) return contents.status();
+  ASSIGN_OR_RETURN(
+      const auto contents,
+      controller::RecoverMetadata(*source().image, quorum, {position.index, position.term}, now));
   // The controller stores its address when it becomes active.
   const Identity& identity = survivor().identity;
-  const auto voters = raft::VoterSet::Of({{{NodeId(identity.node_id), identity.directory_id}, ""}},
-                                         /*changed=*/true);
-  if (!voters.ok()) return voters.status();
+  ASSIGN_OR_RETURN(const auto voters,
+                   raft::VoterSet::Of({{{NodeId(identity.node_id), identity.directory_id}, ""}},
+                                      /*changed=*/true));
   const raft::Snapshot snapshot{
-      {position, *voters},
-      std::make_shared<const std::string>(contents->ToSnapshot().SerializeAsString())};
+      {position, voters},
+      std::make_shared<const std::string>(contents.ToSnapshot().SerializeAsString())};
 
   const std::string backup = JoinPath(survivor().directory, "before-" + quorum.ToString());
   absl::Status status = BackUp(*fs_, survivor(), backup);
@@ -202,16 +200,17 @@ absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime no
 
 absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum) {
   if (stored.identity.role != NodeRole::kBroker) {
-    return Refused(stored.directory + " belongs to a controller, not to a broker");
+    return RecoveryRefused(stored.directory + " belongs to a controller, not to a broker");
   }
   if (quorum.ToBytes() == stored.identity.cluster_id.ToBytes()) {
-    return Refused("this is the id of the cluster. The broker's log has the id of the quorum");
+    return RecoveryRefused(
+        "this is the id of the cluster. The broker's log has the id of the quorum");
   }
   if (stored.image.ok() && !HasMetadata(stored) && QuorumOf(stored) == quorum) {
-    return Refused("the broker has accepted this quorum already; start the broker");
+    return RecoveryRefused("the broker has accepted this quorum already; start the broker");
   }
   if (HasMetadata(stored) && QuorumOf(stored) == quorum) {
-    return Refused(
+    return RecoveryRefused(
         "the broker belongs to this quorum already. If the controllers were restored from older "
         "copies, run 'conclave quorum recover' first, which gives the quorum a new id");
   }
@@ -220,18 +219,17 @@ absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum
 
 absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,
                                           QuorumId quorum) {
-  const auto stored = ReadStoredMetadata(fs, directory);
-  if (!stored.ok()) return stored.status();
-  if (absl::Status status = CheckCanAcceptHistory(*stored, quorum); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const auto stored, ReadStoredMetadata(fs, directory));
+  RETURN_IF_ERROR(CheckCanAcceptHistory(stored, quorum));
   const auto lock = LockDirectory(fs, directory);
   if (!lock.ok())
-    return Refused(absl::StrCat("stop broker ", stored->identity.node_id, " first (",
-                                lock.status().message(), ")"));
+    return RecoveryRefused(absl::StrCat("stop broker ", stored.identity.node_id, " first (",
+                                        lock.status().message(), ")"));
   SnapshotDirectory snapshots(fs, directory);
   const std::string folder = "before-" + quorum.ToString();
   // Every state of the quorum continues this empty one.
   MetadataContents empty;
-  empty.cluster_id = stored->identity.cluster_id;
+  empty.cluster_id = stored.identity.cluster_id;
   empty.history.quorum = quorum;
   absl::Status status = snapshots.MoveInto(folder);
   if (status.ok())

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "raft/storage/rocksdb_log_storage.h"
 #include "raft/storage/snapshot_codec.h"
@@ -51,25 +52,22 @@ void AddSnapshot(raft::Snapshot snapshot, raft::RecoveredState& state) {
 }
 
 absl::Status ReadController(const std::optional<SnapshotFile>& file, StoredMetadata& stored) {
-  auto log = raft::RocksDbLogStorage::OpenReadOnly(JoinPath(stored.directory, kRaftDirectoryName));
-  if (!log.ok()) return log.status();
-  auto state = (*log)->Load();
-  if (!state.ok()) return state.status();
+  ASSIGN_OR_RETURN(auto log, raft::RocksDbLogStorage::OpenReadOnly(
+                                 JoinPath(stored.directory, kRaftDirectoryName)));
+  ASSIGN_OR_RETURN(auto state, log->Load());
   if (file) {
-    auto snapshot = raft::FromFile(*file);
-    if (!snapshot.ok()) return snapshot.status();
-    AddSnapshot(*std::move(snapshot), *state);
+    ASSIGN_OR_RETURN(auto snapshot, raft::FromFile(*file));
+    AddSnapshot(std::move(snapshot), state);
   }
-  stored.last = state->entries.empty() ? state->removed.last : state->entries.back().position();
-  stored.term = std::max(state->hard_state.term, stored.last.term);
-  stored.voters = state->removed.voters;
-  for (const raft::Entry& entry : state->entries) {
+  stored.last = state.entries.empty() ? state.removed.last : state.entries.back().position();
+  stored.term = std::max(state.hard_state.term, stored.last.term);
+  stored.voters = state.removed.voters;
+  for (const raft::Entry& entry : state.entries) {
     if (entry.kind != raft::EntryKind::kVoters) continue;
-    auto voters = raft::VoterSet::Parse(*entry.data);
-    if (!voters.ok()) return voters.status();
-    stored.voters = *std::move(voters);
+    ASSIGN_OR_RETURN(auto voters, raft::VoterSet::Parse(*entry.data));
+    stored.voters = std::move(voters);
   }
-  stored.image = Replay(*state, stored.directory);
+  stored.image = Replay(state, stored.directory);
   return absl::OkStatus();
 }
 
@@ -84,13 +82,12 @@ absl::StatusOr<StoredMetadata> ReadStoredMetadata(FileSystem& fs, const std::str
                      ". Check the path, or see 'conclave storage format --help'"));
   }
   if (!identity.ok()) return identity.status();
-  const auto snapshots = SnapshotDirectory(fs, directory).Read();
-  if (!snapshots.ok()) return snapshots.status();
+  ASSIGN_OR_RETURN(const auto snapshots, SnapshotDirectory(fs, directory).Read());
   StoredMetadata stored{.directory = directory, .identity = *identity};
-  for (const auto& damaged : snapshots->damaged) stored.damage.emplace_back(damaged.why.message());
+  for (const auto& damaged : snapshots.damaged) stored.damage.emplace_back(damaged.why.message());
   if (identity->role == NodeRole::kController) {
-    if (absl::Status read = ReadController(snapshots->newest, stored); !read.ok()) return read;
-  } else if (const auto& file = snapshots->newest) {
+    RETURN_IF_ERROR(ReadController(snapshots.newest, stored));
+  } else if (const auto& file = snapshots.newest) {
     stored.last = {file->term, file->index};
     stored.term = file->term;
     stored.image = MetadataImage::FromSnapshot(*file->data);

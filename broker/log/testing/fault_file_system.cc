@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 
-namespace conclave {
+namespace conclave::log {
 namespace {
 
 absl::Status Failed(const std::string& path, const char* why) {
@@ -274,4 +274,4 @@ absl::StatusOr<std::unique_ptr<FileLock>> FaultFileSystem::Lock(const std::strin
   return std::make_unique<NoLock>();
 }
 
-}  // namespace conclave
+}  // namespace conclave::log

@@ -16,7 +16,7 @@
 #include "common/random/random.h"
 #include "common/types/time.h"
 
-namespace conclave {
+namespace conclave::log {
 
 // A file system in memory that loses unsynced data in a crash. The seed decides which unsynced
 // bytes and names survive: none, all, or a part, with zeros where space was allocated but not
@@ -105,6 +105,6 @@ class FaultFileSystem : public FileSystem {
   bool fail_next_sync_ = false;
 };
 
-}  // namespace conclave
+}  // namespace conclave::log
 
 #endif  // CONCLAVE_BROKER_LOG_TESTING_FAULT_FILE_SYSTEM_H_

@@ -18,7 +18,7 @@ namespace conclave::log_testing {
 
 // A log with many batches, and the list of its batches. The log may be closed or still open.
 struct Filled {
-  explicit Filled(uint64_t seed, const LogConfig& config = SmallSegments(), int batches = 100)
+  explicit Filled(uint64_t seed, const log::LogConfig& config = SmallSegments(), int batches = 100)
       : fs(seed), config(config) {
     Random random(seed);
     auto log = Open(fs, config);
@@ -47,11 +47,11 @@ struct Filled {
     return newest;
   }
 
-  FaultFileSystem fs;
-  LogConfig config;
+  log::FaultFileSystem fs;
+  log::LogConfig config;
   std::vector<std::string> contents;
   std::vector<Offset> starts;
-  std::vector<EpochStart> epochs;
+  std::vector<log::EpochStart> epochs;
   Offset end;
 };
 

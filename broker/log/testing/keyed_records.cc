@@ -46,7 +46,7 @@ std::string RecordsOf(const Buffer& batch) {
   return text;
 }
 
-std::string RecordsOf(PartitionLog& log) {
+std::string RecordsOf(log::PartitionLog& log) {
   std::string text;
   for (const std::string& batch : AllBatches(log)) AppendText(Buffer(batch), text);
   return text;

@@ -17,7 +17,7 @@ Buffer KeyedBatch(const std::string& records, const BatchSpec& spec = {});
 
 // Returns the records with their offsets, such as "0:a=1 2:b".
 std::string RecordsOf(const Buffer& batch);
-std::string RecordsOf(PartitionLog& log);
+std::string RecordsOf(log::PartitionLog& log);
 
 }  // namespace conclave::log_testing
 

@@ -34,7 +34,7 @@ Buffer MakeBatch(const BatchSpec& spec) {
 
 BatchHeader HeaderOf(const Buffer& batch) { return *ParseBatchHeader(batch, 0); }
 
-AppendResult Append(PartitionLog& log, const BatchSpec& spec, LeaderEpoch epoch) {
+log::AppendResult Append(log::PartitionLog& log, const BatchSpec& spec, LeaderEpoch epoch) {
   const Buffer batch = MakeBatch(spec);
   const auto result =
       log.AppendAsLeader(batch, HeaderOf(batch), epoch, WallTime::FromUnixMillis(kNowMs));
@@ -42,23 +42,24 @@ AppendResult Append(PartitionLog& log, const BatchSpec& spec, LeaderEpoch epoch)
   return *result;
 }
 
-absl::StatusOr<std::unique_ptr<PartitionLog>> TryOpen(FileSystem& fs, const LogConfig& config,
-                                                      Offset recovery_point, bool clean_stop) {
-  PartitionLog::OpenOptions options;
+absl::StatusOr<std::unique_ptr<log::PartitionLog>> TryOpen(FileSystem& fs,
+                                                           const log::LogConfig& config,
+                                                           Offset recovery_point, bool clean_stop) {
+  log::PartitionLog::OpenOptions options;
   options.config = config;
   options.recovery_point = recovery_point;
   options.clean_stop = clean_stop;
-  return PartitionLog::Open(fs, kDirectory, std::move(options));
+  return log::PartitionLog::Open(fs, kDirectory, std::move(options));
 }
 
-std::unique_ptr<PartitionLog> Open(FileSystem& fs, const LogConfig& config, Offset recovery_point,
-                                   bool clean_stop) {
+std::unique_ptr<log::PartitionLog> Open(FileSystem& fs, const log::LogConfig& config,
+                                        Offset recovery_point, bool clean_stop) {
   auto log = TryOpen(fs, config, recovery_point, clean_stop);
   CHECK(log.ok()) << log.status();
   return *std::move(log);
 }
 
-std::vector<std::string> AllBatches(PartitionLog& log) {
+std::vector<std::string> AllBatches(log::PartitionLog& log) {
   std::vector<std::string> batches;
   for (Offset at = log.log_start(); at < log.log_end();) {
     const auto read = log.Read(at, 1, log.log_end());
@@ -73,15 +74,15 @@ std::vector<std::string> AllBatches(PartitionLog& log) {
   return batches;
 }
 
-LogConfig SmallSegments() {
-  LogConfig config;
+log::LogConfig SmallSegments() {
+  log::LogConfig config;
   config.segment_bytes = 2000;
   config.index_interval_bytes = 200;
   return config;
 }
 
 std::string PathOf(Offset base, const char* suffix) {
-  return SegmentPath(kDirectory, base, suffix);
+  return log::SegmentPath(kDirectory, base, suffix);
 }
 
 Offset FirstSegment(FileSystem& fs) {
@@ -89,7 +90,7 @@ Offset FirstSegment(FileSystem& fs) {
   CHECK(entries.ok()) << entries.status();
   std::optional<Offset> first;
   for (const DirectoryEntry& entry : *entries) {
-    const auto base = ParseSegmentName(entry.name);
+    const auto base = log::ParseSegmentName(entry.name);
     if (base && (!first || *base < *first)) first = base;
   }
   CHECK(first) << "there is no segment";

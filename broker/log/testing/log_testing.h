@@ -11,11 +11,13 @@
 #include "common/fs/file_system.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
+#include "common/types/time.h"
 
 // Helpers for the tests of the log.
 namespace conclave::log_testing {
 
 inline constexpr int64_t kNowMs = 1'700'000'000'000;
+inline constexpr WallTime kNow = WallTime::FromUnixMillis(kNowMs);
 inline constexpr char kDirectory[] = "/data/topic-0";
 
 struct BatchSpec {
@@ -38,21 +40,23 @@ Buffer MakeBatch(const BatchSpec& spec);
 BatchHeader HeaderOf(const Buffer& batch);
 
 // Appends a batch as the leader. Ends the test if that fails.
-AppendResult Append(PartitionLog& log, const BatchSpec& spec, LeaderEpoch epoch = LeaderEpoch(1));
+log::AppendResult Append(log::PartitionLog& log, const BatchSpec& spec,
+                         LeaderEpoch epoch = LeaderEpoch(1));
 
 // Opens the log in kDirectory.
-absl::StatusOr<std::unique_ptr<PartitionLog>> TryOpen(FileSystem& fs, const LogConfig& config,
-                                                      Offset recovery_point, bool clean_stop);
+absl::StatusOr<std::unique_ptr<log::PartitionLog>> TryOpen(FileSystem& fs,
+                                                           const log::LogConfig& config,
+                                                           Offset recovery_point, bool clean_stop);
 // Same as TryOpen(), but ends the test if that fails.
-std::unique_ptr<PartitionLog> Open(FileSystem& fs, const LogConfig& config,
-                                   Offset recovery_point = Offset(0), bool clean_stop = false);
+std::unique_ptr<log::PartitionLog> Open(FileSystem& fs, const log::LogConfig& config,
+                                        Offset recovery_point = Offset(0), bool clean_stop = false);
 
 // Reads every batch from the log start to the log end, one by one. Ends the test if one cannot be
 // read.
-std::vector<std::string> AllBatches(PartitionLog& log);
+std::vector<std::string> AllBatches(log::PartitionLog& log);
 
 // Returns a configuration with small segments and many index entries.
-LogConfig SmallSegments();
+log::LogConfig SmallSegments();
 
 // Returns the path of a file of a segment.
 std::string PathOf(Offset base, const char* suffix);

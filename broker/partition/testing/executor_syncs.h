@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/partition/sync_job.h"
-#include "broker/partition/sync_runner.h"
+#include "broker/partition/disk/sync_job.h"
+#include "broker/partition/disk/sync_runner.h"
 
 namespace conclave::broker {
 
@@ -16,7 +16,7 @@ class ExecutorSyncs : public SyncRunner {
  public:
   explicit ExecutorSyncs(Executor& disk) : disk_(disk) {}
 
-  void Run(LogSync sync, Executor& executor, Done done) override {
+  void Run(log::LogSync sync, Executor& executor, Done done) override {
     const bool may_use_journal = sync.may_use_journal();
     SyncJob job{std::move(sync), &executor, std::move(done), absl::OkStatus()};
     if (!may_use_journal) return SyncSegments(disk_, std::move(job));
@@ -39,9 +39,9 @@ class ExecutorSyncs : public SyncRunner {
   }
 
   static void RunInJournal(Executor& disk, std::vector<SyncJob> jobs) {
-    std::vector<LogSync*> syncs;
+    std::vector<log::LogSync*> syncs;
     for (SyncJob& job : jobs) syncs.push_back(&job.sync);
-    const absl::Status result = LogSync::RunInJournal(syncs);
+    const absl::Status result = log::LogSync::RunInJournal(syncs);
     for (SyncJob& job : jobs) {
       if (!job.sync.is_in_journal()) {
         SyncSegments(disk, std::move(job));

@@ -9,11 +9,11 @@
 #include <vector>
 
 #include "broker/log/testing/log_testing.h"
-#include "broker/partition/data_directory.h"
-#include "broker/partition/partition_states.h"
-#include "broker/partition/pending_replicas.h"
-#include "broker/partition/replica_opener.h"
-#include "broker/partition/run_state.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/lifecycle/replica_opener.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/testing/executor_syncs.h"
 #include "common/config/topic_config.h"
 #include "common/fs/sim_file_system.h"
@@ -47,13 +47,13 @@ class PartitionWorld {
   static PartitionId Id(int32_t partition) {
     return {metadata_testing::TopicNumber(1), PartitionIndex(partition)};
   }
-  static PartitionIdentity Identity(int32_t partition) {
+  static log::PartitionIdentity Identity(int32_t partition) {
     return {"t", metadata_testing::TopicNumber(1), PartitionIndex(partition)};
   }
 
   // Creates the log of a partition and opens it.
   Replica& Create(int32_t partition) {
-    const PartitionIdentity identity = Identity(partition);
+    const log::PartitionIdentity identity = Identity(partition);
     const auto created = directory->Create({&identity, 1});
     EXPECT_TRUE(created.ok()) << created.status();
     const absl::Status opened =

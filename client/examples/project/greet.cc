@@ -6,6 +6,7 @@
 #include <iostream>
 
 using namespace conclave;
+using namespace conclave::client;
 
 absl::Status Send(const std::string& broker, const std::string& topic) {
   ProducerOptions options;

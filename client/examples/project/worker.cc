@@ -11,6 +11,7 @@
 #include <memory>
 
 using namespace conclave;
+using namespace conclave::client;
 
 std::atomic<bool> stop = false;
 

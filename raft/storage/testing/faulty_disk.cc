@@ -4,9 +4,11 @@
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
 
-#include <mutex>
 #include <utility>
 #include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "common/executor/mutex.h"
 
 namespace conclave::raft::testing {
 namespace {
@@ -51,7 +53,7 @@ class FaultyDisk::State {
   // A rename is one atomic change of the directory: after a loss of power it has happened or not.
   void Rename(const std::string& from, const std::string& to) {
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       const auto it = names_.find(from);
       const NameStep step =
           it == names_.end()
@@ -66,7 +68,7 @@ class FaultyDisk::State {
 
   void Append(const FilePtr& file, const std::string& path, const rocksdb::Slice& bytes) {
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       file->bytes.append(bytes.data(), bytes.size());
     }
     Step("write of " + path);
@@ -74,7 +76,7 @@ class FaultyDisk::State {
 
   rocksdb::IOStatus Sync(const FilePtr& file, const std::string& path) {
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (syncs_to_failure_ > 0 && --syncs_to_failure_ == 0) {
         rocksdb::IOStatus failed = rocksdb::IOStatus::IOError("injected EIO", path);
         failed.SetRetryable(failure_is_retriable_);
@@ -89,7 +91,7 @@ class FaultyDisk::State {
 
   void SyncDirectory(const std::string& path) {
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       std::vector<NameStep> others;
       for (NameStep& step : changes_) {
         if (step.directory == path) {
@@ -104,7 +106,7 @@ class FaultyDisk::State {
   }
 
   void Load(const DiskImage& image) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& [path, bytes] : image) {
       auto file = std::make_shared<FileData>(FileData{.bytes = bytes, .synced = bytes.size()});
       names_[path] = file;
@@ -113,14 +115,14 @@ class FaultyDisk::State {
   }
 
   DiskImage Contents() const {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     DiskImage image;
     for (const auto& [path, file] : names_) image[path] = file->bytes;
     return image;
   }
 
   DiskImage AfterPowerLoss(Loss loss, Random& random) const {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::map<std::string, FilePtr> names = durable_names_;
     if (loss == Loss::kTorn) {
       const size_t survive = random.Below(changes_.size() + 1);
@@ -136,12 +138,12 @@ class FaultyDisk::State {
   }
 
   void OnStep(std::function<void(const std::string&)> observer) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     observer_ = std::move(observer);
   }
 
   void FailSync(int nth, bool retriable) {
-    std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     syncs_to_failure_ = nth;
     failure_is_retriable_ = retriable;
   }
@@ -180,7 +182,7 @@ class FaultyDisk::State {
   void Change(NameChange change) {
     const std::string path = change.path;
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       const NameStep step{.directory = DirectoryOf(path), .changes = {std::move(change)}};
       Apply(step, names_);
       changes_.push_back(step);
@@ -191,20 +193,20 @@ class FaultyDisk::State {
   void Step(const std::string& step) {
     std::function<void(const std::string&)> observer;
     {
-      std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       observer = observer_;
     }
     if (observer) observer(step);
   }
 
-  mutable std::mutex mutex_;
-  std::map<std::string, FilePtr> names_;
-  std::map<std::string, FilePtr> durable_names_;
+  mutable Mutex mutex_;
+  std::map<std::string, FilePtr> names_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::string, FilePtr> durable_names_ ABSL_GUARDED_BY(mutex_);
   // Changes since the last sync of their directory, in order.
-  std::vector<NameStep> changes_;
-  std::function<void(const std::string&)> observer_;
-  int syncs_to_failure_ = 0;
-  bool failure_is_retriable_ = false;
+  std::vector<NameStep> changes_ ABSL_GUARDED_BY(mutex_);
+  std::function<void(const std::string&)> observer_ ABSL_GUARDED_BY(mutex_);
+  int syncs_to_failure_ ABSL_GUARDED_BY(mutex_) = 0;
+  bool failure_is_retriable_ ABSL_GUARDED_BY(mutex_) = false;
 };
 
 class FaultyDisk::TrackedFile : public rocksdb::FSWritableFileOwnerWrapper {

@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/checksum/crc32c.h"
+#include "common/bytes/crc32c.h"
 #include "tests/bench/ceilings/methods.h"
 
 namespace conclave::bench {

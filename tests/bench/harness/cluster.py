@@ -79,22 +79,8 @@ class Running:
         self._cluster.restart(name)
 
 
-# A new cluster chooses free ports, but another program may use them before the nodes listen.
-START_TRIES = 3
-
-
-def _start(context, controllers, brokers):
-    module = load(context)
-    for tries_left in reversed(range(START_TRIES)):
-        try:
-            return module.Cluster(controllers=controllers, brokers=brokers)
-        except module.CommandFailed as failure:
-            if tries_left == 0 or "port is in use" not in str(failure):
-                raise
-
-
 @contextlib.contextmanager
 def started(context, controllers=3, brokers=3):
-    with _start(context, controllers, brokers) as cluster:
+    with load(context).Cluster(controllers=controllers, brokers=brokers) as cluster:
         cluster.wait_until_active(brokers)
         yield Running(context, cluster)

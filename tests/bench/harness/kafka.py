@@ -3,6 +3,7 @@ started from the jars of a release."""
 
 import contextlib
 import glob
+import itertools
 import os
 import re
 import shutil
@@ -10,8 +11,9 @@ import subprocess
 import zipfile
 
 from context import MIB, RECORD
+from loopback import listens, new_addresses
 from peers import NotFound
-from processes import ProgramFailed, check_alive, free_ports, listens, running
+from processes import ProgramFailed, check_alive, running
 from waiting import wait_until
 
 MAINS = {
@@ -68,30 +70,30 @@ class Kafka:
         return result.stdout
 
 
-def _settings(node, role, port, directory, voters):
+def _settings(node, role, address, directory, voters):
     listener = "CONTROLLER" if role == "controller" else "PLAINTEXT"
     lines = [
         f"process.roles={role}", f"node.id={node}", f"log.dirs={directory}/{node}",
-        f"listeners={listener}://127.0.0.1:{port}", f"controller.quorum.voters={voters}",
+        f"listeners={listener}://{address}", f"controller.quorum.voters={voters}",
         "controller.listener.names=CONTROLLER",
         "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
         "offsets.topic.replication.factor=3", "min.insync.replicas=2",
     ]
     if role == "broker":
-        lines.append(f"advertised.listeners={listener}://127.0.0.1:{port}")
+        lines.append(f"advertised.listeners={listener}://{address}")
     return "\n".join(lines) + "\n"
 
 
 @contextlib.contextmanager
 def _started(context, kafka):
-    ports = free_ports(6)
-    voters = ",".join(f"{i + 1}@127.0.0.1:{ports[i]}" for i in range(3))
+    addresses = list(itertools.islice(new_addresses(), 6))
+    voters = ",".join(f"{i + 1}@{addresses[i]}" for i in range(3))
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(context.scratch("kafka"))
-        for i, port in enumerate(ports):
+        for i, address in enumerate(addresses):
             config = f"{directory}/{i + 1}.properties"
             with open(config, "w", encoding="ascii") as file:
-                file.write(_settings(i + 1, "controller" if i < 3 else "broker", port, directory,
+                file.write(_settings(i + 1, "controller" if i < 3 else "broker", address, directory,
                                      voters))
             kafka.run("storage", "format", "-t", CLUSTER_ID, "-c", config)
         servers = []
@@ -99,11 +101,11 @@ def _started(context, kafka):
             log = f"{directory}/{i + 1}.log"
             server = stack.enter_context(running(
                 kafka.command("server", f"{directory}/{i + 1}.properties"), log, cwd=directory))
-            servers.append((server, log, ports[i]))
-        for server, log, port in servers:
-            wait_until(lambda it=server, of=log, at=port: check_alive(it, of) or listens(at),
-                       f"Kafka listens on port {port}", timeout=120)
-        yield ",".join(f"127.0.0.1:{p}" for p in ports[3:])
+            servers.append((server, log, address))
+        for server, log, address in servers:
+            wait_until(lambda it=server, of=log, at=address: check_alive(it, of) or listens(at),
+                       f"Kafka listens on {address}", timeout=120)
+        yield ",".join(addresses[3:])
 
 
 def _create_topic(kafka, bootstrap, topic):

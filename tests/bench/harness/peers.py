@@ -7,7 +7,8 @@ import shutil
 import subprocess
 
 from context import MIB, RECORD
-from processes import check_alive, free_ports, listens, run_json, running
+from loopback import listens, new_addresses, unused_address
+from processes import check_alive, run_json, running
 from waiting import wait_until
 
 EXTRA_PATH = "/usr/sbin:/usr/bin:/usr/local/bin"
@@ -40,24 +41,25 @@ def version(program, *arguments):
 def _nats_servers(context, count):
     """Yields the address of one of the servers. Clients need only one."""
     program = find("nats-server", "nats-server")
-    ports = free_ports(2 * count)
-    clients, routes = ports[:count], ports[count:]
+    addresses = new_addresses()
+    clients = [next(addresses) for _ in range(count)]
+    routes = [next(addresses) for _ in range(count)]
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(context.scratch("nats"))
         for i in range(count):
             config = f"{directory}/{i}.conf"
             with open(config, "w", encoding="ascii") as file:
-                file.write(f'server_name: bench-{i}\nlisten: "127.0.0.1:{clients[i]}"\n'
+                file.write(f'server_name: bench-{i}\nlisten: "{clients[i]}"\n'
                            f'jetstream {{ store_dir: "{directory}/{i}" }}\n')
                 if count > 1:
-                    others = ", ".join(f'"nats://127.0.0.1:{p}"' for p in routes)
-                    file.write(f'cluster {{ name: bench, listen: "127.0.0.1:{routes[i]}", '
+                    others = ", ".join(f'"nats://{route}"' for route in routes)
+                    file.write(f'cluster {{ name: bench, listen: "{routes[i]}", '
                                f'routes: [{others}] }}\n')
             log = f"{directory}/{i}.log"
             server = stack.enter_context(running([program, "-c", config], log))
             wait_until(lambda at=clients[i], it=server, of=log: check_alive(it, of) or listens(at),
                        f"NATS server {i} listens")
-        yield f"127.0.0.1:{clients[0]}"
+        yield clients[0]
 
 
 def nats(context):
@@ -100,14 +102,15 @@ def nats(context):
 @contextlib.contextmanager
 def _redis_server(context, fsync):
     program = find("redis-server", "redis-server")
-    port, = free_ports(1)
+    address = unused_address()
+    host, port = address.split(":")
     with context.scratch("redis") as directory:
         log = f"{directory}/log"
-        with running([program, "--port", port, "--bind", "127.0.0.1", "--dir", directory,
+        with running([program, "--port", port, "--bind", host, "--dir", directory,
                       "--appendonly", "yes", "--appendfsync", fsync, "--save", "",
                       "--daemonize", "no"], log) as server:
-            wait_until(lambda: check_alive(server, log) or listens(port), "Redis listens")
-            yield f"127.0.0.1:{port}"
+            wait_until(lambda: check_alive(server, log) or listens(address), "Redis listens")
+            yield address
 
 
 def redis(context):

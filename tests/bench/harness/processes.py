@@ -3,7 +3,6 @@
 import contextlib
 import json
 import os
-import socket
 import subprocess
 import sys
 
@@ -63,20 +62,6 @@ def check_alive(process, log):
         with open(log, encoding="utf-8", errors="replace") as file:
             raise ProgramFailed(f"{process.args[0]} ended with {process.returncode} before it "
                                 f"served: {file.read()[-2000:]}")
-
-
-def listens(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
-
-
-def free_ports(count):
-    """Returns ports that were free a moment ago, for programs that cannot choose one themselves."""
-    with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.socket()) for _ in range(count)]
-        for one in sockets:
-            one.bind(("127.0.0.1", 0))
-        return [one.getsockname()[1] for one in sockets]
 
 
 # --- Resources of a process

@@ -1,9 +1,13 @@
 """Tests that the cluster simulation detects deliberate bugs."""
 
-load("//third_party/bazel:conclave.bzl", "conclave_cc_test")
+load("//third_party/bazel:conclave.bzl", "conclave_cc_library", "conclave_cc_test")
 
-def _faulty_source(name, source):
-    """Writes <name>.cc, a copy of the source with the bug in <name>.edit."""
+def _faulty_library(name, source, main):
+    """A library with a copy of `source` that has the bug in <name>.edit.
+
+    The copy is linked before the libraries of `main`. It defines the same symbols as the correct
+    object, so the linker does not take that one from its archive.
+    """
     native.genrule(
         name = name + "_source",
         srcs = [
@@ -14,70 +18,58 @@ def _faulty_source(name, source):
         cmd = "/usr/bin/python3 $(location mutate.py) $(location %s) $(location %s.edit) $@" %
               (source, name),
         tools = ["mutate.py"],
-        testonly = True,
     )
-def canary(name, source, caught_by, size = "medium"):
+    conclave_cc_library(
+        name = name,
+        srcs = [name + ".cc"],
+        kind = "cold",
+        # A bug may leave code unused.
+        copts = ["-Wno-error"],
+        # The copy includes headers that its library may include, but not this one.
+        features = ["-layering_check"],
+        # The check with clang reads the original file.
+        tags = ["canary"],
+        deps = main,
+        alwayslink = True,
+    )
+
+def canary(name, source, caught_by, first_seed = 1, size = "medium"):
     """Tests that the simulation detects the bug in <name>.edit.
 
     Args:
       name: the name of the edit.
-      source: the changed source file. Its package must export it.
+      source: the changed source file. It must be one of the `separate_srcs` of its library.
       caught_by: a part of the expected invariant's message.
+      first_seed: the seed to try first; all others follow. Set it to the seed that the test prints,
+        if the search takes long. A change of the simulation or of a protocol may make it outdated.
       size: the size of the test. A bug that only few seeds detect needs "large".
-
-    The copy with the bug is linked before the libraries. It defines the same symbols as the correct
-    object, so the linker does not take that one from its archive.
     """
-    _faulty_source(name, source)
+    _faulty_library(name, source, [":canary_main"])
     conclave_cc_test(
         name = name + "_canary_test",
         size = size,
-        srcs = [
-            "canary_test.cc",
-            name + ".cc",
-        ],
-        # A bug may leave code unused.
-        copts = ["-Wno-error"],
         args = [
             name,
             "'" + caught_by + "'",
+            str(first_seed),
         ],
-        # The copy includes headers that the library may include, but not this test.
-        features = ["-layering_check"],
-        deps = [
-            "//tests/simulation/cluster:simulation",
-            "@system//:glog",
-        ],
+        tags = ["canary"],
+        deps = [name],
     )
 
-def log_canary(name, source, test = "crash_test"):
+def log_canary(name, source, cases = "crash_cases"):
     """Tests that a test of the log detects the bug in <name>.edit.
 
     The whole cluster tolerates many bugs of one log, because the replicas compare their logs.
 
     Args:
       name: the name of the edit.
-      source: the changed source file. Its package must export it.
-      test: the name of the test in //broker/log. Its package must export its source.
+      source: the changed source file. It must be one of the `separate_srcs` of its library.
+      cases: the library in //broker/log that contains the test cases.
     """
-    _faulty_source(name, source)
+    _faulty_library(name, source, [":log_canary_main", "//broker/log:" + cases, "//broker/journal"])
     conclave_cc_test(
         name = name + "_canary_test",
-        srcs = [
-            "log_canary_main.cc",
-            name + ".cc",
-            "//broker/log:%s.cc" % test,
-        ],
-        copts = ["-Wno-error"],
-        features = ["-layering_check"],
-        deps = [
-            "//broker/journal",
-            "//broker/journal:journaled_records",
-            "//broker/log:partition_log",
-            "//broker/log/testing:fault_file_system",
-            "//broker/log/testing:filled_log",
-            "//broker/log/testing:log_testing",
-            "//common/fs:sim_file_system",
-            "@system//:glog",
-        ],
+        tags = ["canary"],
+        deps = [name],
     )

@@ -13,13 +13,13 @@ ChangelogWorkload::ChangelogWorkload(Cluster& cluster, const Random& random, std
       topic_(std::move(topic)),
       id_(cluster.IdOf(topic_, 0)),
       keys_(random_.Chance(0.3) ? 5 : 150) {
-  ProducerOptions options;
+  client::ProducerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
   options.delivery_timeout = Duration::Seconds(60);
   options.request_timeout = Duration::Seconds(2);
   options.compression = static_cast<Compression>(random_.Below(5));
-  producer_ = std::make_unique<Producer>(options, cluster.transport(), cluster.executor(),
-                                         random.Fork("producer"));
+  producer_ = std::make_unique<client::Producer>(options, cluster.transport(), cluster.executor(),
+                                                 random.Fork("producer"));
 }
 
 void ChangelogWorkload::Start() {
@@ -36,26 +36,27 @@ void ChangelogWorkload::SendLater() {
 }
 
 void ChangelogWorkload::SendOne() {
-  ProducerRecord record;
+  client::ProducerRecord record;
   record.topic = topic_;
   record.key = "key-" + std::to_string(random_.Below(keys_));
   if (random_.Chance(0.7)) record.value = std::to_string(++last_value_);
-  const absl::Status taken = producer_->Send(record, [this, record](const Delivery& delivery) {
-    --open_;
-    if (!delivery.status.ok()) return;
-    if (history().Contains(
-            {delivery.offset, delivery.timestamp_ms, record.key, record.value, {}})) {
-      return;
-    }
-    cluster_.Break(topic_ + ": acknowledged another record at " + ToString(delivery.offset));
-  });
+  const absl::Status taken =
+      producer_->Send(record, [this, record](const client::Delivery& delivery) {
+        --open_;
+        if (!delivery.status.ok()) return;
+        if (history().Contains(
+                {delivery.offset, delivery.timestamp_ms, record.key, record.value, {}})) {
+          return;
+        }
+        cluster_.Break(topic_ + ": acknowledged another record at " + ToString(delivery.offset));
+      });
   if (taken.ok()) ++open_;
 }
 
 void ChangelogWorkload::Poll() {
-  consumer_->Poll(50, MonotonicTime::Never(), [this](Consumer::PollResult result) {
+  consumer_->Poll(50, MonotonicTime::Never(), [this](client::Consumer::PollResult result) {
     if (!result.ok()) return cluster_.Break("a poll failed: " + Describe(result.status()));
-    for (const PartitionRecords& records : *result) {
+    for (const client::PartitionRecords& records : *result) {
       for (const RecordView& record : records.records) {
         consumed_.erase(std::string(*record.key));
         if (record.value) consumed_.emplace(*record.key, *record.value);
@@ -66,15 +67,16 @@ void ChangelogWorkload::Poll() {
 }
 
 std::string ChangelogWorkload::CheckFinal() {
-  ConsumerOptions options;
+  client::ConsumerOptions options;
   options.bootstrap = cluster_.plane().BrokerEndpoints();
-  options.on_event = [this](const ConsumerEvent& event) {
-    if (event.kind == ConsumerEvent::Kind::kHole) cluster_.Break("the consumer reported a hole");
+  options.on_event = [this](const client::ConsumerEvent& event) {
+    if (event.kind == client::ConsumerEvent::Kind::kHole)
+      cluster_.Break("the consumer reported a hole");
   };
-  consumer_ = std::make_unique<Consumer>(options, cluster_.transport(), cluster_.executor(),
-                                         random_.Fork("consumer"));
-  const TopicPartition partition{topic_, PartitionIndex(0)};
-  consumer_->Assign({{partition, StartAt::Earliest()}});
+  consumer_ = std::make_unique<client::Consumer>(options, cluster_.transport(), cluster_.executor(),
+                                                 random_.Fork("consumer"));
+  const client::TopicPartition partition{topic_, PartitionIndex(0)};
+  consumer_->Assign({{partition, client::StartAt::Earliest()}});
   Poll();
   const bool has_read = cluster_.RunUntil(Duration::Seconds(60), [&] {
     const auto& records = history().records();

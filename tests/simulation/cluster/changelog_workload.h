@@ -43,8 +43,8 @@ class ChangelogWorkload {
   const std::string topic_;
   const PartitionId id_;
   const uint64_t keys_;
-  std::unique_ptr<Producer> producer_;
-  std::unique_ptr<Consumer> consumer_;
+  std::unique_ptr<client::Producer> producer_;
+  std::unique_ptr<client::Consumer> consumer_;
   bool running_ = false;
   uint64_t open_ = 0;
   uint64_t last_value_ = 0;

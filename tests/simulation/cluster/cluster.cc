@@ -30,11 +30,12 @@ Cluster::Cluster(uint64_t seed, const ControlPlane::Options& options)
       clock_(plane_.scheduler()),
       executor_(plane_.scheduler(), clock_),
       transport_(plane_.network().Join("client")) {
-  AdminClient::Options admin;
+  client::AdminClient::Options admin;
   admin.bootstrap = plane_.BrokerEndpoints();
   admin.timeout = Duration::Seconds(30);
   admin.attempt_timeout = Duration::Seconds(3);
-  admin_ = std::make_unique<AdminClient>(admin, *transport_, executor_, random_.Fork("client"));
+  admin_ =
+      std::make_unique<client::AdminClient>(admin, *transport_, executor_, random_.Fork("client"));
 }
 
 Cluster::~Cluster() { executor_.Stop(); }
@@ -270,9 +271,9 @@ std::string Cluster::DescribeReplicas(const std::string& topic, int partition) {
       text += ": no log";
       continue;
     }
-    const PartitionLog& log = replica->log();
+    const log::PartitionLog& log = replica->log();
     text += ": [" + ToString(log.log_start()) + ", " + ToString(log.log_end()) + "), durable to " +
-            ToString(log.durable_offset()) + ", high watermark " +
+            ToString(log.synced_offset()) + ", high watermark " +
             ToString(replica->high_watermark());
     if (replica->damage()) text += ", damaged";
   }
@@ -283,8 +284,8 @@ std::optional<std::string> Cluster::FirstSegment(int node, const broker::Replica
   const auto entries = plane_.DiskOf(node).List(replica.log().directory());
   if (!entries.ok() || replica.log().segment_count() < 2) return std::nullopt;
   for (const DirectoryEntry& entry : *entries) {  // Sorted by name, and therefore by offset.
-    const auto base = ParseSegmentName(entry.name);
-    if (base) return SegmentPath(replica.log().directory(), *base, ".log");
+    const auto base = log::ParseSegmentName(entry.name);
+    if (base) return log::SegmentPath(replica.log().directory(), *base, ".log");
   }
   return std::nullopt;
 }

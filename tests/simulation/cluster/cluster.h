@@ -89,7 +89,7 @@ class Cluster {
   // Returns true if every broker is up and in the ISR of every partition of the topic, and nothing
   // is damaged.
   bool IsWhole(const std::string& topic) { return WhyNotWhole(topic).empty(); }
-  // The same for all topics.
+  // Returns why IsWhole() is false for some topic; empty if it is true for all topics.
   std::string WhyNotEverythingIsWhole();
   bool IsEverythingWhole() { return WhyNotEverythingIsWhole().empty(); }
   // Returns "" or the first reason why the topic is not whole.
@@ -148,7 +148,7 @@ class Cluster {
   SimClock clock_;
   SimExecutor executor_;
   std::unique_ptr<Transport> transport_;
-  std::unique_ptr<AdminClient> admin_;
+  std::unique_ptr<client::AdminClient> admin_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -30,7 +30,7 @@ bool CompactedHistory::Contains(const RecordView& record) const {
 }
 
 // Lowers `end` if it lies within a batch.
-std::string CompactedHistory::ReadLatest(const PartitionLog& log, Offset& end,
+std::string CompactedHistory::ReadLatest(const log::PartitionLog& log, Offset& end,
                                          Latest& latest) const {
   std::string broken;
   const auto add = [&](const RecordView& record) {
@@ -53,7 +53,7 @@ std::string CompactedHistory::ReadLatest(const PartitionLog& log, Offset& end,
   return broken;
 }
 
-std::string CompactedHistory::Check(const PartitionLog& log, Offset end, MonotonicTime now) {
+std::string CompactedHistory::Check(const log::PartitionLog& log, Offset end, MonotonicTime now) {
   Latest found;
   if (std::string broken = ReadLatest(log, end, found); !broken.empty()) return broken;
   for (const auto& [key, offset] : latest_) {

@@ -35,7 +35,7 @@ class CompactedHistory {
   void Observe(Offset log_start, Duration delete_retention);
 
   // Checks all records of a log below `end`.
-  std::string Check(const PartitionLog& log, Offset end, MonotonicTime now);
+  std::string Check(const log::PartitionLog& log, Offset end, MonotonicTime now);
   // Returns true if this record was committed at its offset.
   bool Contains(const RecordView& record) const;
 
@@ -48,7 +48,7 @@ class CompactedHistory {
  private:
   using Latest = std::map<std::string, Offset>;
 
-  std::string ReadLatest(const PartitionLog& log, Offset& end, Latest& latest) const;
+  std::string ReadLatest(const log::PartitionLog& log, Offset& end, Latest& latest) const;
 
   std::map<Offset, Record> records_;
   Latest latest_;

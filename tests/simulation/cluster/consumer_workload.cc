@@ -21,23 +21,23 @@ ConsumerWorkload::ConsumerWorkload(Cluster& cluster, const Random& random, Recor
       topic_(std::move(topic)),
       partitions_(partitions),
       next_(static_cast<size_t>(partitions)) {
-  ConsumerOptions options;
+  client::ConsumerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
-  options.reset = ResetPolicy::kNone;
-  options.on_event = [this](const ConsumerEvent& event) {
-    if (event.kind == ConsumerEvent::Kind::kTrouble) return;
+  options.reset = client::ResetPolicy::kNone;
+  options.on_event = [this](const client::ConsumerEvent& event) {
+    if (event.kind == client::ConsumerEvent::Kind::kTrouble) return;
     cluster_.Break("the consumer reported a reset, a gap or a malformed batch: " +
                    Describe(event.status));
   };
-  consumer_ = std::make_unique<Consumer>(options, cluster.transport(), cluster.executor(),
-                                         random.Fork("consumer"));
+  consumer_ = std::make_unique<client::Consumer>(options, cluster.transport(), cluster.executor(),
+                                                 random.Fork("consumer"));
 }
 
 void ConsumerWorkload::Start() {
   cluster_.executor().Post([this] {
-    std::vector<Consumer::Assignment> all;
+    std::vector<client::Consumer::Assignment> all;
     for (int i = 0; i < partitions_; ++i) {
-      all.push_back({{topic_, PartitionIndex(i)}, StartAt::At(Offset(0))});
+      all.push_back({{topic_, PartitionIndex(i)}, client::StartAt::At(Offset(0))});
       auto position = recorder_.Completed<history::Position>(kProcess, recorder_.Now());
       position.key = recorder_.KeyOf(topic_, i);
       position.from = 0;
@@ -51,16 +51,16 @@ void ConsumerWorkload::Start() {
 void ConsumerWorkload::Poll() {
   const history::Time invoke = recorder_.Now();
   consumer_->Poll(100, cluster_.scheduler().now() + Duration::Seconds(1),
-                  [this, invoke](Consumer::PollResult result) {
+                  [this, invoke](client::Consumer::PollResult result) {
                     if (!result.ok()) {
                       return cluster_.Break("a poll failed: " + Describe(result.status()));
                     }
-                    for (const PartitionRecords& records : *result) Take(records, invoke);
+                    for (const client::PartitionRecords& records : *result) Take(records, invoke);
                     cluster_.executor().Post([this] { Poll(); });
                   });
 }
 
-void ConsumerWorkload::Take(const PartitionRecords& records, history::Time invoke) {
+void ConsumerWorkload::Take(const client::PartitionRecords& records, history::Time invoke) {
   int64_t& next = next_[static_cast<size_t>(records.partition.partition.value())];
   recorder_.Polled(kProcess, records, invoke);
   for (const RecordView& record : records.records) {

@@ -34,13 +34,13 @@ class ConsumerWorkload {
 
  private:
   void Poll();
-  void Take(const PartitionRecords& records, history::Time invoke);
+  void Take(const client::PartitionRecords& records, history::Time invoke);
 
   Cluster& cluster_;
   Recorder& recorder_;
   const std::string topic_;
   const int partitions_;
-  std::unique_ptr<Consumer> consumer_;
+  std::unique_ptr<client::Consumer> consumer_;
   // The next offset of each partition.
   std::vector<int64_t> next_;
   uint64_t polled_ = 0;

@@ -18,7 +18,7 @@ namespace conclave::cluster_sim {
 namespace {
 
 constexpr char kLog[] = "data/t-0";
-constexpr int kRecords = 60;
+constexpr int kRecordsBeforeDamage = 60;
 
 class DamageScenario : public Scenario {
  protected:
@@ -31,8 +31,8 @@ class DamageScenario : public Scenario {
   // checkpointed.
   void MakeTopic(int replicas) {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, replicas, {{"segment.bytes", "1024"}}), "");
-    for (int i = 0; i < kRecords; ++i) SendAndWait(cluster_.LeaderOf("t", 0), Value(i));
-    ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kRecords));
+    for (int i = 0; i < kRecordsBeforeDamage; ++i) SendAndWait(cluster_.LeaderOf("t", 0), Value(i));
+    ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kRecordsBeforeDamage));
     // Waits until recovery points and high watermarks are stored.
     cluster_.RunFor(Duration::Seconds(70));
   }
@@ -42,23 +42,23 @@ class DamageScenario : public Scenario {
     std::vector<Offset> bases;
     const auto entries = disk(node).List(kLog);
     for (const DirectoryEntry& entry : *entries) {
-      if (const auto base = ParseSegmentName(entry.name)) bases.push_back(*base);
+      if (const auto base = log::ParseSegmentName(entry.name)) bases.push_back(*base);
     }
     return bases;
   }
   void RemoveSegment(int node, Offset base) {
-    ASSERT_TRUE(disk(node).RemoveFile(SegmentPath(kLog, base, ".log")).ok());
+    ASSERT_TRUE(disk(node).RemoveFile(log::SegmentPath(kLog, base, ".log")).ok());
     RemoveSegmentIndexes(node, base);
   }
   void RemoveSegmentIndexes(int node, Offset base) {
     for (const char* suffix : {".index", ".timeindex"}) {
-      ASSERT_TRUE(disk(node).RemoveFile(SegmentPath(kLog, base, suffix)).ok());
+      ASSERT_TRUE(disk(node).RemoveFile(log::SegmentPath(kLog, base, suffix)).ok());
     }
     ASSERT_TRUE(disk(node).SyncDirectory(kLog).ok());
   }
   // Flips bits in the middle of a closed segment.
   void FlipBits(int node, Offset base) {
-    const std::string path = SegmentPath(kLog, base, ".log");
+    const std::string path = log::SegmentPath(kLog, base, ".log");
     const auto file = disk(node).Open(path, FileSystem::OpenMode::kReadOnly);
     ASSERT_TRUE(file.ok());
     disk(node).FlipBits(path, (*file)->size() / 2);
@@ -94,7 +94,7 @@ class DamageScenario : public Scenario {
       ASSERT_TRUE(read.ok()) << read.status();
       at = read->next_offset;
     }
-    EXPECT_GE(at, Offset(kRecords));
+    EXPECT_GE(at, Offset(kRecordsBeforeDamage));
   }
   void ExpectServed(int node, Offset offset) {
     ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == node; }));
@@ -299,7 +299,7 @@ TEST_P(DamageScenario, R27AMissingMiddleSegmentOfTheOnlyReplicaTakesThePartition
   std::vector<Offset> kept_bases;
   const auto segments = disk(node).List("data/damaged/" + kept->front().name);
   for (const DirectoryEntry& entry : *segments) {
-    if (const auto base = ParseSegmentName(entry.name)) kept_bases.push_back(*base);
+    if (const auto base = log::ParseSegmentName(entry.name)) kept_bases.push_back(*base);
   }
   EXPECT_EQ(kept_bases, std::vector<Offset>(bases.begin() + 3, bases.end()));
 }
@@ -317,11 +317,11 @@ TEST_P(DamageWithJournalScenario, TheNewestRecordsOfADamagedLogAreKept) {
   const int node = cluster_.LeaderOf("t", 0);
   for (int i = 0; i < 5; ++i) SendAndWait(node, "new" + std::to_string(i));
   const auto& log = plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0))->log();
-  EXPECT_LT(log.durable_offset(), log.log_end());
+  EXPECT_LT(log.synced_offset(), log.log_end());
   const Offset missing = Segments(node)[1];
-  const std::string name = SegmentPath("", missing, ".log");
+  const std::string name = log::SegmentPath("", missing, ".log");
   plane().Crash(node);
-  ASSERT_TRUE(disk(node).Rename(SegmentPath(kLog, missing, ".log"), name).ok());
+  ASSERT_TRUE(disk(node).Rename(log::SegmentPath(kLog, missing, ".log"), name).ok());
   RemoveSegmentIndexes(node, missing);
   // The second process finds only what the first one has kept.
   for (int start = 1; start <= 2; ++start) {
@@ -331,7 +331,7 @@ TEST_P(DamageWithJournalScenario, TheNewestRecordsOfADamagedLogAreKept) {
     })) << plane().WhyNotWhole();
     plane().Crash(node);
   }
-  ASSERT_TRUE(disk(node).Rename(name, SegmentPath(kLog, missing, ".log")).ok());
+  ASSERT_TRUE(disk(node).Rename(name, log::SegmentPath(kLog, missing, ".log")).ok());
   ASSERT_TRUE(disk(node).SyncDirectory(kLog).ok());
   plane().Start(node);
   ExpectWholeAndNothingLost();
@@ -344,14 +344,14 @@ TEST_P(DamageScenario, TheOnlyReplicaLeadsAgainAfterItsMissingSegmentIsRestored)
   MakeTopic(1);
   const int node = cluster_.LeaderOf("t", 0);
   const Offset missing = Segments(node)[GetParam() % 4];
-  const std::string name = SegmentPath("", missing, ".log");
+  const std::string name = log::SegmentPath("", missing, ".log");
   const auto stop = [&] {
     if (GetParam() % 2 == 0) return plane().Crash(node);
     plane().StopBroker(node);
     ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return !plane().IsUp(node); }));
   };
   stop();
-  ASSERT_TRUE(disk(node).Rename(SegmentPath(kLog, missing, ".log"), name).ok());
+  ASSERT_TRUE(disk(node).Rename(log::SegmentPath(kLog, missing, ".log"), name).ok());
   RemoveSegmentIndexes(node, missing);
   plane().Start(node);
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] {
@@ -362,7 +362,7 @@ TEST_P(DamageScenario, TheOnlyReplicaLeadsAgainAfterItsMissingSegmentIsRestored)
             std::string::npos)
       << cluster_.StateOf("t", 0)->note;
   stop();
-  ASSERT_TRUE(disk(node).Rename(name, SegmentPath(kLog, missing, ".log")).ok());
+  ASSERT_TRUE(disk(node).Rename(name, log::SegmentPath(kLog, missing, ".log")).ok());
   ASSERT_TRUE(disk(node).SyncDirectory(kLog).ok());
   plane().Start(node);
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == node; }))
@@ -408,11 +408,11 @@ TEST_P(DamageScenario, AMissingFirstSegmentOfTheOnlyReplicaCanBeGivenUp) {
   EXPECT_EQ(cluster_.ElectUncleanly("t", 0), "");
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == node; }));
   const auto left = cluster_.ReadAll("t", 0);
-  ASSERT_EQ(left.size(), static_cast<size_t>(kRecords));
+  ASSERT_EQ(left.size(), static_cast<size_t>(kRecordsBeforeDamage));
   EXPECT_FALSE(left.front().has_value());
   EXPECT_EQ(left.at(static_cast<size_t>(bases[1].value())),
             Value(static_cast<int>(bases[1].value())));
-  EXPECT_EQ(left.back(), Value(kRecords - 1));
+  EXPECT_EQ(left.back(), Value(kRecordsBeforeDamage - 1));
 }
 
 // Without this, the metadata would count an empty log as in sync.
@@ -456,8 +456,8 @@ TEST_P(DamageScenario, ALogThatEndsBeforeItsCheckpointedHighWatermarkDoesNotLead
 // the machine did not lose power, so the other replicas must keep their records.
 TEST_P(DamageScenario, R23AnInvalidLastBatchIsDamageIfTheMachineDidNotRestart) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3, {{"segment.bytes", "1024"}}), "");
-  for (int i = 0; i < kRecords; ++i) SendAndWait(cluster_.LeaderOf("t", 0), Value(i));
-  ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kRecords));
+  for (int i = 0; i < kRecordsBeforeDamage; ++i) SendAndWait(cluster_.LeaderOf("t", 0), Value(i));
+  ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kRecordsBeforeDamage));
   const int last = cluster_.LeaderOf("t", 0);
   size_t in_sync = 3;
   for (const int other : Others(last)) {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "broker/log/partition_file.h"
-#include "common/config/offsets_topic.h"
 #include "common/error/error.h"
+#include "common/metadata/offsets_topic.h"
 #include "common/record/batch_check.h"
 
 namespace conclave::cluster_sim {
@@ -187,7 +187,7 @@ std::string DataInvariants::VerifyBatch(const PartitionId& id, const BatchHeader
 }
 
 void DataInvariants::ObserveCompacted(const broker::Replica& replica, Seen& seen) {
-  const PartitionLog& log = replica.log();
+  const log::PartitionLog& log = replica.log();
   // A wall clock that jumps forward shortens the time for which tombstones stay.
   const Duration retention =
       plane_.has_stepped_clocks() ? Duration() : replica.config().compaction->delete_retention;
@@ -199,7 +199,7 @@ void DataInvariants::ObserveCompacted(const broker::Replica& replica, Seen& seen
 
 std::string DataInvariants::CheckCompacted(int node, const broker::Replica& replica, Seen& seen) {
   if (!replica.config().compaction || damaged_.contains({node, replica.id()})) return "";
-  const PartitionLog& log = replica.log();
+  const log::PartitionLog& log = replica.log();
   const bool is_first_check = seen.segments == 0;
   const bool has_fewer = log.segment_count() < std::exchange(seen.segments, log.segment_count());
   if (!has_fewer && !seen.has_compacted_batches && seen.compaction == log.compaction()) return "";
@@ -220,7 +220,7 @@ std::string DataInvariants::Acknowledged(const PartitionId& id, const std::strin
   if (committed == history.begin() || (--committed)->second.next <= offset) {
     return "acknowledged at " + ToString(offset) + " but not committed on any replica";
   }
-  const std::string directory = "data/" + PartitionDirectoryName(topic, id.index);
+  const std::string directory = "data/" + log::PartitionDirectoryName(topic, id.index);
   size_t synced = 0;
   std::string holders;
   for (auto& [node, logs] : durable_) {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "broker/log/compaction_state.h"
-#include "broker/partition/replica.h"
+#include "broker/partition/replica/replica.h"
 #include "common/buffer/buffer.h"
 #include "common/metadata/partition.h"
 #include "common/record/batch_header.h"
@@ -99,7 +99,7 @@ class DataInvariants {
     // A compacted log is checked as a whole if one of these two has changed, or if it has received
     // compacted batches.
     size_t segments = 0;
-    CompactionState compaction;
+    log::CompactionState compaction;
     bool has_compacted_batches = false;
   };
 

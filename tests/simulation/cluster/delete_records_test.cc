@@ -34,12 +34,12 @@ class DeleteRecords : public Scenario {
   }
   v1::DeleteRecordsResult Delete(int64_t before, const std::string& topic = "t", int partition = 0,
                                  Duration timeout = kTimeout) {
-    AdminClient::Options options;
+    client::AdminClient::Options options;
     options.bootstrap = plane().BrokerEndpoints();
     options.timeout = timeout;
     // The first broker that is asked may be paused.
     options.attempt_timeout = timeout / 6;
-    AdminClient admin(options, cluster_.transport(), cluster_.executor(), Random(7));
+    client::AdminClient admin(options, cluster_.transport(), cluster_.executor(), Random(7));
     v1::DeleteRecordsRequest request;
     v1::DeleteRecordsPartition* asked = request.add_partitions();
     asked->set_topic(topic);
@@ -58,7 +58,7 @@ class DeleteRecords : public Scenario {
     EXPECT_EQ((*answer)->partitions_size(), 1);
     return (*answer)->partitions(0);
   }
-  const PartitionLog& LogOf(int node) {
+  const log::PartitionLog& LogOf(int node) {
     return plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0))->log();
   }
   void ExpectStartEverywhere(Offset start) {
@@ -266,22 +266,22 @@ TEST_P(DeleteRecords, TheRequestSurvivesTheDeathOfTheLeader) {
 TEST_P(DeleteRecords, AConsumerBelowTheLogStartContinuesThereAndReportsIt) {
   MakeTopic(20);
   EXPECT_EQ(Delete(12).log_start_offset(), 12);
-  std::vector<ConsumerEvent> events;
-  ConsumerOptions options;
+  std::vector<client::ConsumerEvent> events;
+  client::ConsumerOptions options;
   options.bootstrap = plane().BrokerEndpoints();
-  options.reset = ResetPolicy::kLatest;
-  options.on_event = [&](const ConsumerEvent& event) { events.push_back(event); };
-  Consumer consumer(options, cluster_.transport(), cluster_.executor(), Random(5));
-  consumer.Assign({{{"t", PartitionIndex(0)}, StartAt::At(Offset(5))}});
+  options.reset = client::ResetPolicy::kLatest;
+  options.on_event = [&](const client::ConsumerEvent& event) { events.push_back(event); };
+  client::Consumer consumer(options, cluster_.transport(), cluster_.executor(), Random(5));
+  consumer.Assign({{{"t", PartitionIndex(0)}, client::StartAt::At(Offset(5))}});
   std::vector<Offset> read;
-  consumer.Poll(100, MonotonicTime::Never(), [&](const Consumer::PollResult& result) {
+  consumer.Poll(100, MonotonicTime::Never(), [&](const client::Consumer::PollResult& result) {
     ASSERT_TRUE(result.ok()) << result.status();
     for (const RecordView& record : result->at(0).records) read.push_back(record.offset);
   });
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return !read.empty(); }));
   EXPECT_EQ(read.front(), Offset(12));
   ASSERT_EQ(events.size(), 1u);
-  EXPECT_EQ(events[0].kind, ConsumerEvent::Kind::kSkipped);
+  EXPECT_EQ(events[0].kind, client::ConsumerEvent::Kind::kSkipped);
   EXPECT_EQ(events[0].from, Offset(5));
   EXPECT_EQ(events[0].to, Offset(12));
 }

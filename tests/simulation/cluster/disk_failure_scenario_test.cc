@@ -14,7 +14,7 @@
 namespace conclave::cluster_sim {
 namespace {
 
-constexpr int kRecords = 400;
+constexpr int kRecordsPerDiskFailure = 400;
 
 class DiskFailureScenario : public Scenario {
  protected:
@@ -24,42 +24,44 @@ class DiskFailureScenario : public Scenario {
   }
 
   void SendOne(int number) {
-    ProducerRecord record;
+    client::ProducerRecord record;
     record.topic = "t";
     record.value = "v" + std::to_string(number);
-    const absl::Status taken = producer_->Send(record, [this, number](const Delivery& delivery) {
-      EXPECT_TRUE(delivery.status.ok()) << number << ": " << delivery.status;
-      ++delivered_;
-      if (!delivery.status.ok()) return;
-      acknowledged_.push_back("v" + std::to_string(number));
-      cluster_.Acknowledged("t", 0, delivery.offset);
-    });
+    const absl::Status taken =
+        producer_->Send(record, [this, number](const client::Delivery& delivery) {
+          EXPECT_TRUE(delivery.status.ok()) << number << ": " << delivery.status;
+          ++delivered_;
+          if (!delivery.status.ok()) return;
+          acknowledged_.push_back("v" + std::to_string(number));
+          cluster_.Acknowledged("t", 0, delivery.offset);
+        });
     EXPECT_TRUE(taken.ok()) << taken;
   }
 
   // `survives`: whether the broker is expected to keep running after the failure.
   void ExpectEveryRecordAcknowledged(const std::function<void(int leader)>& fail, bool survives) {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
-    ProducerOptions options;
+    client::ProducerOptions options;
     options.bootstrap = plane().BrokerEndpoints();
-    producer_ = std::make_unique<Producer>(options, host_.transport(), host_.executor(),
-                                           Random(GetParam()));
+    producer_ = std::make_unique<client::Producer>(options, host_.transport(), host_.executor(),
+                                                   Random(GetParam()));
     const int leader = cluster_.LeaderOf("t", 0);
-    for (int i = 0; i < kRecords; ++i) {
+    for (int i = 0; i < kRecordsPerDiskFailure; ++i) {
       host_.executor().PostAfter(Duration::Milliseconds(5) * i, [this, i] { SendOne(i); });
     }
     cluster_.RunFor(Duration::Milliseconds(cluster_.random().Between(100, 1500)));
     plane().LetFail(leader);
     fail(leader);
-    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] { return delivered_ == kRecords; }))
-        << delivered_;
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] {
+      return delivered_ == kRecordsPerDiskFailure;
+    })) << delivered_;
     EXPECT_EQ(plane().IsUp(leader), survives);
     if (!plane().IsUp(leader)) plane().Start(leader);
     ExpectWholeAndNothingLost();
   }
 
   ClientHost host_{cluster_.scheduler(), plane().network(), "producer"};
-  std::unique_ptr<Producer> producer_;
+  std::unique_ptr<client::Producer> producer_;
   int delivered_ = 0;
 };
 
@@ -82,8 +84,9 @@ TEST_P(DiskFailureScenario, AnIdleLeaderEndsWhenItsDiskNeitherWritesNorSyncs) {
     SendAndWait(leader, value);
     cluster_.RunFor(Duration::Milliseconds(300));
   }
-  const PartitionLog& log = plane().BrokerAt(leader).replicas().Find(cluster_.IdOf("t", 0))->log();
-  ASSERT_LT(log.durable_offset(), log.recoverable_offset());
+  const log::PartitionLog& log =
+      plane().BrokerAt(leader).replicas().Find(cluster_.IdOf("t", 0))->log();
+  ASSERT_LT(log.synced_offset(), log.recoverable_offset());
   plane().LetFail(leader);
   plane().DiskOf(leader).FailAppend(1);
   plane().DiskOf(leader).FailSync(1);

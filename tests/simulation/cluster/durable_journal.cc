@@ -37,7 +37,8 @@ void DurableJournal::Update() {
   if (!entries.ok()) return;
   for (const DirectoryEntry& entry : *entries) {
     const std::string path = JoinPath(directory_, entry.name);
-    const auto key = DecodeJournalKey(disk_.ReadDurable(path, 0, kJournalBlockBytes));
+    const auto key =
+        journal::DecodeJournalKey(disk_.ReadDurable(path, 0, journal::kJournalBlockBytes));
     if (!key) continue;
     if (*key != key_) {
       // This is the journal of a new process.
@@ -50,16 +51,17 @@ void DurableJournal::Update() {
   }
 }
 
-std::optional<StoredJournalGroup> DurableJournal::ReadGroup(const std::string& path,
-                                                            uint64_t position) const {
+std::optional<journal::StoredJournalGroup> DurableJournal::ReadGroup(const std::string& path,
+                                                                     uint64_t position) const {
   // Most groups have one block.
-  auto group = DecodeJournalGroup(disk_.ReadDurable(path, position, kJournalBlockBytes), key_);
+  auto group = journal::DecodeJournalGroup(
+      disk_.ReadDurable(path, position, journal::kJournalBlockBytes), key_);
   if (group) return group;
-  return DecodeJournalGroup(disk_.ReadDurable(path, position, kMaxGroupBytes), key_);
+  return journal::DecodeJournalGroup(disk_.ReadDurable(path, position, kMaxGroupBytes), key_);
 }
 
 void DurableJournal::ReadOn(const std::string& path, OpenFile& file) {
-  const auto first = ReadGroup(path, kJournalBlockBytes);
+  const auto first = ReadGroup(path, journal::kJournalBlockBytes);
   const uint64_t first_sequence = first ? first->group.sequence() : 0;
   if (first_sequence != file.first_sequence) {
     Forget(file.first_sequence, file.last_sequence);

@@ -29,7 +29,7 @@ class DurableJournal {
   struct OpenFile {
     uint64_t first_sequence = 0;
     uint64_t last_sequence = 0;
-    uint64_t position = kJournalBlockBytes;
+    uint64_t position = journal::kJournalBlockBytes;
   };
   struct Range {
     Offset begin;
@@ -41,11 +41,12 @@ class DurableJournal {
   void Add(const v1::JournalGroup& group);
   // Forgets the groups from `first` to `last`.
   void Forget(uint64_t first, uint64_t last);
-  std::optional<StoredJournalGroup> ReadGroup(const std::string& path, uint64_t position) const;
+  std::optional<journal::StoredJournalGroup> ReadGroup(const std::string& path,
+                                                       uint64_t position) const;
 
   SimFileSystem& disk_;
   const std::string directory_;
-  JournalKey key_ = 0;
+  journal::JournalKey key_ = 0;
   std::map<std::string, OpenFile> files_;
   // The records and the truncations of each log, by the sequence number of their group. Files are
   // not read in the order of these numbers.

@@ -33,7 +33,7 @@ bool DurableLogs::FindStart(const std::string& directory, Found& found) {
   const auto entries = disk_.List(directory);
   if (!entries.ok()) return false;
   for (const DirectoryEntry& entry : *entries) {  // Sorted by name, and therefore by offset.
-    const auto base = ParseSegmentName(entry.name);
+    const auto base = log::ParseSegmentName(entry.name);
     if (!base) continue;
     found = {.base = *base, .position = 0, .end = *base};
     return true;
@@ -43,7 +43,7 @@ bool DurableLogs::FindStart(const std::string& directory, Found& found) {
 
 bool DurableLogs::ReadOn(const std::string& directory, Found& found) {
   for (;;) {
-    const std::string path = SegmentPath(directory, found.base, ".log");
+    const std::string path = log::SegmentPath(directory, found.base, ".log");
     const uint64_t durable = disk_.DurableSize(path);
     const auto file = disk_.Open(path, FileSystem::OpenMode::kReadOnly);
     if (!file.ok()) return false;
@@ -58,7 +58,7 @@ bool DurableLogs::ReadOn(const std::string& directory, Found& found) {
     }
     // The next segment starts where this one ends.
     if (found.end == found.base) return true;
-    const auto rolled = disk_.Exists(SegmentPath(directory, found.end, ".log"));
+    const auto rolled = disk_.Exists(log::SegmentPath(directory, found.end, ".log"));
     if (!rolled.ok() || !*rolled) return true;
     found.base = found.end;
     found.position = 0;

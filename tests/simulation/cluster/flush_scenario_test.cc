@@ -10,7 +10,7 @@
 namespace conclave::cluster_sim {
 namespace {
 
-constexpr int kRecords = 100;
+constexpr int kFlushedRecords = 100;
 
 class FlushScenario : public Scenario {
  protected:
@@ -18,8 +18,8 @@ class FlushScenario : public Scenario {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3, configs), "");
   }
   void SendMany(int node) {
-    for (int i = 0; i < kRecords; ++i) SendAndWait(node, "v" + std::to_string(i));
-    ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kRecords));
+    for (int i = 0; i < kFlushedRecords; ++i) SendAndWait(node, "v" + std::to_string(i));
+    ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kFlushedRecords));
   }
   const broker::Replica& ReplicaOn(int node) {
     return *plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0));
@@ -51,7 +51,7 @@ TEST_P(FlushScenario, R19WithFsyncTheLastReplicaLeadsAgainWithAllRecords) {
   plane().Start(last);
   // It first waits 30 s for the paused replica.
   ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return cluster_.LeaderOf("t", 0) == last; }));
-  EXPECT_EQ(cluster_.ReadAll("t", 0).size(), static_cast<size_t>(kRecords));
+  EXPECT_EQ(cluster_.ReadAll("t", 0).size(), static_cast<size_t>(kFlushedRecords));
   plane().Resume(paused);
   for (const int other : Others(last)) {
     if (other != paused) plane().Start(other);
@@ -76,7 +76,7 @@ TEST_P(FlushScenario, R19WithReplicatedACompleteReplicaLeadsInsteadOfOneThatStop
   EXPECT_NE(state->note.find("stopped uncleanly"), std::string::npos) << state->note;
   plane().Resume(complete);
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == complete; }));
-  EXPECT_EQ(cluster_.ReadAll("t", 0).size(), static_cast<size_t>(kRecords));
+  EXPECT_EQ(cluster_.ReadAll("t", 0).size(), static_cast<size_t>(kFlushedRecords));
   for (const int other : Others(last)) {
     if (other != complete) plane().Start(other);
   }
@@ -91,9 +91,9 @@ TEST_P(FlushScenario, WithReplicatedAnAcknowledgementWaitsForNoSync) {
   const int leader = cluster_.LeaderOf("t", 0);
   SendMany(leader);
   EXPECT_EQ(cluster_.StateOf("t", 0)->flush_policy, v1::FLUSH_POLICY_REPLICATED);
-  EXPECT_GE(ReplicaOn(leader).high_watermark(), Offset(kRecords));
+  EXPECT_GE(ReplicaOn(leader).high_watermark(), Offset(kFlushedRecords));
   for (int node = kFirstBroker; node < plane().nodes(); ++node) {
-    EXPECT_LT(ReplicaOn(node).log().durable_offset(), Offset(kRecords)) << node;
+    EXPECT_LT(ReplicaOn(node).log().synced_offset(), Offset(kFlushedRecords)) << node;
   }
   // One replica loses power. The others have all records.
   plane().Crash(leader);
@@ -107,7 +107,7 @@ TEST_P(FlushScenario, WithReplicatedRecordsAreSyncedInTime) {
   SendMany(cluster_.LeaderOf("t", 0));
   cluster_.RunFor(Duration::Seconds(5));
   for (int node = kFirstBroker; node < plane().nodes(); ++node) {
-    EXPECT_EQ(ReplicaOn(node).log().durable_offset(), Offset(kRecords)) << node;
+    EXPECT_EQ(ReplicaOn(node).log().synced_offset(), Offset(kFlushedRecords)) << node;
   }
   ExpectWholeAndNothingLost();
 }
@@ -119,7 +119,7 @@ TEST_P(FlushScenario, AChangeToFsyncTakesEffectAfterAllRecordsAreDurable) {
   ASSERT_TRUE(cluster_.RunUntil(
       kTimeout, [&] { return cluster_.StateOf("t", 0)->flush_policy == v1::FLUSH_POLICY_FSYNC; }));
   for (int node = kFirstBroker; node < plane().nodes(); ++node) {
-    EXPECT_EQ(ReplicaOn(node).log().recoverable_offset(), Offset(kRecords)) << node;
+    EXPECT_EQ(ReplicaOn(node).log().recoverable_offset(), Offset(kFlushedRecords)) << node;
   }
   for (int node = 0; node < plane().nodes(); ++node) plane().Crash(node);
   for (int node = 0; node < plane().nodes(); ++node) plane().Start(node);

@@ -11,7 +11,7 @@
 namespace conclave::cluster_sim {
 namespace {
 
-constexpr char kGroup[] = "members";
+constexpr char kMembersGroup[] = "members";
 
 }  // namespace
 
@@ -55,21 +55,22 @@ void GroupWorkload::StartMember(Member& member) {
   member.last_message = recorder_.Now();
   member.shares.assign(static_cast<size_t>(partitions_), {});
   for (Share& share : member.shares) share.free = member.last_message;
-  GroupConsumerOptions options;
+  client::GroupConsumerOptions options;
   options.consumer.bootstrap = cluster_.plane().BrokerEndpoints();
-  options.consumer.reset = ResetPolicy::kEarliest;
-  options.consumer.on_event = [this](const ConsumerEvent& event) {
+  options.consumer.reset = client::ResetPolicy::kEarliest;
+  options.consumer.on_event = [this](const client::ConsumerEvent& event) {
     // Starting at the beginning, because no offset was committed yet, does not count as a reset.
-    const bool began = event.kind == ConsumerEvent::Kind::kReset && event.from == Offset(-1);
-    if (began || event.kind == ConsumerEvent::Kind::kTrouble) return;
+    const bool began =
+        event.kind == client::ConsumerEvent::Kind::kReset && event.from == Offset(-1);
+    if (began || event.kind == client::ConsumerEvent::Kind::kTrouble) return;
     cluster_.Break("a member reported a reset, a gap or a malformed batch: " +
                    Describe(event.status));
   };
-  options.group = kGroup;
+  options.group = kMembersGroup;
   options.auto_commit = !commits_itself_;
   options.auto_commit_interval = Duration::Milliseconds(500);
-  options.on_event = [this, &member](const GroupEvent& event) { OnEvent(member, event); };
-  member.consumer = std::make_unique<GroupConsumer>(
+  options.on_event = [this, &member](const client::GroupEvent& event) { OnEvent(member, event); };
+  member.consumer = std::make_unique<client::GroupConsumer>(
       options, member.host->transport(), member.host->executor(),
       random_.Fork("member " + std::to_string(member.number) + "#" + std::to_string(life)));
   member.host->executor().Post([this, &member] {
@@ -79,10 +80,10 @@ void GroupWorkload::StartMember(Member& member) {
   });
 }
 
-void GroupWorkload::OnEvent(Member& member, const GroupEvent& event) {
-  if (event.kind == GroupEvent::Kind::kTrouble) return;
-  const bool assigned = event.kind == GroupEvent::Kind::kAssigned;
-  for (const TopicPartition& partition : event.partitions) {
+void GroupWorkload::OnEvent(Member& member, const client::GroupEvent& event) {
+  if (event.kind == client::GroupEvent::Kind::kTrouble) return;
+  const bool assigned = event.kind == client::GroupEvent::Kind::kAssigned;
+  for (const client::TopicPartition& partition : event.partitions) {
     if (assigned) {
       TakenUp(member, partition.partition.value());
       continue;
@@ -91,7 +92,7 @@ void GroupWorkload::OnEvent(Member& member, const GroupEvent& event) {
     share.owned = false;
     share.free = recorder_.Now();
   }
-  if (event.kind == GroupEvent::Kind::kLost) {
+  if (event.kind == client::GroupEvent::Kind::kLost) {
     coverage_.Count("members lost their partitions");
     member.last_message = recorder_.Now();
     return;
@@ -107,10 +108,10 @@ void GroupWorkload::TakenUp(Member& member, int partition) {
   share.owned = true;
   ++share.ownerships;
   share.received = share.committed = committed ? committed->value() : -1;
-  recorder_.ReadCommitted(member.process, kGroup, key, share.committed, share.free);
+  recorder_.ReadCommitted(member.process, kMembersGroup, key, share.committed, share.free);
   auto position = recorder_.Completed<history::Position>(member.process, recorder_.Now());
   position.key = key;
-  position.group = recorder_.NameOf(kGroup);
+  position.group = recorder_.NameOf(kMembersGroup);
   position.from = committed ? committed->value() : 0;
   recorder_.Add(std::move(position));
   // The offset where the member begins may be committed, too.
@@ -120,10 +121,10 @@ void GroupWorkload::TakenUp(Member& member, int partition) {
 void GroupWorkload::RecordAssignment(Member& member) {
   if (member.consumer->member_epoch() <= 0) return;
   auto assignment = recorder_.Completed<history::Assignment>(member.process, member.last_message);
-  assignment.group = recorder_.NameOf(kGroup);
+  assignment.group = recorder_.NameOf(kMembersGroup);
   assignment.member = recorder_.NameOf(member.consumer->member_id());
   assignment.epoch = member.consumer->member_epoch();
-  for (const TopicPartition& owned : member.consumer->Owned()) {
+  for (const client::TopicPartition& owned : member.consumer->Owned()) {
     assignment.keys.push_back(recorder_.KeyOf(topic_, owned.partition.value()));
   }
   recorder_.Add(std::move(assignment));
@@ -132,19 +133,20 @@ void GroupWorkload::RecordAssignment(Member& member) {
 void GroupWorkload::Poll(Member& member) {
   const history::Time invoke = recorder_.Now();
   const MonotonicTime deadline = cluster_.scheduler().now() + Duration::Seconds(1);
-  member.consumer->Poll(50, deadline, [this, &member, invoke](Consumer::PollResult result) {
+  member.consumer->Poll(50, deadline, [this, &member, invoke](client::Consumer::PollResult result) {
     if (!result.ok()) {
       return cluster_.Break("a member's poll failed: " + Describe(result.status()));
     }
-    for (const PartitionRecords& part : *result) Polled(member, part, invoke);
+    for (const client::PartitionRecords& part : *result) Polled(member, part, invoke);
     // Simulates an application that needs some time to process the records.
     member.host->executor().PostAfter(Soon(20), [this, &member] { CommitOrPoll(member); });
   });
 }
 
-void GroupWorkload::Polled(Member& member, const PartitionRecords& part, history::Time invoke) {
+void GroupWorkload::Polled(Member& member, const client::PartitionRecords& part,
+                           history::Time invoke) {
   const auto partition = static_cast<size_t>(part.partition.partition.value());
-  recorder_.Polled(member.process, part, invoke, kGroup);
+  recorder_.Polled(member.process, part, invoke, kMembersGroup);
   auto& polled = polled_[partition];
   uint64_t again = 0;
   for (const RecordView& record : part.records) {
@@ -161,7 +163,7 @@ void GroupWorkload::Polled(Member& member, const PartitionRecords& part, history
 
 size_t GroupWorkload::MayCommit(const Member& member, int partition, int64_t offset) {
   auto commit = recorder_.Begin<history::Commit>(member.process);
-  commit.group = recorder_.NameOf(kGroup);
+  commit.group = recorder_.NameOf(kMembersGroup);
   commit.key = recorder_.KeyOf(topic_, partition);
   commit.offset = offset;
   return recorder_.Add(std::move(commit));
@@ -207,14 +209,14 @@ void GroupWorkload::ReadCommitted(Member& member) {
 }
 
 void GroupWorkload::Committed(const Member& member, const std::vector<int64_t>& at_least,
-                              const GroupConsumer::Offsets& offsets, history::Time invoke) {
+                              const client::GroupConsumer::Offsets& offsets, history::Time invoke) {
   coverage_.Count("group offsets read");
   for (size_t i = 0; i < committed_.size(); ++i) {
     const auto it = offsets.find({topic_, PartitionIndex(static_cast<int32_t>(i))});
     const int64_t offset = it == offsets.end() ? -1 : it->second.value();
-    recorder_.ReadCommitted(member.process, kGroup, recorder_.KeyOf(topic_, static_cast<int>(i)),
-                            offset, invoke);
-    const std::string where = " of partition " + std::to_string(i) + " for group " + kGroup;
+    recorder_.ReadCommitted(member.process, kMembersGroup,
+                            recorder_.KeyOf(topic_, static_cast<int>(i)), offset, invoke);
+    const std::string where = " of partition " + std::to_string(i) + " for group " + kMembersGroup;
     if (offset < at_least[i]) {
       return cluster_.Break("the committed offset" + where + " fell from " +
                             std::to_string(at_least[i]) + " to " + std::to_string(offset));
@@ -251,7 +253,7 @@ void GroupWorkload::PauseMember(Duration how_long) {
 }
 
 bool GroupWorkload::IsStable() const {
-  std::vector<TopicPartition> owned;
+  std::vector<client::TopicPartition> owned;
   for (const auto& member : members_) {
     // A paused member does not know the outcome yet.
     if (cluster_.scheduler().now() < member->paused_until) return false;
@@ -259,7 +261,7 @@ bool GroupWorkload::IsStable() const {
     const auto its = member->consumer->Owned();
     owned.insert(owned.end(), its.begin(), its.end());
   }
-  const std::set<TopicPartition> distinct(owned.begin(), owned.end());
+  const std::set<client::TopicPartition> distinct(owned.begin(), owned.end());
   return owned.size() == static_cast<size_t>(partitions_) && distinct.size() == owned.size();
 }
 
@@ -280,7 +282,7 @@ bool GroupWorkload::IsAtEnd() {
 void GroupWorkload::RecordEnd() {
   for (const auto& member : members_) RecordAssignment(*member);
   auto epoch = recorder_.Completed<history::GroupEpoch>("members", recorder_.Now());
-  epoch.group = recorder_.NameOf(kGroup);
+  epoch.group = recorder_.NameOf(kMembersGroup);
   for (const auto& member : members_) {
     const int64_t since = member->consumer->member_epoch();
     epoch.members.emplace_back(recorder_.NameOf(member->consumer->member_id()), since);

@@ -64,7 +64,7 @@ class GroupWorkload {
   struct Member {
     int number = 0;
     std::unique_ptr<ClientHost> host;
-    std::unique_ptr<GroupConsumer> consumer;
+    std::unique_ptr<client::GroupConsumer> consumer;
     uint64_t life = 0;
     MonotonicTime paused_until;
     // The name of the current process in the history.
@@ -75,11 +75,11 @@ class GroupWorkload {
   };
 
   void StartMember(Member& member);
-  void OnEvent(Member& member, const GroupEvent& event);
+  void OnEvent(Member& member, const client::GroupEvent& event);
   void TakenUp(Member& member, int partition);
   void RecordAssignment(Member& member);
   void Poll(Member& member);
-  void Polled(Member& member, const PartitionRecords& part, history::Time invoke);
+  void Polled(Member& member, const client::PartitionRecords& part, history::Time invoke);
   // Commits the received records, if there are any, and then polls again.
   void CommitOrPoll(Member& member);
   // Records that the member may commit this offset at any time from now on. Returns the index of
@@ -90,7 +90,7 @@ class GroupWorkload {
   bool IsStable() const;
   void ReadCommitted(Member& member);
   void Committed(const Member& member, const std::vector<int64_t>& at_least,
-                 const GroupConsumer::Offsets& offsets, history::Time invoke);
+                 const client::GroupConsumer::Offsets& offsets, history::Time invoke);
   Duration Soon(int64_t max_ms) { return Duration::Milliseconds(random_.Between(1, max_ms)); }
 
   Cluster& cluster_;

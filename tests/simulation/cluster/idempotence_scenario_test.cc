@@ -286,21 +286,22 @@ TEST_P(IdempotenceScenario, R31TheClientRepeatsFiveBatchesAndEachIsStoredOnce) {
   const int leader = cluster_.LeaderOf("t", 0);
   SendAndWait(leader, "other");
   ClientHost host(cluster_.scheduler(), plane().network(), "producer");
-  ProducerOptions options;
+  client::ProducerOptions options;
   options.bootstrap = plane().BrokerEndpoints();
-  auto producer =
-      std::make_unique<Producer>(options, host.transport(), host.executor(), Random(GetParam()));
-  std::vector<std::pair<std::string, Delivery>> told;
+  auto producer = std::make_unique<client::Producer>(options, host.transport(), host.executor(),
+                                                     Random(GetParam()));
+  std::vector<std::pair<std::string, client::Delivery>> told;
   const auto send = [&](const std::string& value) {
-    ProducerRecord record;
+    client::ProducerRecord record;
     record.topic = "t";
     record.partition = PartitionIndex(0);
     record.value = value;
-    ASSERT_TRUE(
-        producer
-            ->Send(record,
-                   [&told, value](const Delivery& delivery) { told.emplace_back(value, delivery); })
-            .ok());
+    ASSERT_TRUE(producer
+                    ->Send(record,
+                           [&told, value](const client::Delivery& delivery) {
+                             told.emplace_back(value, delivery);
+                           })
+                    .ok());
     // Makes sure that this record gets its own batch.
     cluster_.RunFor(Duration::Milliseconds(1));
   };

@@ -30,9 +30,10 @@ void DamageLastGroup(SimFileSystem& disk) {
   size_t last_position = 0;
   for (const std::string& path : FilesOf(disk)) {
     const std::string bytes = disk.ReadDurable(path, 0, disk.DurableSize(path));
-    const auto key = DecodeJournalKey(bytes);
-    for (size_t at = kJournalBlockBytes; key && at < bytes.size(); at += kJournalBlockBytes) {
-      const auto stored = DecodeJournalGroup(std::string_view(bytes).substr(at), *key);
+    const auto key = journal::DecodeJournalKey(bytes);
+    for (size_t at = journal::kJournalBlockBytes; key && at < bytes.size();
+         at += journal::kJournalBlockBytes) {
+      const auto stored = journal::DecodeJournalGroup(std::string_view(bytes).substr(at), *key);
       if (!stored || stored->group.sequence() <= last) continue;
       last = stored->group.sequence();
       last_path = path;
@@ -48,7 +49,7 @@ void DamageLastGroup(SimFileSystem& disk) {
 void DamageJournal(SimFileSystem& disk, JournalDamage damage) {
   if (damage == JournalDamage::kLastGroup) return DamageLastGroup(disk);
   for (const std::string& path : FilesOf(disk)) {
-    const std::string first_block = disk.ReadDurable(path, 0, kJournalBlockBytes);
+    const std::string first_block = disk.ReadDurable(path, 0, journal::kJournalBlockBytes);
     CHECK(disk.RemoveFile(path).ok());
     // On a full disk, the file stays deleted.
     if (damage == JournalDamage::kCut) WriteFileAtomically(disk, path, first_block).IgnoreError();

@@ -10,8 +10,8 @@
 
 namespace conclave::cluster_sim {
 
-// One fault that a whole cluster with a spare replica of each partition must work around. It lasts
-// as long as this object exists, so clients cannot simply wait for its end.
+// Injects one fault that a healthy cluster must survive if each partition has a spare replica. The
+// fault lasts as long as this object exists, so clients cannot simply wait for its end.
 class LastingFault {
  public:
   // Hits the leader of the first partition of `topic`, or the controllers. `clients` are the names

@@ -9,7 +9,7 @@
 namespace conclave::cluster_sim {
 namespace {
 
-constexpr char kGroup[] = "g";
+constexpr char kOffsetsGroup[] = "g";
 constexpr int kReaders = 2;
 
 }  // namespace
@@ -53,7 +53,7 @@ void OffsetsWorkload::Refused(const absl::Status& why) {
     return Found(ErrorFromStatus(why).hint().endpoint());
   }
   v1::FindCoordinatorRequest request;
-  request.set_group(kGroup);
+  request.set_group(kOffsetsGroup);
   ++open_;
   CallMethod<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
       cluster_.transport(), AnyBroker(), group_methods::kFindCoordinator, request,
@@ -73,13 +73,13 @@ void OffsetsWorkload::CommitNext() {
   if (!running_) return;
   const int64_t offset = ++tried_;
   v1::CommitOffsetsRequest request;
-  request.set_group(kGroup);
+  request.set_group(kOffsetsGroup);
   request.set_member_epoch(-1);
   v1::OffsetCommit* commit = request.add_offsets();
   commit->set_topic(topic_);
   commit->set_offset(offset);
   auto recorded = recorder_.Begin<history::Commit>("offsets-committer");
-  recorded.group = recorder_.NameOf(kGroup);
+  recorded.group = recorder_.NameOf(kOffsetsGroup);
   recorded.key = recorder_.KeyOf(topic_, 0);
   recorded.offset = offset;
   const size_t place = recorder_.Add(std::move(recorded));
@@ -108,7 +108,7 @@ void OffsetsWorkload::CommitNext() {
 void OffsetsWorkload::ReadNext() {
   if (!running_) return;
   v1::FetchOffsetsRequest request;
-  request.set_group(kGroup);
+  request.set_group(kOffsetsGroup);
   v1::GroupTopicPartitions* topic = request.add_topics();
   topic->set_topic(topic_);
   topic->add_partitions(0);
@@ -127,8 +127,8 @@ void OffsetsWorkload::ReadNext() {
         } else {
           ++counters_.read;
           const int64_t found = offset.has_offset() ? offset.offset() : -1;
-          recorder_.ReadCommitted("offsets-reader", kGroup, recorder_.KeyOf(topic_, 0), found,
-                                  invoke);
+          recorder_.ReadCommitted("offsets-reader", kOffsetsGroup, recorder_.KeyOf(topic_, 0),
+                                  found, invoke);
           if (found < at_least || found > tried_) {
             cluster_.Break("read the committed offset " + std::to_string(found) + ", after " +
                            std::to_string(at_least) + " was acknowledged and while " +

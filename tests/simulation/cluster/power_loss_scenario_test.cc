@@ -13,7 +13,7 @@
 namespace conclave::cluster_sim {
 namespace {
 
-constexpr int kRecords = 20;
+constexpr int kRecordsBeforePowerLoss = 20;
 constexpr Duration kWait = Duration::Seconds(30);
 constexpr Duration kLongerThanASession = Duration::Seconds(8);
 
@@ -24,8 +24,8 @@ class PowerLossScenario : public Scenario {
   int LosePower(int replicas = 3) {
     EXPECT_EQ(cluster_.CreateTopic("t", 1, replicas), "");
     const int leader = cluster_.LeaderOf("t", 0);
-    for (int i = 0; i < kRecords; ++i) SendAndWait(leader, "v" + std::to_string(i));
-    EXPECT_EQ(acknowledged_.size(), size_t{kRecords});
+    for (int i = 0; i < kRecordsBeforePowerLoss; ++i) SendAndWait(leader, "v" + std::to_string(i));
+    EXPECT_EQ(acknowledged_.size(), size_t{kRecordsBeforePowerLoss});
     for (int node = kFirstBroker; node < plane().nodes(); ++node) {
       plane().Kill(node);
       DropUnsyncedRecords(node);
@@ -109,7 +109,7 @@ TEST_P(PowerLossScenario, TheOnlyReplicaNeedsAnOperatorIfItsJournalIsMissing) {
 TEST_P(PowerLossScenario, TheOnlyReplicaLeadsAtOnce) {
   plane().Start(LosePower(/*replicas=*/1));
   ASSERT_TRUE(GetsLeaderWithin(Duration::Seconds(1)));
-  EXPECT_EQ(cluster_.ReadAll("t", 0).size(), size_t{kRecords});
+  EXPECT_EQ(cluster_.ReadAll("t", 0).size(), size_t{kRecordsBeforePowerLoss});
   EXPECT_EQ(Note(), "");
 }
 
@@ -127,7 +127,7 @@ TEST_P(PowerLossScenario, AReplicaThatKeptItsPowerLeadsAtOnce) {
 
 TEST_P(PowerLossScenario, AReplicaWhoseJournalIsMissingAfterAKillIsComparedFirst) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
-  for (int i = 0; i < kRecords; ++i)
+  for (int i = 0; i < kRecordsBeforePowerLoss; ++i)
     SendAndWait(cluster_.LeaderOf("t", 0), "v" + std::to_string(i));
   for (int node = kFirstBroker; node < plane().nodes(); ++node) plane().Kill(node);
   cluster_.RunFor(kLongerThanASession);
@@ -179,7 +179,7 @@ TEST_P(PowerLossScenario, RecordsThatALoneLeaderLacksAreSetAsideAndReported) {
     ASSERT_TRUE(bytes.ok()) << bytes.status();
     const auto batches = CheckBatchRun(Buffer(*bytes));
     ASSERT_TRUE(batches.ok());
-    EXPECT_EQ(batches->at(0).header.base_offset, Offset(kRecords - 1));
+    EXPECT_EQ(batches->at(0).header.base_offset, Offset(kRecordsBeforePowerLoss - 1));
     ASSERT_TRUE(disk.Rename(directory, "examined").ok());
   }
   cluster_.RunFor(Duration::Seconds(2));

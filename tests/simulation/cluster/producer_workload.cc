@@ -24,14 +24,14 @@ ProducerWorkload::ProducerWorkload(Cluster& cluster, const Random& random, Recor
       number_(static_cast<uint64_t>(number)),
       host_(cluster.scheduler(), cluster.plane().network(), "producer-" + std::to_string(number)),
       acknowledged_sent_at_(static_cast<size_t>(partitions)) {
-  ProducerOptions options;
+  client::ProducerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
   options.delivery_timeout =
       Duration::Seconds(random_.Chance(0.3) ? 5 : 60);  // The short timeout expires in most faults.
   options.request_timeout = Duration::Seconds(random_.Chance(0.3) ? 2 : 10);
   options.compression = random_.Chance(0.5) ? Compression::kLz4 : Compression::kNone;
-  producer_ = std::make_unique<Producer>(options, host_.transport(), host_.executor(),
-                                         random.Fork("producer"));
+  producer_ = std::make_unique<client::Producer>(options, host_.transport(), host_.executor(),
+                                                 random.Fork("producer"));
 }
 
 ProducerWorkload::~ProducerWorkload() { host_.executor().Stop(); }
@@ -59,7 +59,7 @@ void ProducerWorkload::Next() {
 
 void ProducerWorkload::SendOne() {
   const uint64_t value = number_ * kValuesOfOne + ++last_value_;
-  ProducerRecord record;
+  client::ProducerRecord record;
   record.topic = topic_;
   record.partition =
       PartitionIndex(static_cast<int32_t>(random_.Below(static_cast<uint64_t>(partitions_))));
@@ -72,7 +72,8 @@ void ProducerWorkload::SendOne() {
   ++counters_.sent;
   const MonotonicTime now = cluster_.scheduler().now();
   const absl::Status taken = producer_->Send(
-      record, [this, place, now](const Delivery& delivery) { Delivered(place, now, delivery); });
+      record,
+      [this, place, now](const client::Delivery& delivery) { Delivered(place, now, delivery); });
   if (!taken.ok()) Delivered(place, now, {.status = taken, .partition = {}});
 }
 
@@ -80,7 +81,8 @@ bool ProducerWorkload::HasProgressSince(MonotonicTime since) const {
   return std::ranges::min(acknowledged_sent_at_) >= since;
 }
 
-void ProducerWorkload::Delivered(size_t send, MonotonicTime sent_at, const Delivery& delivery) {
+void ProducerWorkload::Delivered(size_t send, MonotonicTime sent_at,
+                                 const client::Delivery& delivery) {
   --open_;
   history::Send& sent = recorder_.At<history::Send>(send);
   sent.complete = recorder_.Now();

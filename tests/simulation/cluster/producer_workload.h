@@ -51,7 +51,7 @@ class ProducerWorkload {
  private:
   void Next();
   void SendOne();
-  void Delivered(size_t send, MonotonicTime sent_at, const Delivery& delivery);
+  void Delivered(size_t send, MonotonicTime sent_at, const client::Delivery& delivery);
 
   Cluster& cluster_;
   Recorder& recorder_;
@@ -60,7 +60,7 @@ class ProducerWorkload {
   const int partitions_;
   const uint64_t number_;
   ClientHost host_;
-  std::unique_ptr<Producer> producer_;
+  std::unique_ptr<client::Producer> producer_;
   Duration mean_pause_;
   bool running_ = false;
   uint64_t open_ = 0;

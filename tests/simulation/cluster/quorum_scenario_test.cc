@@ -67,11 +67,11 @@ TEST_P(QuorumScenario, R13TenMinutesWithoutAQuorum) {
   const MonotonicTime lost_at = cluster_.scheduler().now();
 
   constexpr Duration kAdminTimeout = Duration::Seconds(5);
-  AdminClient::Options options;
+  client::AdminClient::Options options;
   options.bootstrap = plane().BrokerEndpoints();
   options.timeout = kAdminTimeout;
   options.attempt_timeout = Duration::Seconds(2);
-  AdminClient admin(options, cluster_.transport(), cluster_.executor(), Random(3));
+  client::AdminClient admin(options, cluster_.transport(), cluster_.executor(), Random(3));
   for (int minute = 0; minute < 10; ++minute) {
     if (minute == 3) plane().Crash(Others(leader).front());
     if (minute == 6) plane().Start(Others(leader).front());

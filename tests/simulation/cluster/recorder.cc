@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "broker/partition/replica.h"
+#include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
@@ -21,7 +21,7 @@ history::KeyIndex Recorder::KeyOf(const std::string& topic, int partition) {
   return known->second;
 }
 
-void Recorder::Polled(std::string_view process, const PartitionRecords& records,
+void Recorder::Polled(std::string_view process, const client::PartitionRecords& records,
                       history::Time invoke, std::string_view group) {
   auto poll = Completed<history::Poll>(process, invoke);
   poll.key = KeyOf(records.partition.topic, records.partition.partition.value());
@@ -106,7 +106,7 @@ void Recorder::DumpReplica(int node, const std::string& topic, int partition) {
       cluster_.plane().BrokerAt(node).replicas().Find(cluster_.IdOf(topic, partition));
   if (replica == nullptr) return;
   const history::KeyIndex key = KeyOf(topic, partition);
-  const PartitionLog& log = replica->log();
+  const log::PartitionLog& log = replica->log();
   const Offset high_watermark = replica->high_watermark();
   auto seen = Completed<history::Metadata>(LifeOf(node), Now());
   seen.key = key;

@@ -30,8 +30,8 @@ class Recorder : public history::Recording {
   // The topic must exist and must never be deleted.
   history::KeyIndex KeyOf(const std::string& topic, int partition);
 
-  void Polled(std::string_view process, const PartitionRecords& records, history::Time invoke,
-              std::string_view group = "");
+  void Polled(std::string_view process, const client::PartitionRecords& records,
+              history::Time invoke, std::string_view group = "");
   // `offset` is -1 if no offset was committed.
   void ReadCommitted(std::string_view process, std::string_view group, history::KeyIndex key,
                      int64_t offset, history::Time invoke);

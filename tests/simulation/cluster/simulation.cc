@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/config/offsets_topic.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
+#include "common/metadata/offsets_topic.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"

@@ -2,7 +2,7 @@
 
 #include <iterator>
 
-#include "broker/partition/replica.h"
+#include "broker/partition/replica/replica.h"
 
 namespace conclave::cluster_sim {
 

@@ -3,20 +3,20 @@
 namespace conclave::cluster_sim {
 namespace {
 
-Duration Ms(int64_t n) { return Duration::Milliseconds(n); }
+Duration Millis(int64_t n) { return Duration::Milliseconds(n); }
 
 SimWire::Options DrawWire(Random& random) {
   SimWire::Options wire;
-  wire.delay_max = Ms(random.Chance(0.7) ? 3 : 40);
+  wire.delay_max = Millis(random.Chance(0.7) ? 3 : 40);
   if (random.Chance(0.3)) wire.slow = 0.02;
   if (random.Chance(0.15)) wire.break_streams = 0.002;
-  wire.break_after = Ms(random.Between(1'000, 15'000));
+  wire.break_after = Millis(random.Between(1'000, 15'000));
   return wire;
 }
 
 control_sim::DiskSpeed DrawDisks(Random& random) {
   control_sim::DiskSpeed disks;
-  disks.max = Ms(random.Chance(0.7) ? 5 : 60);
+  disks.max = Millis(random.Chance(0.7) ? 5 : 60);
   if (random.Chance(0.2)) disks.slow = 0.02;
   return disks;
 }
@@ -33,9 +33,9 @@ void DrawCompaction(Random& random, Swarm& swarm) {
   if (random.Chance(0.25)) {
     settings["cleanup.policy"] = "compact,delete";
     settings["retention.bytes"] = std::to_string(random.Between(3'000, 15'000));
-    swarm.cluster.retention_check_interval = Ms(random.Between(300, 5'000));
+    swarm.cluster.retention_check_interval = Millis(random.Between(300, 5'000));
   }
-  swarm.cluster.compaction.check_interval = Ms(random.Between(300, 1'500));
+  swarm.cluster.compaction.check_interval = Millis(random.Between(300, 1'500));
   if (random.Chance(0.3)) swarm.cluster.compaction.key_bytes = 1'024;
   // With a limit, a pass takes long enough that faults can interrupt it.
   if (random.Chance(0.7)) {
@@ -49,7 +49,7 @@ void DrawPowerLoss(Random random, Swarm& swarm) {
                            !swarm.acknowledges_unsynced &&
                            !swarm.topic_settings.contains("min.insync.replicas");
   swarm.cluster.power_loss_election_wait =
-      swarm.damages_journals ? Duration::Seconds(300) : Ms(random.Between(0, 5'000));
+      swarm.damages_journals ? Duration::Seconds(300) : Millis(random.Between(0, 5'000));
 }
 
 }  // namespace
@@ -71,14 +71,14 @@ Swarm Swarm::Draw(Random random) {
     swarm.retention = true;
     swarm.topic_settings["segment.bytes"] = std::to_string(random.Between(1'024, 5'000));
     swarm.topic_settings["retention.bytes"] = std::to_string(random.Between(2'000, 20'000));
-    swarm.cluster.retention_check_interval = Ms(random.Between(300, 5'000));
+    swarm.cluster.retention_check_interval = Millis(random.Between(300, 5'000));
   }
   swarm.producers = random.Chance(0.7) ? 1 : 2;
-  swarm.between_sends = Ms(random.Chance(0.4) ? 10 : 100);
+  swarm.between_sends = Millis(random.Chance(0.4) ? 10 : 100);
   if (random.Chance(0.5) && !swarm.retention)
     swarm.group_members = static_cast<int>(random.Between(1, 3));
   swarm.admin = random.Chance(0.3);
-  swarm.between_admin_requests = Ms(random.Between(100, 1'000));
+  swarm.between_admin_requests = Millis(random.Between(100, 1'000));
   // Uses its own random numbers, so that the other choices of existing seeds stay the same.
   Random flush = random.Fork("flush");
   if (swarm.replicas == 3 && !swarm.topic_settings.contains("min.insync.replicas") &&
@@ -89,13 +89,13 @@ Swarm Swarm::Draw(Random random) {
   }
   Random removals = random.Fork("removals");
   if (swarm.retention && removals.Chance(0.6)) {
-    swarm.between_removals = Ms(removals.Between(200, 5'000));
+    swarm.between_removals = Millis(removals.Between(200, 5'000));
   }
   Random moves = random.Fork("moves");
-  if (moves.Chance(0.3)) swarm.between_moves = Ms(moves.Between(500, 15'000));
+  if (moves.Chance(0.3)) swarm.between_moves = Millis(moves.Between(500, 15'000));
   Random balance = random.Fork("balance");
   if (balance.Chance(0.5)) {
-    swarm.cluster.leader_balance_interval = Ms(balance.Between(1'000, 10'000));
+    swarm.cluster.leader_balance_interval = Millis(balance.Between(1'000, 10'000));
   }
   Random tail = random.Fork("tail");
   constexpr size_t kTails[] = {0, 512, 4096, size_t{32} << 20};

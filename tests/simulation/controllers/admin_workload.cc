@@ -8,8 +8,8 @@
 #include "common/error/error.h"
 
 namespace conclave::control_sim {
-AdminWorkload::AdminWorkload(SimExecutor& executor, AdminClient& client, const Random& random,
-                             std::function<void(const std::string&)> broken,
+AdminWorkload::AdminWorkload(SimExecutor& executor, client::AdminClient& client,
+                             const Random& random, std::function<void(const std::string&)> broken,
                              std::function<void(const std::string&)> write_trace)
     : executor_(executor),
       client_(client),

@@ -31,7 +31,7 @@ class AdminWorkload {
 
   // Calls `broken` if an answer contradicts earlier ones, and `write_trace` with lines for the
   // trace. All arguments must outlive this object.
-  AdminWorkload(SimExecutor& executor, AdminClient& client, const Random& random,
+  AdminWorkload(SimExecutor& executor, client::AdminClient& client, const Random& random,
                 std::function<void(const std::string&)> broken,
                 std::function<void(const std::string&)> write_trace);
 
@@ -69,7 +69,7 @@ class AdminWorkload {
   void Listed(const std::map<std::string, Topic>& before, const v1::DescribeTopicsResponse& found);
 
   SimExecutor& executor_;
-  AdminClient& client_;
+  client::AdminClient& client_;
   Random random_;
   const std::function<void(const std::string&)> broken_;
   const std::function<void(const std::string&)> write_trace_;

@@ -101,14 +101,14 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
   }
   for (int node = 0; node < nodes(); ++node) Start(node);
   admin_transport_ = network_->Join("admin");
-  AdminClient::Options admin_options;
+  client::AdminClient::Options admin_options;
   for (int node = nodes(); node-- > 0;) {
     admin_options.bootstrap.push_back(ToString(EndpointOf(node)));
   }
   admin_options.timeout = Duration::Seconds(15);
   admin_options.attempt_timeout = Duration::Seconds(3);
-  admin_client_ = std::make_unique<AdminClient>(admin_options, *admin_transport_, admin_executor_,
-                                                random.Fork("topic ids"));
+  admin_client_ = std::make_unique<client::AdminClient>(admin_options, *admin_transport_,
+                                                        admin_executor_, random.Fork("topic ids"));
   admin_ = std::make_unique<AdminWorkload>(
       admin_executor_, *admin_client_, random.Fork("admin"),
       [this](const std::string& what) { Break(what); },

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/partition/compactor.h"
+#include "broker/partition/lifecycle/compactor.h"
 #include "broker/partition/testing/executor_syncs.h"
 #include "broker/server/broker_node.h"
 #include "client/admin/admin_client.h"
@@ -88,7 +88,7 @@ class ControlPlane {
   SimScheduler& scheduler() { return scheduler_; }
   SimWire& wire() { return *wire_; }
   AdminWorkload& admin() { return *admin_; }
-  AdminClient& admin_client() { return *admin_client_; }
+  client::AdminClient& admin_client() { return *admin_client_; }
 
   // Runs for this time, or until the first violation.
   void RunFor(Duration duration);
@@ -227,7 +227,7 @@ class ControlPlane {
   SimClock admin_clock_{scheduler_};
   SimExecutor admin_executor_{scheduler_, admin_clock_};
   std::unique_ptr<Transport> admin_transport_;
-  std::unique_ptr<AdminClient> admin_client_;
+  std::unique_ptr<client::AdminClient> admin_client_;
   std::unique_ptr<AdminWorkload> admin_;
 
   std::string violation_;

@@ -108,11 +108,12 @@ class QuorumScenario : public testing::TestWithParam<uint64_t> {
         executor_(plane_.scheduler(), clock_),
         transport_(plane_.network().Join("client")) {
     FLAGS_minloglevel = google::GLOG_FATAL;
-    AdminClient::Options options;
+    client::AdminClient::Options options;
     options.bootstrap = plane_.BrokerEndpoints();
     options.timeout = Duration::Seconds(30);
     options.attempt_timeout = Duration::Seconds(3);
-    admin_ = std::make_unique<AdminClient>(options, *transport_, executor_, Random(GetParam()));
+    admin_ =
+        std::make_unique<client::AdminClient>(options, *transport_, executor_, Random(GetParam()));
   }
   ~QuorumScenario() override {
     executor_.Stop();
@@ -166,7 +167,7 @@ class QuorumScenario : public testing::TestWithParam<uint64_t> {
   SimClock clock_;
   SimExecutor executor_;
   std::unique_ptr<Transport> transport_;
-  std::unique_ptr<AdminClient> admin_;
+  std::unique_ptr<client::AdminClient> admin_;
   std::unique_ptr<ForeignController> foreign_;
   MetadataPosition foreign_since_;
 };

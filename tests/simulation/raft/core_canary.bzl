@@ -1,6 +1,6 @@
 """Tests that the Raft simulation detects deliberate bugs in the core."""
 
-load("//third_party/bazel:conclave.bzl", "conclave_cc_test")
+load("//third_party/bazel:conclave.bzl", "conclave_cc_library", "conclave_cc_test")
 
 def core_canary(name, source, correct, faulty, caught_by):
     """Runs the simulation with a faulty copy of one source file of the core.
@@ -10,7 +10,7 @@ def core_canary(name, source, correct, faulty, caught_by):
 
     Args:
       name: the name of the bug.
-      source: the source file. Its package must export it.
+      source: the source file. It must be one of the `separate_srcs` of //raft/core.
       correct: a pattern for sed. The build fails unless exactly one line contains it.
       faulty: the replacement for the pattern.
       caught_by: the name of the invariant that must detect the bug.
@@ -27,11 +27,20 @@ def core_canary(name, source, correct, faulty, caught_by):
             sed 's/{0}/{1}/' $< > $@
         """.format(correct, faulty),
     )
+    conclave_cc_library(
+        name = name,
+        srcs = [name + ".cc"],
+        kind = "cold",
+        # The copy includes headers that the core may include, but not this library.
+        features = ["-layering_check"],
+        # The check with clang reads the original file.
+        tags = ["canary"],
+        deps = [":core_canary_main"],
+        alwayslink = True,
+    )
     conclave_cc_test(
         name = name + "_canary_test",
-        srcs = [name + ".cc"],
         args = ["'" + caught_by + "'"],
-        # The copy includes headers that the core may include, but not this test.
-        features = ["-layering_check"],
-        deps = [":core_canary_main"],
+        tags = ["canary"],
+        deps = [name],
     )

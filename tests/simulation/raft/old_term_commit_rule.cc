@@ -1,5 +1,5 @@
 // The best-known mistake in Raft implementations (figure 8, R2): committing an entry of an older
-// term by counting its replicas. One test links this rule instead of //raft/core:commit_rule, and
+// term by counting its replicas. One test links this rule instead of raft/core/commit_rule.cc, and
 // checks that the simulation detects it.
 #include <algorithm>
 

@@ -1,0 +1,56 @@
+#include "broker/partition/disk/disk_watch.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+
+namespace conclave::broker {
+
+bool DiskWatch::Check(MonotonicTime now) {
+  const bool syncs_hang =
+      !running_syncs_.empty() &&
+      (now - last_progress_ >= kHang || latest_finished_start_ - *running_syncs_.begin() >= kHang);
+  const bool partitions_hang = last_tick_ && now - *last_tick_ >= kHang;
+  if (!syncs_hang && !partitions_hang) return false;
+  if (!last_hang_ || now - *last_hang_ >= kProbation) {
+    LOG(ERROR) << "the disk has not finished some work for " << kHang.milliseconds()
+               << " ms, or the process was paused. This broker leads no partition that another "
+                  "in-sync replica can lead, until "
+               << "the disk has worked for " << kProbation.milliseconds() / 1000 << " s";
+  }
+  last_hang_ = now;
+  return true;
+}
+
+void DiskWatch::Tick(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Check(now);
+  last_tick_ = now;
+}
+
+void DiskWatch::SyncStarted(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  if (running_syncs_.empty()) last_progress_ = now;
+  running_syncs_.insert(now);
+}
+
+void DiskWatch::SyncFinished(MonotonicTime started, MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Check(now);
+  running_syncs_.extract(started);
+  latest_finished_start_ = std::max(latest_finished_start_, started);
+  last_progress_ = now;
+}
+
+bool DiskWatch::IsHealthy(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Check(now);
+  return !last_hang_ || now - *last_hang_ >= kProbation;
+}
+
+bool DiskWatch::HangsNow(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  return Check(now);
+}
+
+}  // namespace conclave::broker

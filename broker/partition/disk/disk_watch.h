@@ -1,0 +1,53 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_DISK_WATCH_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_DISK_WATCH_H_
+
+#include <optional>
+#include <set>
+
+#include "absl/base/thread_annotations.h"
+#include "common/executor/mutex.h"
+#include "common/types/time.h"
+
+namespace conclave::broker {
+
+// Notices that the disk hangs. No write to the partitions that this broker leads would then be
+// acknowledged, so other brokers must lead them. Thread-safe.
+//
+// The disk hangs in three cases: syncs are running, but none has finished for kHang; one sync is
+// still running although a sync that began kHang later has finished; or the thread of the
+// partitions has not called Tick() for kHang, because it waits for the disk itself.
+class DiskWatch {
+ public:
+  static constexpr Duration kHang = Duration::Seconds(5);
+  // The disk counts as healthy again if it has not hung for this time.
+  static constexpr Duration kProbation = Duration::Seconds(60);
+
+  // The thread of the partitions calls this every second.
+  void Tick(MonotonicTime now);
+  // Report the beginning and the end of a sync for which requests may wait.
+  void SyncStarted(MonotonicTime now);
+  // `started` is the time that SyncStarted() got for this sync.
+  void SyncFinished(MonotonicTime started, MonotonicTime now);
+
+  // Returns false if the disk hangs now, or has hung within kProbation. Call this more often than
+  // every kHang, because a hang is noticed only here and in the methods above.
+  bool IsHealthy(MonotonicTime now);
+  bool HangsNow(MonotonicTime now);
+
+ private:
+  // Returns true if the disk hangs now.
+  bool Check(MonotonicTime now) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  Mutex mutex_;
+  std::optional<MonotonicTime> last_tick_ ABSL_GUARDED_BY(mutex_);
+  // When each running sync began, and when the latest of the finished syncs began.
+  std::multiset<MonotonicTime> running_syncs_ ABSL_GUARDED_BY(mutex_);
+  MonotonicTime latest_finished_start_ ABSL_GUARDED_BY(mutex_);
+  // When the last sync finished. If none was running before, when the first one started.
+  MonotonicTime last_progress_ ABSL_GUARDED_BY(mutex_);
+  std::optional<MonotonicTime> last_hang_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_DISK_WATCH_H_

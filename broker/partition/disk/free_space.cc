@@ -1,0 +1,57 @@
+#include "broker/partition/disk/free_space.h"
+
+#include <glog/logging.h>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr uint64_t kNewReplicaFactor = 4;
+
+}  // namespace
+
+void FreeSpace::AboutToWrite(uint64_t bytes) {
+  written_since_refresh_ += bytes;
+  if (min_bytes_ > 0 && written_since_refresh_ >= min_bytes_ / 8) Refresh();
+}
+
+void FreeSpace::Refresh() {
+  written_since_refresh_ = 0;
+  const auto free = fs_.FreeBytes(directory_);
+  if (!free.ok()) {
+    LOG(ERROR) << "cannot read the free disk space of " << directory_ << ": "
+               << Describe(free.status());
+    return;
+  }
+  free_bytes_ = *free;
+  const uint64_t min_for_new = min_bytes_ * kNewReplicaFactor;
+  status_for_new_replica_ =
+      *free >= min_for_new
+          ? absl::OkStatus()
+          : MakeError(v1::OUT_OF_RESOURCES,
+                      absl::StrCat("the disk of ", directory_, " has ", *free,
+                                   " bytes free. A new replica is copied only while at least ",
+                                   min_for_new, " bytes are free (", kNewReplicaFactor,
+                                   " times log.dir.free.bytes.min). Free some disk space, or move "
+                                   "the partition elsewhere with 'conclave topic reassign'"));
+  if (*free >= min_bytes_) {
+    if (!status_.ok()) {
+      LOG(WARNING) << "the disk of " << directory_ << " has " << *free
+                   << " bytes free: the broker accepts records again";
+    }
+    status_ = absl::OkStatus();
+    return;
+  }
+  const bool was_ok = status_.ok();
+  status_ = MakeError(
+      v1::OUT_OF_RESOURCES,
+      absl::StrCat("the disk of ", directory_, " has ", *free,
+                   " bytes free. Records are accepted only while at least ", min_bytes_,
+                   " bytes are free (log.dir.free.bytes.min). Free some disk space, or wait until "
+                   "retention or compaction removes old records"));
+  if (was_ok) LOG(ERROR) << Describe(status_);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,51 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_FREE_SPACE_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_FREE_SPACE_H_
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "common/fs/file_system.h"
+
+namespace conclave::broker {
+
+// Decides whether the disk of the data directory has enough free space for new records. A reserve
+// stays free, so that the broker can still write what it needs to delete old records.
+//
+// Not thread-safe. `fs` must outlive this object.
+class FreeSpace {
+ public:
+  // Records are refused while less than `min_bytes` are free.
+  FreeSpace(FileSystem& fs, std::string directory, uint64_t min_bytes)
+      : fs_(fs), directory_(std::move(directory)), min_bytes_(min_bytes) {}
+
+  // Reads the free space from the file system. Call this about once a second.
+  void Refresh();
+  // Call this before writing `bytes`. It refreshes the free space after each eighth of the reserve.
+  void AboutToWrite(uint64_t bytes);
+
+  // The free bytes at the last call of Refresh().
+  uint64_t free_bytes() const { return free_bytes_; }
+  // Returns OK, or OUT_OF_RESOURCES with advice for the operator.
+  const absl::Status& Check() const { return status_; }
+  // Like Check(), for a replica that a reassignment is adding to this broker. Its limit is higher,
+  // so that copying it cannot use up the space of the replicas that are already here.
+  const absl::Status& CheckForNewReplica() const { return status_for_new_replica_; }
+  // Returns false if compaction must stop writing; Check() then returns the reason. Compaction may
+  // use most of the reserve, because it frees space when it finishes a segment.
+  bool HasRoomForCompaction() const { return status_.ok() || free_bytes_ >= min_bytes_ / 8; }
+
+ private:
+  FileSystem& fs_;
+  const std::string directory_;
+  const uint64_t min_bytes_;
+  uint64_t free_bytes_ = 0;
+  absl::Status status_;
+  absl::Status status_for_new_replica_;
+  uint64_t written_since_refresh_ = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_FREE_SPACE_H_

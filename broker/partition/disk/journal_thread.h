@@ -1,0 +1,44 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_JOURNAL_THREAD_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_JOURNAL_THREAD_H_
+
+#include <functional>
+#include <thread>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "broker/partition/disk/sync_job.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
+
+namespace conclave::broker {
+
+// Writes the new records of logs to the journal. Records that arrive during one write share the
+// next one. This has a thread of its own, because every acknowledgement waits for it. Thread-safe.
+class JournalThread {
+ public:
+  // `sync_segments` receives the syncs that the journal cannot replace; see
+  // LogSync::RunInJournal().
+  explicit JournalThread(std::function<void(std::vector<SyncJob>)> sync_segments)
+      : sync_segments_(std::move(sync_segments)), thread_([this] { Work(); }) {}
+  // Waits for a running write. Drops everything that has not started.
+  ~JournalThread();
+
+  void Run(SyncJob job);
+
+ private:
+  void Work();
+  void RunTogether(std::vector<SyncJob> jobs) const;
+
+  const std::function<void(std::vector<SyncJob>)> sync_segments_;
+  Mutex mutex_;
+  CondVar wake_;
+  std::vector<SyncJob> waiting_ ABSL_GUARDED_BY(mutex_);
+  bool is_idle_ ABSL_GUARDED_BY(mutex_) = false;
+  bool is_stopping_ ABSL_GUARDED_BY(mutex_) = false;
+  // Declared last, because it uses the other members.
+  std::thread thread_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_JOURNAL_THREAD_H_

@@ -1,0 +1,63 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_PARTITION_LIST_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_PARTITION_LIST_H_
+
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/status/status.h"
+#include "broker/log/partition_file.h"
+#include "common/executor/mutex.h"
+#include "common/fs/file_system.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// The file `partitions` of a data directory lists all partitions whose logs were created there. If
+// the directory of one of them is missing, the broker knows that it has lost records, and does not
+// begin with an empty log. The file also has the ids of the topics, from which the broker restores
+// a lost partition.json. Thread-safe.
+class PartitionList {
+ public:
+  // Reads the file. If it is missing or damaged, no partition is known. `fs` must outlive this
+  // object.
+  PartitionList(FileSystem& fs, const std::string& data_directory);
+
+  std::optional<TopicId> FindTopic(const std::string& topic) const;
+  std::vector<log::PartitionIdentity> partitions() const;
+
+  // Each of these changes is durable when the function returns.
+  //
+  // Adds the topics of new partitions. Call this before their directories get their final names,
+  // and after the directories of earlier topics with the same names were moved away.
+  absl::Status AddTopics(std::span<const log::PartitionIdentity> partitions);
+  // Adds partitions whose logs have been created.
+  absl::Status Add(std::span<const log::PartitionIdentity> partitions);
+  // Forgets all other partitions.
+  absl::Status Keep(std::span<const log::PartitionIdentity> partitions);
+
+ private:
+  struct Topic {
+    TopicId id;
+    std::set<PartitionIndex> partitions;
+    friend bool operator==(const Topic&, const Topic&) = default;
+  };
+  using Topics = std::map<std::string, Topic>;
+
+  // Returns the topic. If another topic has the same name, replaces it.
+  static Topic& TopicOf(const log::PartitionIdentity& partition, Topics& topics);
+  absl::Status Store(Topics topics) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  FileSystem& fs_;
+  const std::string path_;
+  mutable Mutex mutex_;
+  Topics topics_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_PARTITION_LIST_H_

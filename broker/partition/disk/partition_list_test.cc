@@ -1,0 +1,73 @@
+#include "broker/partition/disk/partition_list.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+#include "common/fs/sim_file_system.h"
+#include "common/random/random.h"
+
+namespace conclave::broker {
+namespace {
+
+using Partitions = std::vector<log::PartitionIdentity>;
+
+const TopicId kFirstTopic = TopicId::FromRandom(1, 2);
+const TopicId kSecondTopic = TopicId::FromRandom(3, 4);
+const Partitions kBoth = {{"a", kFirstTopic, PartitionIndex(0)},
+                          {"b", kSecondTopic, PartitionIndex(3)}};
+
+class PartitionListTest : public testing::Test {
+ protected:
+  PartitionListTest() { EXPECT_TRUE(CreateDirectories(fs_, "data").ok()); }
+
+  SimFileSystem fs_;
+};
+
+TEST_F(PartitionListTest, ANewProcessFindsTheListAfterAPowerLoss) {
+  {
+    PartitionList list(fs_, "data");
+    EXPECT_EQ(list.FindTopic("a"), std::nullopt);
+    EXPECT_EQ(list.partitions(), Partitions());
+    ASSERT_TRUE(list.Add(kBoth).ok());
+  }
+  Random random(1);
+  fs_.Crash(random);
+  PartitionList list(fs_, "data");
+  EXPECT_EQ(list.FindTopic("a"), kFirstTopic);
+  EXPECT_EQ(list.FindTopic("b"), kSecondTopic);
+  EXPECT_EQ(list.partitions(), kBoth);
+}
+
+TEST_F(PartitionListTest, ATopicIsKnownBeforeItsPartitionsExist) {
+  ASSERT_TRUE(PartitionList(fs_, "data").AddTopics(kBoth).ok());
+  PartitionList list(fs_, "data");
+  EXPECT_EQ(list.FindTopic("a"), kFirstTopic);
+  EXPECT_EQ(list.partitions(), Partitions());
+}
+
+TEST_F(PartitionListTest, ATopicThatIsCreatedAgainHasItsNewId) {
+  PartitionList list(fs_, "data");
+  ASSERT_TRUE(list.Add(Partitions{{"a", kFirstTopic, PartitionIndex(0)}}).ok());
+  const Partitions again = {{"a", kSecondTopic, PartitionIndex(1)}};
+  ASSERT_TRUE(list.Add(again).ok());
+  EXPECT_EQ(PartitionList(fs_, "data").FindTopic("a"), kSecondTopic);
+  EXPECT_EQ(PartitionList(fs_, "data").partitions(), again);
+}
+
+TEST_F(PartitionListTest, KeepsOnlyTheGivenPartitions) {
+  PartitionList list(fs_, "data");
+  ASSERT_TRUE(list.Add(kBoth).ok());
+  ASSERT_TRUE(list.Keep(Partitions{kBoth[1]}).ok());
+  EXPECT_EQ(PartitionList(fs_, "data").FindTopic("a"), std::nullopt);
+  EXPECT_EQ(PartitionList(fs_, "data").partitions(), Partitions{kBoth[1]});
+}
+
+TEST_F(PartitionListTest, ADamagedFileContainsNothing) {
+  ASSERT_TRUE(PartitionList(fs_, "data").Add(kBoth).ok());
+  fs_.FlipBits("data/partitions", 5);
+  EXPECT_EQ(PartitionList(fs_, "data").FindTopic("a"), std::nullopt);
+}
+
+}  // namespace
+}  // namespace conclave::broker

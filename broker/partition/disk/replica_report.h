@@ -1,0 +1,54 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_REPLICA_REPORT_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_REPLICA_REPORT_H_
+
+#include <compare>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// What the controller must know about the replicas of this broker. Every heartbeat contains the
+// current report.
+struct ReplicaReport {
+  struct Damage {
+    // Describes the file and the offsets to an operator.
+    std::string what;
+    // True if the log is open, so that the undamaged records can be served. Also true if the log is
+    // new and could not be created yet.
+    bool open = false;
+
+    friend bool operator==(const Damage&, const Damage&) = default;
+  };
+  struct End {
+    // -1 if the log is empty.
+    LeaderEpoch last_epoch;
+    Offset log_end;
+
+    friend bool operator==(const End&, const End&) = default;
+  };
+  // The records at the offsets [first, end) that are in `directory`; see SetAsideStore.
+  struct SetAside {
+    PartitionId partition;
+    Offset first;
+    Offset end;
+    std::string directory;
+
+    friend bool operator==(const SetAside&, const SetAside&) = default;
+  };
+
+  std::map<PartitionId, Damage> damaged;
+  // Where the logs of partitions without a leader end. If the controller must compare replicas, it
+  // elects the one with the greatest `last_epoch`, then the greatest `log_end`.
+  std::map<PartitionId, End> ends;
+  std::vector<SetAside> set_aside;
+
+  friend bool operator==(const ReplicaReport&, const ReplicaReport&) = default;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_REPLICA_REPORT_H_

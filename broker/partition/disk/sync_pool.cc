@@ -1,0 +1,173 @@
+#include "broker/partition/disk/sync_pool.h"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+#include <utility>
+
+namespace conclave::broker {
+namespace {
+
+// If a batch of syncs runs for longer than this, a second batch may start beside it. Small batches
+// take much less time, and a second one would need its own commit of the file system's journal.
+constexpr std::chrono::milliseconds kLongBatch(20);
+
+}  // namespace
+
+SyncPool::SyncPool(int threads) {
+  for (int i = 0; i < threads; ++i) threads_.emplace_back([this, i] { Work(i); });
+}
+
+SyncPool::~SyncPool() {
+  {
+    const MutexLock lock(mutex_);
+    stopping_ = true;
+  }
+  wake_.NotifyAll();
+  for (std::thread& thread : threads_) thread.join();
+}
+
+void SyncPool::Run(log::LogSync sync, Executor& executor, Done done) {
+  const bool may_use_journal = sync.may_use_journal();
+  SyncJob job{std::move(sync), &executor, std::move(done), absl::OkStatus()};
+  if (may_use_journal) return journal_.Run(std::move(job));
+  Jobs jobs;
+  jobs.push_back(std::move(job));
+  SyncSegments(std::move(jobs));
+}
+
+void SyncPool::SyncSegments(Jobs jobs) {
+  {
+    const MutexLock lock(mutex_);
+    bool has_urgent = false;
+    for (SyncJob& job : jobs) {
+      has_urgent = has_urgent || !job.sync.low_priority();
+      (job.sync.low_priority() ? low_priority_ : syncs_).push_back(std::move(job));
+    }
+    if (!has_urgent && low_priority_running_) return;
+    // There is no need to wake up a thread. A thread that finishes a batch starts the next one. If
+    // no batch finishes in time, the idle thread that waits for `next_batch_at_` starts one.
+    if (has_urgent && running_batches_ > 0 && has_timed_waiter_) return;
+  }
+  wake_.NotifyOne();
+}
+
+void SyncPool::RunTask(absl::AnyInvocable<void()> task) {
+  {
+    const MutexLock lock(mutex_);
+    tasks_.push_back(std::move(task));
+  }
+  wake_.NotifyOne();
+}
+
+SyncPool::Next SyncPool::NextWork() const {
+  if (!syncs_.empty() &&
+      (running_batches_ == 0 || std::chrono::steady_clock::now() >= next_batch_at_)) {
+    return Next::kBatch;
+  }
+  if (!low_priority_.empty() && !low_priority_running_) return Next::kLowPriority;
+  return tasks_.empty() ? Next::kNothing : Next::kTask;
+}
+
+void SyncPool::AwaitWork() {
+  ++idle_threads_;
+  while (!stopping_ && NextWork() == Next::kNothing) {
+    if (running_batches_ > 0 && !has_timed_waiter_) {
+      has_timed_waiter_ = true;
+      const Time now = std::chrono::steady_clock::now();
+      wake_.WaitUntil(mutex_, next_batch_at_ > now ? next_batch_at_ : now + kLongBatch);
+      has_timed_waiter_ = false;
+    } else {
+      wake_.Wait(mutex_);
+    }
+  }
+  --idle_threads_;
+}
+
+void SyncPool::Work(int number) {
+  pthread_setname_np(pthread_self(), ("sync-" + std::to_string(number)).c_str());
+  MutexLock lock(mutex_);
+  for (;;) {
+    AwaitWork();
+    if (stopping_) return;
+    const Next next = NextWork();
+    if (next == Next::kBatch) {
+      ++running_batches_;
+      next_batch_at_ = std::chrono::steady_clock::now() + kLongBatch;
+      Jobs jobs = std::exchange(syncs_, {});
+      lock.Unlock();
+      RunBatch(std::move(jobs));
+      lock.Lock();
+      --running_batches_;
+      continue;
+    }
+    // This thread may have been the timed waiter, so another one must take over.
+    if (!syncs_.empty()) wake_.NotifyOne();
+    if (next == Next::kLowPriority) {
+      low_priority_running_ = true;
+      Jobs jobs = std::exchange(low_priority_, {});
+      lock.Unlock();
+      RunLowPriority(std::move(jobs));
+      lock.Lock();
+      low_priority_running_ = false;
+    } else if (next == Next::kTask) {
+      absl::AnyInvocable<void()> task = std::move(tasks_.front());
+      tasks_.pop_front();
+      lock.Unlock();
+      task();
+      task = nullptr;
+      lock.Lock();
+    }
+  }
+}
+
+// Runs a batch of syncs. Reports the results together, so that one message to another broker can
+// cover many partitions. If the batch takes long, this reports finished syncs earlier.
+void SyncPool::RunBatch(Jobs jobs) {
+  Time last_report = std::chrono::steady_clock::now();
+  Jobs done;
+  for (size_t i = 0; i < jobs.size(); ++i) {
+    if (jobs.size() > 1 && i % kWritebackGroup == 0) {
+      const size_t end = std::min(jobs.size(), i + kWritebackGroup);
+      for (size_t next = i; next < end; ++next) jobs[next].sync.BeginWriteback();
+    }
+    SyncJob& job = jobs[i];
+    job.result = job.sync.Run();
+    done.push_back(std::move(job));
+    const Time now = std::chrono::steady_clock::now();
+    if (now - last_report < kLongBatch) continue;
+    last_report = now;
+    ReportSyncs(std::exchange(done, {}));
+  }
+  ReportSyncs(std::move(done));
+}
+
+void SyncPool::RunLowPriority(Jobs jobs) {
+  Time last_report = std::chrono::steady_clock::now();
+  Jobs done;
+  for (size_t i = 0; i < jobs.size(); ++i) {
+    SyncJob& job = jobs[i];
+    job.result = job.sync.Run();
+    done.push_back(std::move(job));
+    if (IsThreadNeeded()) {
+      const MutexLock lock(mutex_);
+      low_priority_.insert(low_priority_.begin(), std::make_move_iterator(jobs.begin() + i + 1),
+                           std::make_move_iterator(jobs.end()));
+      break;
+    }
+    const Time now = std::chrono::steady_clock::now();
+    if (now - last_report < kLongBatch) continue;
+    last_report = now;
+    ReportSyncs(std::exchange(done, {}));
+  }
+  ReportSyncs(std::move(done));
+}
+
+bool SyncPool::IsThreadNeeded() {
+  const MutexLock lock(mutex_);
+  return stopping_ || (idle_threads_ == 0 && running_batches_ == 0 && !syncs_.empty());
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,82 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_SYNC_POOL_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_SYNC_POOL_H_
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/functional/any_invocable.h"
+#include "broker/partition/disk/journal_thread.h"
+#include "broker/partition/disk/sync_job.h"
+#include "broker/partition/disk/sync_runner.h"
+#include "common/executor/cond_var.h"
+#include "common/executor/mutex.h"
+
+namespace conclave::broker {
+
+// Runs syncs and tasks on a few threads. Thread-safe.
+//
+// - Tasks start in the order in which they were added, and run in parallel.
+// - Syncs run in batches. One thread takes all waiting syncs, starts the write-back of many files
+//   at once, and then syncs one file after the other. The first sync usually commits the file
+//   system's journal for all of them. Syncs that arrive meanwhile form the next batch. If a batch
+//   takes long, the next one starts beside it.
+// - Syncs that may use the broker's own journal go to JournalThread first. Only those that it
+//   passes on run as described above.
+// - Syncs with low priority run one after the other, with pauses in which the disk serves others.
+class SyncPool : public SyncRunner {
+ public:
+  // The number of files whose write-back starts together. With more files, a log could be written
+  // again before its own sync, and its pages would go to disk twice.
+  static constexpr size_t kWritebackGroup = 64;
+
+  explicit SyncPool(int threads);
+  // Waits for running work. Drops everything that has not started.
+  ~SyncPool() override;
+
+  void Run(log::LogSync sync, Executor& executor, Done done) override;
+  void RunTask(absl::AnyInvocable<void()> task) override;
+
+ private:
+  using Jobs = std::vector<SyncJob>;
+  using Time = std::chrono::steady_clock::time_point;
+
+  // The kinds of work, in the order in which a thread looks for them.
+  enum class Next { kNothing, kBatch, kLowPriority, kTask };
+
+  void SyncSegments(Jobs jobs);
+  void Work(int number);
+  Next NextWork() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // Waits until there is work that may start, or until the pool stops.
+  void AwaitWork() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  static void RunBatch(Jobs jobs);
+  // Runs syncs with low priority. Returns the remaining ones to the queue if urgent syncs need this
+  // thread.
+  void RunLowPriority(Jobs jobs);
+  bool IsThreadNeeded();
+
+  Mutex mutex_;
+  CondVar wake_;
+  std::deque<absl::AnyInvocable<void()>> tasks_ ABSL_GUARDED_BY(mutex_);
+  Jobs syncs_ ABSL_GUARDED_BY(mutex_);
+  Jobs low_priority_ ABSL_GUARDED_BY(mutex_);
+  bool low_priority_running_ ABSL_GUARDED_BY(mutex_) = false;
+  int idle_threads_ ABSL_GUARDED_BY(mutex_) = 0;
+  int running_batches_ ABSL_GUARDED_BY(mutex_) = 0;
+  // While a batch is running, the next one may start at this time.
+  Time next_batch_at_ ABSL_GUARDED_BY(mutex_);
+  // True if an idle thread waits for `next_batch_at_`.
+  bool has_timed_waiter_ ABSL_GUARDED_BY(mutex_) = false;
+  bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_;
+  // Declared last, because its thread uses the other members.
+  JournalThread journal_{[this](Jobs jobs) { SyncSegments(std::move(jobs)); }};
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_SYNC_POOL_H_

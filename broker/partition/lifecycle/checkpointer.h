@@ -1,0 +1,107 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_CHECKPOINTER_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_CHECKPOINTER_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "broker/log/offset_checkpoint.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "common/executor/executor.h"
+
+namespace conclave::broker {
+
+// Writes the high watermarks and the recovery points of all partitions to disk at regular
+// intervals, so that the next start of the broker has less to check.
+//
+// After the log of a partition was replaced, the files may still contain offsets of the old log.
+// The next start would then take the new log for damaged. Such a partition is *stale*, and its new
+// log must not be created before both files have been written without it.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
+// the executors have stopped.
+class Checkpointer {
+ public:
+  static constexpr int kHighWatermarkSeconds = 5;
+  static constexpr int kRecoveryPointSeconds = 60;
+
+  // `background` runs tasks that block on disk I/O for a long time.
+  Checkpointer(std::shared_ptr<DataDirectory> directory, PartitionStates& partitions,
+               PendingReplicas& pending, RunState& run_state, Executor& executor,
+               Executor& background)
+      : directory_(std::move(directory)),
+        partitions_(partitions),
+        pending_(pending),
+        run_state_(run_state),
+        executor_(executor),
+        background_(background) {}
+
+  // `callback` is called after each checkpoint, also after a failed one.
+  void SetOnFinished(std::function<void()> callback) { on_finished_ = std::move(callback); }
+
+  // Call this every second. Writes the high watermarks and the recovery points when they are due,
+  // or both at once if `is_urgent` is true.
+  void Tick(bool is_urgent);
+  bool IsRunning() const { return storing_high_watermarks_ || storing_recovery_points_; }
+
+  // Reports that the log of a partition was removed or replaced.
+  void MarkStale(const PartitionId& id) { stale_[id] = {}; }
+  bool IsStale(const PartitionId& id) const { return stale_.contains(id); }
+
+  // Writes both files on this thread. `replicas` are the closed logs. Use it for a clean stop.
+  template <class Replicas>
+  absl::Status StoreClosed(const Replicas& replicas) {
+    Offsets high_watermarks = OffsetsOfDamagedLogs(&DataDirectory::StoredHighWatermarkOf);
+    Offsets recovery_points = OffsetsOfDamagedLogs(&DataDirectory::RecoveryPointOf);
+    for (const auto& replica : replicas) Add(*replica, high_watermarks, recovery_points);
+    absl::Status status = directory_->WriteHighWatermarks(high_watermarks);
+    if (status.ok()) status = directory_->WriteRecoveryPoints(recovery_points);
+    return status;
+  }
+
+ private:
+  using Offsets = log::OffsetCheckpoint::Offsets;
+  // Which of the two files may still contain the partition.
+  struct Stale {
+    bool in_high_watermarks = true;
+    bool in_recovery_points = true;
+  };
+
+  static void Add(const Replica& replica, Offsets& high_watermarks, Offsets& recovery_points);
+  // A damaged log keeps its stored offsets, so that the next start finds the damage again.
+  Offsets OffsetsOfDamagedLogs(Offset (DataDirectory::*stored)(const PartitionId&) const) const;
+  void StoreHighWatermarks();
+  void PrepareRecoveryPoints();
+  // Prepares the log so that its recovery point can be stored. Returns false if that has failed.
+  bool PrepareRecoveryPoint(Replica& replica);
+  void StoreRecoveryPoints();
+  void RecoveryPointsStored(const Offsets& offsets);
+  Offset StoredHighWatermarkOf(const PartitionId& id) const;
+  void ForgetStale(bool Stale::*file, const Offsets& stored);
+  void Finished();
+
+  const std::shared_ptr<DataDirectory> directory_;
+  PartitionStates& partitions_;
+  PendingReplicas& pending_;
+  RunState& run_state_;
+  Executor& executor_;
+  Executor& background_;
+  std::function<void()> on_finished_;
+  uint64_t seconds_ = 0;
+  // The high watermarks that this process has written last; nullopt if it has written none.
+  std::optional<Offsets> stored_high_watermarks_;
+  bool storing_high_watermarks_ = false;
+  bool storing_recovery_points_ = false;
+  std::map<PartitionId, Stale> stale_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_CHECKPOINTER_H_

@@ -1,0 +1,223 @@
+#include "broker/partition/lifecycle/compactor.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/compaction/compaction_pass.h"
+#include "broker/compaction/compaction_plan.h"
+#include "broker/log/log_damage.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr uint64_t kMaxStepBytes = 1 << 20;
+constexpr Duration kMaxRetryPause = Duration::Seconds(300);
+// These limits apply while the disk is nearly full. Compaction begins at a lower share of new
+// bytes, and includes the newest segment unless that is small. It merges only small segments,
+// because it needs free space for the whole result.
+constexpr double kLowSpaceDirtyRatio = 0.1;
+constexpr uint64_t kLowSpaceMinRollBytes = 1 << 20;
+constexpr uint64_t kLowSpaceMaxMergedBytes = 4 << 20;
+
+bool IsLow(const FreeSpace& space) { return !space.CheckForNewReplica().ok(); }
+
+// Returns the settings of a topic, changed so that compaction frees space before the disk is full.
+CompactionConfig ConfigFor(const FreeSpace& space, CompactionConfig config) {
+  if (!IsLow(space)) return config;
+  // A full disk gets no new records, so even the ratio 0 causes only one pass.
+  config.min_dirty_ratio =
+      space.Check().ok() ? std::min(config.min_dirty_ratio, kLowSpaceDirtyRatio) : 0;
+  return config;
+}
+
+// Returns true if the newest segment must end early, because compaction could free its space.
+bool MustRollForSpace(const FreeSpace& space, const log::PartitionLog& log, WallTime now) {
+  if (!IsLow(space) || !space.HasRoomForCompaction()) return false;
+  uint64_t newest_bytes = log.size_bytes();
+  for (const log::ClosedSegment& closed : log.ClosedSegments(log.log_end(), now)) {
+    newest_bytes -= closed.size_bytes;
+  }
+  const double share = space.Check().ok() ? kLowSpaceDirtyRatio : 0;
+  return newest_bytes >= kLowSpaceMinRollBytes &&
+         static_cast<double>(newest_bytes) >= share * static_cast<double>(log.size_bytes());
+}
+
+// Compaction may use the disk's reserve, because it frees space when it finishes a segment.
+absl::Status CheckSpace(FreeSpace& space, uint64_t written_bytes) {
+  // FreeSpace reads the free space too rarely for the last part of the reserve.
+  if (!space.Check().ok()) space.Refresh();
+  if (space.HasRoomForCompaction()) return absl::OkStatus();
+  return MakeError(
+      v1::OUT_OF_RESOURCES,
+      absl::StrCat("the disk has only ", space.free_bytes(),
+                   " bytes free after compaction has written ", written_bytes,
+                   " bytes. Compaction needs space for a copy of the records that stay in one "
+                   "segment. Free some space, or move the partition with 'conclave topic "
+                   "reassign'. A lower segment.bytes helps only with new segments"));
+}
+
+}  // namespace
+
+struct Compactor::Job {
+  PartitionId id;
+  uint64_t incarnation = 0;
+  MonotonicTime started_at;
+  std::unique_ptr<compaction::CompactionPass> pass;
+  // The statistics of the pass before its last step.
+  compaction::CompactionPass::Statistics counted;
+};
+
+void Compactor::Start() {
+  executor_.PostAfter(options_.check_interval, [this] { QueueLogs(); });
+}
+
+Replica* Compactor::FindCompacted(const PartitionId& id) {
+  Replica* replica = partitions_.FindReplica(id);
+  return replica != nullptr && replica->config().compaction ? replica : nullptr;
+}
+
+void Compactor::QueueLogs() {
+  if (!run_state_.IsRunning()) return;
+  has_compacted_ = false;
+  std::erase_if(failures_, [this](const auto& entry) { return !FindCompacted(entry.first); });
+  partitions_.ForEachReplica([this](const Replica& replica) {
+    const auto failure = failures_.find(replica.id());
+    if (failure != failures_.end() && failure->second.retry_at > Now()) return;
+    if (replica.config().compaction) queue_.push_back(replica.id());
+  });
+  CheckNextLog();
+}
+
+void Compactor::CheckNextLog() {
+  if (!run_state_.IsRunning()) return;
+  if (queue_.empty()) return has_compacted_ ? QueueLogs() : Start();
+  Replica* replica = FindCompacted(queue_.front());
+  queue_.pop_front();
+  if (replica != nullptr) {
+    auto job = BeginJob(*replica);
+    if (!job.ok()) {
+      ReportFailure(*replica, job.status());
+    } else if (*job == nullptr) {
+      failures_.erase(replica->id());
+    } else {
+      return RunStep(*std::move(job));
+    }
+  }
+  executor_.Post([this] { CheckNextLog(); });
+}
+
+absl::StatusOr<std::unique_ptr<Compactor::Job>> Compactor::BeginJob(Replica& replica) {
+  // A partition without a leader is not compacted. After a recovery of the quorum, its settings may
+  // be outdated until the brokers of all its replicas have joined (docs/decisions/0038).
+  if (replica.leader() == nullptr && replica.follower() == nullptr) return nullptr;
+  log::PartitionLog& log = replica.log();
+  const WallTime now = executor_.clock().WallNow();
+  // To end the newest segment early, the log gets the time at which that segment is old enough.
+  const Duration ahead = MustRollForSpace(space_, log, now) ? log.config().segment_age : Duration();
+  const WallTime roll_time = WallTime::FromUnixMillis(now.unix_millis() + ahead.milliseconds());
+  RETURN_IF_ERROR(log.RollIfAged(roll_time));
+  // Records that only the journal has durably cannot be compacted before the next check.
+  if (log.synced_offset() < log.newest_segment()) replica.RequestSegmentSync();
+  if (replica.NeedsSync()) pending_.Add(replica);
+
+  const Offset committed = replica.high_watermark();
+  replication::LeaderReplica* leader = replica.leader();
+  auto plan =
+      compaction::PlanCompaction(log.ClosedSegments(committed, now), log.compaction(),
+                                 ConfigFor(space_, *replica.config().compaction),
+                                 leader != nullptr ? leader->TombstoneLimit() : committed, now);
+  if (!plan) return nullptr;
+  if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;
+  ASSIGN_OR_RETURN(
+      auto pass, compaction::CompactionPass::Begin(log, *plan, committed, options_.key_bytes, now));
+  if (leader != nullptr) leader->TombstonesRemoved(plan->tombstones_end);
+  return std::make_unique<Job>(
+      Job{replica.id(), replica.incarnation(), Now(), std::move(pass), {}});
+}
+
+void Compactor::RunStep(std::unique_ptr<Job> job) {
+  // With a low limit, a step reads the bytes of a tenth of a second.
+  const uint64_t rate = options_.bytes_per_second;
+  const uint64_t bytes = rate == 0 ? kMaxStepBytes : std::min(rate / 10 + 1, kMaxStepBytes);
+  next_step_at_ = std::max(next_step_at_, Now());
+  background_.PostAt(next_step_at_, [this, bytes, job = std::move(job)]() mutable {
+    job->pass->Work(bytes);
+    executor_.Post([this, job = std::move(job)]() mutable { FinishStep(std::move(job)); });
+  });
+}
+
+void Compactor::FinishStep(std::unique_ptr<Job> job) {
+  // The next start deletes the temporary files.
+  if (!run_state_.IsRunning()) return;
+  CountStep(*job);
+  const ReplicaHandle replica(pending_, partitions_.FindReplica(job->id));
+  if (replica && replica->incarnation() == job->incarnation) {
+    const auto continues = Advance(*job, *replica);
+    if (continues.ok() && *continues) return RunStep(std::move(job));
+    absl::Status status = continues.status();
+    status.Update(replica->log().DiscardReplacement());
+    if (!status.ok()) ReportFailure(*replica, status);
+  }
+  // It takes long to close large files that were deleted, so destroy the job on the other thread.
+  background_.Post([job = std::move(job)] {});
+  executor_.Post([this] { CheckNextLog(); });
+}
+
+void Compactor::CountStep(Job& job) {
+  const auto before = std::exchange(job.counted, job.pass->statistics());
+  const uint64_t read = job.counted.read_bytes - before.read_bytes;
+  const uint64_t written = job.counted.written_bytes - before.written_bytes;
+  totals_.read_bytes += read;
+  totals_.written_bytes += written;
+  space_.AboutToWrite(written);
+  if (options_.bytes_per_second == 0) return;
+  const uint64_t microseconds = (read + written) * 1'000'000 / options_.bytes_per_second;
+  next_step_at_ = next_step_at_ + Duration::Microseconds(static_cast<int64_t>(microseconds));
+}
+
+absl::StatusOr<bool> Compactor::Advance(Job& job, Replica& replica) {
+  if (!replica.config().compaction) return false;
+  compaction::CompactionPass& pass = *job.pass;
+  const auto continues = pass.Advance(replica.log(), executor_.clock().WallNow());
+  if (!continues.ok()) return continues;
+  if (*continues) {
+    if (!pass.is_writing()) return true;
+    RETURN_IF_ERROR(CheckSpace(space_, pass.replacement_bytes()));
+    return true;
+  }
+  ++totals_.passes;
+  has_compacted_ = true;
+  failures_.erase(job.id);
+  LOG(INFO) << replica.name() << ": compacted up to offset " << pass.filter().keys_end() << " in "
+            << (Now() - job.started_at).milliseconds()
+            << " ms. Records removed: " << pass.statistics().removed_records
+            << ", bytes read: " << pass.statistics().read_bytes
+            << ", replaced: " << pass.statistics().replaced_bytes
+            << ", written: " << pass.statistics().written_bytes
+            << ", keys in memory: " << pass.filter().keys().size() << " ("
+            << pass.filter().keys().bytes() << " bytes)";
+  return false;
+}
+
+void Compactor::ReportFailure(Replica& replica, const absl::Status& error) {
+  if (!replica.log().failure().ok()) return run_state_.Fail(replica.log().failure());
+  if (const auto damage = log::DamageOf(error)) {
+    // If the replica cannot read these records either, it reports the damage and is repaired.
+    replica.Read(damage->first_missing, 1, replica.log().log_end()).IgnoreError();
+  }
+  Failure& failure = failures_.try_emplace(replica.id(), Failure{{}, Now(), {}}).first->second;
+  const Duration failing_for = Now() - failure.since;
+  const Duration pause = std::max(options_.check_interval, std::min(failing_for, kMaxRetryPause));
+  failure.error = error;
+  failure.retry_at = Now() + pause;
+  LOG(ERROR) << replica.name() << ": cannot compact the log. The first attempt failed "
+             << failing_for.milliseconds() / 1000 << " s ago, and the broker tries again in "
+             << pause.milliseconds() << " ms: " << Describe(error);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,105 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_COMPACTOR_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_COMPACTOR_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/partition/disk/free_space.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
+#include "common/executor/executor.h"
+#include "common/metadata/partition.h"
+#include "common/types/time.h"
+
+namespace conclave::broker {
+
+// Compacts the logs of this broker, one at a time, whether it leads or follows them. It reads and
+// writes records in short steps on the executor `background`. If a log fails, it continues with the
+// others and tries again later.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
+// the executors have stopped.
+class Compactor {
+ public:
+  // See the settings in BrokerConfig.
+  struct Options {
+    Duration check_interval = Duration::Seconds(15);
+    size_t key_bytes = size_t{128} << 20;
+    uint64_t bytes_per_second = 0;
+  };
+  struct Failure {
+    // The error of the last attempt.
+    absl::Status error;
+    // The time of the first failed attempt.
+    MonotonicTime since;
+    MonotonicTime retry_at;
+  };
+  // The sums for all logs since the start of the process.
+  struct Totals {
+    uint64_t passes = 0;
+    uint64_t read_bytes = 0;
+    uint64_t written_bytes = 0;
+  };
+
+  Compactor(const Options& options, PartitionStates& partitions, PendingReplicas& pending,
+            RunState& run_state, FreeSpace& space, Executor& executor, Executor& background)
+      : options_(options),
+        partitions_(partitions),
+        pending_(pending),
+        run_state_(run_state),
+        space_(space),
+        executor_(executor),
+        background_(background) {}
+
+  // Begins to check the logs regularly. The compactor ends when the broker stops.
+  void Start();
+
+  // Returns the partitions whose last compaction has failed. Some may have been removed since.
+  const std::map<PartitionId, Failure>& failures() const { return failures_; }
+  const Totals& totals() const { return totals_; }
+
+ private:
+  // A running pass and its replica.
+  struct Job;
+
+  MonotonicTime Now() const { return executor_.clock().Now(); }
+  // Returns nullptr if the log is not open here, or if its topic is not compacted.
+  Replica* FindCompacted(const PartitionId& id);
+  void QueueLogs();
+  void CheckNextLog();
+  // Returns nullptr if no pass is due.
+  absl::StatusOr<std::unique_ptr<Job>> BeginJob(Replica& replica);
+  void RunStep(std::unique_ptr<Job> job);
+  void FinishStep(std::unique_ptr<Job> job);
+  // Counts the I/O of the last step, and sets the time of the next one.
+  void CountStep(Job& job);
+  // Returns false if the pass has ended.
+  absl::StatusOr<bool> Advance(Job& job, Replica& replica);
+  void ReportFailure(Replica& replica, const absl::Status& error);
+
+  const Options options_;
+  PartitionStates& partitions_;
+  PendingReplicas& pending_;
+  RunState& run_state_;
+  FreeSpace& space_;
+  Executor& executor_;
+  Executor& background_;
+  // The logs that the compactor checks before its next pause.
+  std::deque<PartitionId> queue_;
+  // True if a pass has finished since QueueLogs(). More work may be due then without a pause.
+  bool has_compacted_ = false;
+  MonotonicTime next_step_at_;
+  std::map<PartitionId, Failure> failures_;
+  Totals totals_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_COMPACTOR_H_

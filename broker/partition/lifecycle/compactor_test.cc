@@ -1,0 +1,124 @@
+#include "broker/partition/lifecycle/compactor.h"
+
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <string>
+
+#include "broker/log/testing/keyed_records.h"
+#include "broker/partition/disk/free_space.h"
+#include "broker/partition/testing/partition_world.h"
+
+namespace conclave::broker {
+namespace {
+
+using log_testing::RecordsOf;
+
+class CompactorTest : public testing::Test {
+ protected:
+  // Creates a log with ten segments of old values, and a closed segment with the latest one.
+  Replica& Create(int32_t partition, const std::string& policy = "compact") {
+    Replica& replica = world_.Create(partition);
+    const auto config = ResolveTopicConfig(
+        {{"cleanup.policy", policy}, {"segment.bytes", "1024"}, {"segment.ms", "500"}}, 1);
+    world_.AppendCommitted(replica, 0);
+    replica.SetConfig(config);
+    for (int i = 0; i <= 10; ++i) {
+      const Buffer batch = log_testing::KeyedBatch("a=" + std::string(i < 10 ? 930 : 1, 'x'));
+      EXPECT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
+    }
+    world_.AppendCommitted(replica, 0);
+    replica.SetConfig(config);
+    return replica;
+  }
+  void Start(uint64_t bytes_per_second = 0) {
+    compactor_.emplace(Compactor::Options{Duration::Seconds(1), 1024, bytes_per_second},
+                       world_.partitions, world_.pending, world_.run_state, world_.opener.space(),
+                       world_.executor, world_.background);
+    compactor_->Start();
+  }
+
+  PartitionWorld world_;
+  std::optional<Compactor> compactor_;
+};
+
+TEST_F(CompactorTest, CompactsOnlyTopicsThatAskForIt) {
+  Replica& compacted = Create(0);
+  Replica& other = Create(1, "delete");
+  Start();
+  world_.RunFor(Duration::Seconds(5));
+  EXPECT_EQ(RecordsOf(compacted.log()), "10:a=x");
+  EXPECT_GT(other.log().size_bytes(), 10'000u);
+  EXPECT_EQ(compactor_->totals().passes, 1u);
+}
+
+TEST_F(CompactorTest, LimitsItsReadsAndWrites) {
+  Replica& replica = Create(0);
+  Start(/*bytes_per_second=*/1000);
+  world_.RunFor(Duration::Seconds(21));
+  const Compactor::Totals& totals = compactor_->totals();
+  EXPECT_NEAR(static_cast<double>(totals.read_bytes + totals.written_bytes), 20'000, 1'100);
+  world_.RunFor(Duration::Seconds(20));
+  EXPECT_EQ(RecordsOf(replica.log()), "10:a=x");
+}
+
+TEST_F(CompactorTest, ReportsAFailureAndContinuesWithOtherLogs) {
+  world_.opener.SetOnDamage([](const PartitionId&) {});
+  Replica& failing = Create(0);
+  Replica& other = Create(1);
+  const std::string path = log::SegmentPath(failing.log().directory(), Offset(3), ".log");
+  world_.fs->FlipBits(path, 100);
+  const MonotonicTime first_check = world_.clock.Now() + Duration::Seconds(1);
+  Start();
+  world_.RunFor(Duration::Seconds(20));
+  EXPECT_EQ(RecordsOf(other.log()), "10:a=x");
+  const Compactor::Failure& failure = compactor_->failures().at(failing.id());
+  EXPECT_EQ(failure.since, first_check);
+  EXPECT_NE(failure.error.message().find(path), std::string::npos);
+
+  world_.fs->FlipBits(path, 100);
+  world_.RunFor(Duration::Seconds(20));
+  EXPECT_EQ(RecordsOf(failing.log()), "10:a=x");
+  EXPECT_TRUE(compactor_->failures().empty());
+  EXPECT_TRUE(world_.fatal.ok());
+}
+
+TEST_F(CompactorTest, AReplicaMayBeRemovedDuringItsPass) {
+  const PartitionId removed = Create(0).id();
+  Replica& other = Create(1);
+  Start(/*bytes_per_second=*/1000);
+  world_.RunFor(Duration::Seconds(15));
+  world_.partitions.Erase(removed);
+  world_.RunFor(Duration::Seconds(40));
+  EXPECT_EQ(RecordsOf(other.log()), "10:a=x");
+}
+
+TEST_F(CompactorTest, FreesAFullDiskAlthoughTheLogHasOnlyOneSegment) {
+  constexpr uint64_t kReserve = 1 << 20;
+  Replica& replica = world_.Create(0);
+  world_.AppendCommitted(replica, 0);
+  // 7 keys, whose latest values need more than half of the reserve.
+  for (int i = 0; i < 28; ++i) {
+    const Buffer batch =
+        log_testing::KeyedBatch(std::to_string(i % 7) + "=" + std::string(100'000, 'x'));
+    ASSERT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
+  }
+  world_.AppendCommitted(replica, 0);
+  replica.SetConfig(ResolveTopicConfig({{"cleanup.policy", "compact"}}, 1));
+  world_.fs->SetCapacity(1 << 30);
+  world_.fs->SetCapacity((1 << 30) - world_.fs->FreeBytes("data").value() + kReserve - 1);
+  FreeSpace space(*world_.fs, "data", kReserve);
+  space.Refresh();
+  ASSERT_FALSE(space.Check().ok());
+  Compactor compactor({Duration::Seconds(1), 1024, 1'000'000}, world_.partitions, world_.pending,
+                      world_.run_state, space, world_.executor, world_.background);
+  compactor.Start();
+  world_.RunFor(Duration::Seconds(30));
+  space.Refresh();
+  EXPECT_TRUE(space.Check().ok());
+  EXPECT_LT(replica.log().size_bytes(), 710'000u);
+  EXPECT_EQ(compactor.totals().passes, 1u);
+}
+
+}  // namespace
+}  // namespace conclave::broker

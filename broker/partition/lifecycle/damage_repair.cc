@@ -1,0 +1,130 @@
+#include "broker/partition/lifecycle/damage_repair.h"
+
+#include <glog/logging.h>
+
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "broker/log/log_damage.h"
+#include "common/error/error.h"
+
+namespace conclave::broker {
+
+bool DamageRepair::IsCountedOn(const Partition& partition) const {
+  return partition.IsElectable(self_);
+}
+
+// Marks partitions with a missing log as damaged, even if their topics were deleted while the
+// broker was stopped. PartitionRemover::RemoveAllUnassigned() removes them later.
+void DamageRepair::FindMissingLogs() {
+  for (const DataDirectory::Missing& missing : parts_.directory.missing()) {
+    const PartitionId id{missing.identity.topic_id, missing.identity.partition};
+    if (parts_.partitions.FindReplica(id) != nullptr ||
+        parts_.partitions.FindDamagedLog(id) != nullptr) {
+      continue;
+    }
+    parts_.partitions.SetDamaged({missing.identity, "", missing.why, std::nullopt});
+  }
+  for (const auto& [key, high_watermark] : parts_.directory.high_watermarks()) {
+    const PartitionId id{key.topic_id, key.partition};
+    if (high_watermark == Offset(0) || parts_.partitions.FindReplica(id) != nullptr ||
+        parts_.partitions.FindDamagedLog(id) != nullptr) {
+      continue;
+    }
+    parts_.partitions.SetDamaged(
+        {{"", id.topic, id.index},
+         "",
+         absl::StrCat("its directory is missing in ", parts_.directory.path(),
+                      ", although it had committed records up to offset ", high_watermark.value()),
+         std::nullopt});
+  }
+}
+
+void DamageRepair::Repair(const PartitionId& id, const Partition& partition) {
+  if (partition.leader == kNoBroker) return;
+  const DamagedLog damaged = *parts_.partitions.FindDamagedLog(id);
+  const std::string name = log::PartitionDirectoryName(image_.FindTopic(id.topic)->name, id.index);
+  if (partition.leader != self_) {
+    if (IsCountedOn(partition)) return;
+    // If a reassignment has just added this replica, it has lost nothing: the files of the data
+    // directory still mention an earlier replica, which was moved away.
+    if (!partition.IsBeingAdded(self_)) {
+      ReportRepair(name, partition.leader,
+                   damaged.damage ? log::DescribeDamage(*damaged.damage) : damaged.what);
+    }
+    return parts_.remover.Remove(id, FolderForReplaced(partition));
+  }
+  // The controller knows about the damage, so only an unclean election can have made this replica
+  // the leader.
+  LOG(WARNING) << name << ": is the leader although records are lost, because an unclean election "
+               << "has chosen this replica: " << damaged.what;
+  if (damaged.directory.empty()) {
+    parts_.remover.Remove(id, DataDirectory::Quarantine::kDamaged);
+  } else {
+    AcceptLoss(id);
+  }
+}
+
+void DamageRepair::AcceptLoss(const PartitionId& id) {
+  for (;;) {
+    DamagedLog accepted = *parts_.partitions.FindDamagedLog(id);
+    accepted.identity.topic = image_.FindTopic(id.topic)->name;
+    const absl::Status opened = parts_.opener.OpenAndAdd(accepted.directory, accepted.identity,
+                                                         ReplicaOpener::Origin::kLossAccepted);
+    if (!opened.ok()) {
+      // There are too few file descriptors or too little space. The next change of the partition's
+      // metadata starts another attempt.
+      LOG(ERROR) << accepted.directory
+                 << ": cannot open what is left of the log: " << Describe(opened);
+      return;
+    }
+    const DamagedLog* next = parts_.partitions.FindDamagedLog(id);
+    if (next == nullptr) return;
+    // This attempt has found damage, too. Try again only if it begins at an earlier offset than
+    // before, so that this loop ends.
+    const bool is_earlier =
+        next->damage &&
+        (!accepted.damage || next->damage->first_missing < accepted.damage->first_missing);
+    if (!is_earlier) return;
+  }
+}
+
+// If the partition has a note, its leader may lack records, for example after an unclean election.
+// The same holds if the leader was elected without a comparison with this replica. The log of this
+// replica may have some of these records, so it must not be deleted.
+DataDirectory::Quarantine DamageRepair::FolderForReplaced(const Partition& partition) const {
+  const bool may_have_more = !partition.note.empty() || partition.WasNotCompared(self_);
+  return may_have_more ? DataDirectory::Quarantine::kStray : DataDirectory::Quarantine::kDamaged;
+}
+
+bool DamageRepair::NeedsFullCopy(const Partition& partition, const Replica& replica) const {
+  return replica.damage() && partition.leader != kNoBroker && partition.leader != self_ &&
+         !IsCountedOn(partition);
+}
+
+void DamageRepair::RemoveDamagedLog(const PartitionId& id) {
+  const Partition* partition = image_.FindPartition(id);
+  const Replica* replica = parts_.partitions.FindReplica(id);
+  // If the damaged records have been deleted meanwhile, the replica keeps its log.
+  if (partition == nullptr || replica == nullptr || !NeedsFullCopy(*partition, *replica)) return;
+  ReportRepair(replica->name(), partition->leader, *replica->damage(/*with_advice=*/false));
+  parts_.remover.Remove(id, FolderForReplaced(*partition));
+}
+
+void DamageRepair::ReportRepair(const std::string& name, BrokerId leader,
+                                const std::string& damage) {
+  ++repairs_;
+  LOG(WARNING) << name << ": this replica is damaged. It copies all records from broker " << leader
+               << " by itself. Check the disk and the kernel's log. The damage was: " << damage;
+}
+
+void DamageRepair::DeleteReplacedLogs() {
+  parts_.logs.DeleteReplacedLogs([this](const PartitionId& id) {
+    const Partition* partition = image_.FindPartition(id);
+    if (partition == nullptr || !partition->HasReplica(self_)) return true;
+    const Replica* replica = parts_.partitions.FindReplica(id);
+    return partition->InIsr(self_) && replica != nullptr && !replica->damage();
+  });
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,82 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_DAMAGE_REPAIR_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_DAMAGE_REPAIR_H_
+
+#include <cstdint>
+#include <string>
+
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/lifecycle/checkpointer.h"
+#include "broker/partition/lifecycle/log_remover.h"
+#include "broker/partition/lifecycle/partition_remover.h"
+#include "broker/partition/lifecycle/replica_opener.h"
+#include "broker/partition/replica/partition_states.h"
+#include "common/metadata/image.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Repairs replicas that have lost records (docs/semantics.md, section 2, "Damage"). The broker
+// first reports the damage to the controller. From then on, if another replica can lead, only an
+// unclean election can make the damaged replica the leader. An operator requests such an election,
+// or allows it in the topic's settings, and thereby accepts that the missing records are lost. If
+// another replica leads, the broker replaces the damaged log by a copy of the leader's log.
+//
+// Not thread-safe; use it on the executor of the partitions. All references must outlive this
+// object.
+class DamageRepair {
+ public:
+  struct Parts {
+    const DataDirectory& directory;
+    PartitionStates& partitions;
+    ReplicaOpener& opener;
+    PartitionRemover& remover;
+    LogRemover& logs;
+    Checkpointer& checkpointer;
+    RunState& run_state;
+  };
+
+  DamageRepair(BrokerId self, const MetadataImage& image, Parts parts)
+      : self_(self), image_(image), parts_(parts) {}
+
+  // Marks partitions as damaged that had a log here, but have no directory any more. Call this when
+  // all logs have been opened.
+  void FindMissingLogs();
+
+  // Removes the damaged log of a follower, or opens what is left of a leader's log. Does nothing
+  // while the partition has no leader, or while the controller may still elect this replica. If the
+  // partition has no log afterwards, the caller creates a new one.
+  void Repair(const PartitionId& id, const Partition& partition);
+
+  // Returns true if a follower with an open, damaged log must copy the leader's whole log.
+  bool NeedsFullCopy(const Partition& partition, const Replica& replica) const;
+  // Removes the damaged log of a follower if NeedsFullCopy() returns true for it.
+  void RemoveDamagedLog(const PartitionId& id);
+
+  // Deletes damaged logs from the quarantine if their replicas are in sync again, or not on this
+  // broker any more.
+  void DeleteReplacedLogs();
+
+  // The number of damaged logs that this process has begun to replace by a copy from the leader.
+  uint64_t repairs() const { return repairs_; }
+
+ private:
+  // Returns true if the controller may still elect this replica in a clean election. That ends when
+  // the controller has handled the report of the damage, unless no other replica can lead.
+  bool IsCountedOn(const Partition& partition) const;
+  // Returns where to move the damaged log of a follower, which copies the leader's log.
+  DataDirectory::Quarantine FolderForReplaced(const Partition& partition) const;
+  // Opens what is left of a damaged log, although records are missing.
+  void AcceptLoss(const PartitionId& id);
+  // Logs and counts that the replica `name` is copied from `leader` because of `damage`.
+  void ReportRepair(const std::string& name, BrokerId leader, const std::string& damage);
+
+  const BrokerId self_;
+  const MetadataImage& image_;
+  const Parts parts_;
+  uint64_t repairs_ = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_DAMAGE_REPAIR_H_

@@ -1,0 +1,57 @@
+#include "broker/partition/lifecycle/journal_keeper.h"
+
+#include <glog/logging.h>
+
+#include <limits>
+
+#include "common/error/error.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr Duration kJournalRetryDelay = Duration::Seconds(10);
+
+}  // namespace
+
+void JournalKeeper::Update() {
+  RequestSyncs();
+  if (!is_adding_file_ && executor_.clock().Now() >= next_file_at_ && journal_->NeedsFile()) {
+    AddFile();
+  }
+}
+
+void JournalKeeper::RequestSyncs() {
+  std::erase_if(syncing_, [this](const PartitionId& id) {
+    const Replica* replica = partitions_.FindReplica(id);
+    return replica == nullptr || !replica->is_segment_sync_requested();
+  });
+  while (syncing_.size() < kMaxSyncs) {
+    const auto next = journal_->NextLogToSync();
+    if (!next || syncing_.contains(*next)) return;
+    const ReplicaHandle replica(pending_, partitions_.FindReplica(*next));
+    if (replica) {
+      replica->RequestSegmentSync();
+      syncing_.insert(*next);
+    } else {
+      // This broker does not have the partition any more.
+      journal_->SegmentsSynced(*next, Offset(std::numeric_limits<int64_t>::max()));
+    }
+  }
+}
+
+void JournalKeeper::AddFile() {
+  is_adding_file_ = true;
+  workers_.RunTask([this, journal = journal_, executor = &executor_] {
+    absl::Status added = journal->AddFile();
+    executor->Post([this, added = std::move(added)] {
+      is_adding_file_ = false;
+      if (added.ok()) return;
+      next_file_at_ = executor_.clock().Now() + kJournalRetryDelay;
+      LOG(ERROR)
+          << "cannot add a file to the journal. Until then, the broker syncs the segments of "
+          << "each log, which takes longer: " << Describe(added);
+    });
+  });
+}
+
+}  // namespace conclave::broker

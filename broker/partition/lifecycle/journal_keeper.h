@@ -1,0 +1,57 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_JOURNAL_KEEPER_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_JOURNAL_KEEPER_H_
+
+#include <cstddef>
+#include <memory>
+#include <set>
+#include <utility>
+
+#include "broker/journal/journal.h"
+#include "broker/partition/disk/sync_runner.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "common/executor/executor.h"
+#include "common/metadata/partition.h"
+#include "common/types/time.h"
+
+namespace conclave::broker {
+
+// Keeps free space in the journal. Requests syncs of segments, so that the journal can overwrite
+// their records, and adds files to the journal. Not thread-safe; use it on `executor`. All
+// references must outlive this object. Destroy it after the executors have stopped.
+class JournalKeeper {
+ public:
+  // The number of logs whose segments are synced at the same time. New records of these logs wait
+  // for this sync, so there must be few of them.
+  static constexpr size_t kMaxSyncs = 2;
+
+  JournalKeeper(std::shared_ptr<journal::Journal> journal, PartitionStates& partitions,
+                PendingReplicas& pending, SyncRunner& workers, Executor& executor)
+      : journal_(std::move(journal)),
+        partitions_(partitions),
+        pending_(pending),
+        workers_(workers),
+        executor_(executor) {}
+
+  // Call this regularly while records are written.
+  void Update();
+
+ private:
+  void RequestSyncs();
+  void AddFile();
+
+  const std::shared_ptr<journal::Journal> journal_;
+  PartitionStates& partitions_;
+  PendingReplicas& pending_;
+  SyncRunner& workers_;
+  Executor& executor_;
+  // The logs whose segments are being synced.
+  std::set<PartitionId> syncing_;
+  bool is_adding_file_ = false;
+  // After a failure, no file is added before this time.
+  MonotonicTime next_file_at_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_JOURNAL_KEEPER_H_

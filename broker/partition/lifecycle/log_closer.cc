@@ -1,0 +1,129 @@
+#include "broker/partition/lifecycle/log_closer.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <map>
+
+#include "common/error/status_macros.h"
+
+namespace conclave::broker {
+namespace {
+
+using Logs = std::vector<log::PartitionLog*>;
+using Files = std::vector<std::shared_ptr<File>>;
+
+// The number of logs that a worker closes together. Each needs two file descriptors for a moment.
+constexpr size_t kGroupSize = 8;
+
+// Calls `step` for each log. Removes the logs for which it fails from `logs`, and returns the first
+// error.
+template <class LogStep>
+absl::Status ForEach(Logs& logs, LogStep step) {
+  absl::Status first;
+  std::erase_if(logs, [&](log::PartitionLog* log) {
+    const absl::Status status = step(*log);
+    first.Update(status);
+    return !status.ok();
+  });
+  return first;
+}
+
+absl::Status CloseEach(Logs& logs) {
+  return ForEach(logs, [](log::PartitionLog& log) { return log.Close(); });
+}
+
+absl::Status WriteBack(const Files& files) {
+  for (const std::shared_ptr<File>& file : files) {
+    RETURN_IF_ERROR(file->WriteBack());
+  }
+  return absl::OkStatus();
+}
+
+// Lets the disk write the files of all logs before it waits for the first one.
+absl::Status BeginCloseEach(Logs& logs) {
+  std::map<log::PartitionLog*, Files> files;
+  absl::Status status = ForEach(logs, [&files](log::PartitionLog& log) {
+    ASSIGN_OR_RETURN(auto changed, log.BeginClose());
+    for (const std::shared_ptr<File>& file : changed) file->BeginWriteback();
+    files[&log] = std::move(changed);
+    return absl::OkStatus();
+  });
+  status.Update(ForEach(logs, [&files](log::PartitionLog& log) { return WriteBack(files[&log]); }));
+  return status;
+}
+
+absl::Status FinishCloseEach(Logs& logs) {
+  return ForEach(logs, [](log::PartitionLog& log) { return log.FinishClose(); });
+}
+
+}  // namespace
+
+void LogCloser::Close(BrokerEpoch epoch, Done done) {
+  const auto closing = std::make_shared<Closing>();
+  closing->epoch = epoch;
+  closing->done = std::move(done);
+  closing->replicas = partitions_.TakeReplicas();
+  for (const auto& replica : closing->replicas) closing->logs.push_back(&replica->log());
+  const Next finish = [this, closing] { Finish(*closing); };
+  if (!ShouldShareSyncs(*closing)) return RunForAll(closing, &CloseEach, finish);
+  RunForAll(closing, &BeginCloseEach, [this, closing, finish] {
+    SyncAll(closing, [this, closing, finish] {
+      RunForAll(closing, &FinishCloseEach, [this, closing, finish] { SyncAll(closing, finish); });
+    });
+  });
+}
+
+bool LogCloser::ShouldShareSyncs(const Closing& closing) const {
+  const auto changed =
+      std::count_if(closing.logs.begin(), closing.logs.end(),
+                    [](const log::PartitionLog* log) { return log->CloseNeedsSync(); });
+  return static_cast<size_t>(changed) >= kMinSharedSyncs && directory_->SupportsSyncAll();
+}
+
+void LogCloser::RunForAll(const ClosingPtr& closing, Step step, Next next) {
+  const Logs all = std::exchange(closing->logs, {});
+  if (all.empty()) return next();
+  const auto running = std::make_shared<size_t>((all.size() + kGroupSize - 1) / kGroupSize);
+  for (size_t at = 0; at < all.size(); at += kGroupSize) {
+    Logs group(all.begin() + at, all.begin() + std::min(at + kGroupSize, all.size()));
+    workers_.RunTask(
+        [executor = &executor_, closing, group = std::move(group), step, running, next]() mutable {
+          absl::Status result = step(group);
+          executor->Post([closing = std::move(closing), group = std::move(group),
+                          running = std::move(running), next = std::move(next),
+                          result = std::move(result)] {
+            closing->logs.insert(closing->logs.end(), group.begin(), group.end());
+            closing->status.Update(result);
+            if (--*running == 0) next();
+          });
+        });
+  }
+}
+
+void LogCloser::SyncAll(const ClosingPtr& closing, Next next) {
+  workers_.RunTask([executor = &executor_, directory = directory_, closing, next]() mutable {
+    absl::Status result = directory->SyncAll();
+    executor->Post(
+        [closing = std::move(closing), next = std::move(next), result = std::move(result)] {
+          if (result.ok()) return next();
+          closing->status.Update(result);
+          closing->done(closing->status);
+        });
+  });
+}
+
+void LogCloser::Finish(const Closing& closing) {
+  closing.done(closing.status.ok() ? WriteFiles(closing) : closing.status);
+}
+
+absl::Status LogCloser::WriteFiles(const Closing& closing) {
+  RETURN_IF_ERROR(checkpointer_.StoreClosed(closing.replicas));
+  if (partitions_.HasDamagedLogs()) {
+    LOG(WARNING) << "the next start will check all logs, because some are damaged";
+    return absl::OkStatus();
+  }
+  return directory_->WriteCleanStop(closing.epoch);
+}
+
+}  // namespace conclave::broker

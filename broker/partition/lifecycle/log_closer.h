@@ -1,0 +1,84 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_CLOSER_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_CLOSER_H_
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/sync_runner.h"
+#include "broker/partition/lifecycle/checkpointer.h"
+#include "broker/partition/replica/partition_states.h"
+#include "common/executor/executor.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Closes all open logs for a clean stop. Workers close them in parallel, because each one waits for
+// the disk. Then this writes the checkpoints and the clean-stop marker.
+//
+// If many logs have changed, they share two syncs of the whole disk. Otherwise each log syncs its
+// own files, because a sync of the disk also waits for the data of other programs.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object.
+class LogCloser {
+ public:
+  // The smallest number of changed logs that share syncs.
+  static constexpr size_t kMinSharedSyncs = 100;
+
+  LogCloser(std::shared_ptr<DataDirectory> directory, PartitionStates& partitions,
+            Checkpointer& checkpointer, SyncRunner& workers, Executor& executor)
+      : directory_(std::move(directory)),
+        partitions_(partitions),
+        checkpointer_(checkpointer),
+        workers_(workers),
+        executor_(executor) {}
+
+  using Done = std::function<void(const absl::Status&)>;
+  // Closes all logs. Then writes the checkpoints and the clean-stop marker with `epoch`, the
+  // current broker epoch. No replica may have a role or a running sync. If damage has prevented a
+  // log from being opened, writes no marker, so that the next start checks all logs.
+  //
+  // If a log cannot be closed, this still closes the others. It then writes neither the checkpoints
+  // nor the marker, and returns the error.
+  void Close(BrokerEpoch epoch, Done done);
+
+ private:
+  // One call of Close().
+  struct Closing {
+    BrokerEpoch epoch;
+    Done done;
+    std::vector<std::unique_ptr<Replica>> replicas;
+    // The logs that have had no error so far.
+    std::vector<log::PartitionLog*> logs;
+    // The first error.
+    absl::Status status;
+  };
+  using ClosingPtr = std::shared_ptr<Closing>;
+  using Next = std::function<void()>;
+  // Does a part of the work for some logs, on a worker. Removes the logs that had an error from
+  // `logs`, and returns the first error.
+  using Step = absl::Status (*)(std::vector<log::PartitionLog*>& logs);
+
+  bool ShouldShareSyncs(const Closing& closing) const;
+  // Runs `step` for all logs, and then `next` on the executor.
+  void RunForAll(const ClosingPtr& closing, Step step, Next next);
+  // Syncs the disk on a worker, and then calls `next` on the executor. After an error, nothing may
+  // be assumed to be durable, so this ends Close() instead.
+  void SyncAll(const ClosingPtr& closing, Next next);
+  void Finish(const Closing& closing);
+  absl::Status WriteFiles(const Closing& closing);
+
+  const std::shared_ptr<DataDirectory> directory_;
+  PartitionStates& partitions_;
+  Checkpointer& checkpointer_;
+  SyncRunner& workers_;
+  Executor& executor_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_CLOSER_H_

@@ -1,0 +1,102 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_RECOVERY_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_RECOVERY_H_
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/journal/journaled_records.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/sync_runner.h"
+#include "broker/partition/lifecycle/replica_opener.h"
+#include "common/executor/executor.h"
+#include "common/fs/file_system.h"
+
+namespace conclave::broker {
+
+// Opens all logs that the data directory had when the broker started. Workers open them in
+// parallel. After an unclean stop, they check the records, which can take minutes, and append the
+// records that only the journal has.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
+// the executors have stopped.
+class LogRecovery {
+ public:
+  // Called before another attempt to open a log, after there were too few file descriptors or too
+  // little space. Returns true if the partition is not needed any more and was moved away.
+  using Skip = std::function<bool(const DataDirectory::Found&)>;
+
+  LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
+              RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip)
+      : directory_(directory),
+        fs_(fs),
+        opener_(opener),
+        run_state_(run_state),
+        workers_(workers),
+        executor_(executor),
+        skip_(std::move(skip)) {}
+
+  // `on_finished` is called once, when every log is open, known to be damaged, or skipped. Before
+  // that, `on_journal_read` is called once. Its argument is empty, or describes damage of the
+  // journal because of which any log may lack its newest records.
+  using OnJournalRead = std::function<void(const std::string&)>;
+  void Start(std::function<void()> on_finished, OnJournalRead on_journal_read = {});
+  bool has_finished() const { return has_finished_; }
+  // Logs how far the recovery is, and how long the rest will take. Call this every second; it logs
+  // less often.
+  void LogProgress();
+
+ private:
+  // The progress of the scans. The workers update it.
+  struct Progress {
+    struct Scan {
+      std::atomic<uint64_t> bytes_done{0};
+      std::atomic<uint64_t> bytes_total{0};
+    };
+    explicit Progress(size_t logs) : scans(logs) {}
+    std::deque<Scan> scans;
+  };
+
+  // Reads the journal of the previous process, and then opens the logs.
+  void ReadJournal();
+  void OpenAll(absl::StatusOr<journal::JournaledRecords> journaled);
+  absl::Status KeepMovedRecords() const;
+  void ReportJournal() const;
+  void Open(size_t number);
+  void Opened(size_t number, ReplicaOpener::OpenedLog log);
+  void TryAgain(size_t number);
+  void FinishedOne();
+  void Finish();
+  uint64_t ScannedBytes() const;
+  // Returns the number of finished logs (open, damaged or skipped), plus the finished fractions of
+  // the running scans.
+  double FinishedLogs() const;
+
+  const DataDirectory& directory_;
+  FileSystem& fs_;
+  ReplicaOpener& opener_;
+  RunState& run_state_;
+  SyncRunner& workers_;
+  Executor& executor_;
+  const Skip skip_;
+  std::function<void()> on_finished_;
+  OnJournalRead on_journal_read_;
+  std::shared_ptr<Progress> progress_;
+  std::shared_ptr<const journal::JournaledRecords> journaled_;
+  MonotonicTime start_;
+  MonotonicTime last_logged_;
+  size_t finished_logs_ = 0;
+  bool has_finished_ = false;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_RECOVERY_H_

@@ -1,0 +1,76 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_REMOVER_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_REMOVER_H_
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/run_state.h"
+#include "common/executor/executor.h"
+#include "common/types/time.h"
+
+namespace conclave::broker {
+
+// Moves the logs of partitions that this broker no longer uses into quarantine folders, and deletes
+// them there when it is safe.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
+// the executors have stopped.
+class LogRemover {
+ public:
+  // Logs of deleted topics and moved partitions stay on disk for `deletion_delay`, so that an
+  // operator can save them. `background` runs tasks that block on disk I/O for a long time.
+  LogRemover(std::shared_ptr<DataDirectory> directory, Duration deletion_delay, RunState& run_state,
+             Executor& executor, Executor& background)
+      : directory_(std::move(directory)),
+        deletion_delay_(deletion_delay),
+        run_state_(run_state),
+        executor_(executor),
+        background_(background) {}
+
+  // Finds the logs that earlier processes have moved away. Call this once, at start.
+  absl::Status FindQuarantinedLogs();
+
+  // Moves the log of a partition away.
+  //   kDeleted, kNotCreated: it is deleted after the delay, or at once if `delete_now` is true.
+  //   kDamaged: it is deleted by DeleteReplacedLogs().
+  //   kStray: it is never deleted.
+  void MoveAway(const PartitionId& id, const std::string& directory,
+                DataDirectory::Quarantine folder, bool delete_now = false);
+  // Makes all earlier moves to kDeleted durable. Otherwise the logs could be back after a power
+  // failure.
+  void SyncDeleted();
+
+  // Deletes a damaged log if `is_replaced` returns true: this broker has a complete new copy of it,
+  // or has no replica of the partition any more.
+  void DeleteReplacedLogs(const std::function<bool(const PartitionId&)>& is_replaced);
+  // Deletes what a failed creation of a log may have left.
+  void DeleteUnfinishedLog(const PartitionId& id);
+
+ private:
+  using Folder = DataDirectory::Quarantine;
+
+  void DeleteAfter(Duration delay, Folder folder, const std::string& name);
+  // Deletes one log after the other, so that other background tasks, such as checkpoints, can run
+  // in between. After a restart the broker deletes the rest.
+  void DeleteNext();
+
+  const std::shared_ptr<DataDirectory> directory_;
+  const Duration deletion_delay_;
+  RunState& run_state_;
+  Executor& executor_;
+  Executor& background_;
+  // The directory names of the damaged logs in quarantine, by partition.
+  std::multimap<PartitionId, std::string> damaged_;
+  std::deque<std::pair<Folder, std::string>> due_;
+  bool deleting_ = false;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_REMOVER_H_

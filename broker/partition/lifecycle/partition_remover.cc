@@ -1,0 +1,91 @@
+#include "broker/partition/lifecycle/partition_remover.h"
+
+#include <glog/logging.h>
+
+#include <string>
+
+#include "common/error/error.h"
+
+namespace conclave::broker {
+
+using Folder = DataDirectory::Quarantine;
+
+void PartitionRemover::Remove(const PartitionId& id, Folder folder) {
+  std::string directory;
+  bool delete_now = false;
+  if (Replica* replica = partitions_.FindReplica(id)) {
+    stop_following_(id);
+    replica->EndRole();
+    replica->ProcessPending();
+    replica->log().ReleaseReserved();
+    if (folder == Folder::kStray) {
+      const absl::Status synced = replica->log().SyncBeforeRemoval();
+      LOG_IF(ERROR, !synced.ok()) << replica->name()
+                                  << ": the newest records of the log that is moved "
+                                  << "to stray/ may not be on disk: " << Describe(synced);
+    }
+    directory = replica->log().directory();
+    // If a reassignment was still copying this replica, nobody needs the incomplete copy, and its
+    // disk space may be needed at once.
+    delete_now = replica->is_being_added();
+  } else if (const DamagedLog* damaged = partitions_.FindDamagedLog(id)) {
+    directory = damaged->directory;
+  } else {
+    return;
+  }
+  partitions_.Erase(id);
+  checkpointer_.MarkStale(id);
+  if (!directory.empty()) logs_.MoveAway(id, directory, folder, delete_now);
+}
+
+void PartitionRemover::RemoveUnassigned(const PartitionId& id) {
+  if (!HasLog(id)) return;
+  Remove(id, FolderForUnassigned(id));
+  logs_.SyncDeleted();
+}
+
+void PartitionRemover::RemoveAllUnassigned() {
+  bool has_removed = false;
+  for (const PartitionId& id : partitions_.Ids()) {
+    if (IsAssigned(id) || !HasLog(id)) continue;
+    Remove(id, FolderAtStart(id));
+    has_removed = true;
+  }
+  if (has_removed) logs_.SyncDeleted();
+}
+
+// If the partition was moved to other brokers, they have all its records. If the metadata does not
+// know the topic, or is older than the log, an operator may have made a mistake with the
+// controllers. The log may then be the last copy of the records, so it must not be deleted.
+Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
+  if (image_.deleted_topics().Contains(id.topic)) return Folder::kDeleted;
+  const Partition* partition = image_.FindPartition(id);
+  if (partition == nullptr) return Folder::kStray;
+  const Replica* replica = partitions_.FindReplica(id);
+  const bool is_metadata_older =
+      replica != nullptr && replica->log().last_epoch() > partition->leader_epoch;
+  return is_metadata_older ? Folder::kStray : Folder::kDeleted;
+}
+
+// A recovery of the quorum may have lost the change that moved the partition to this broker. A log
+// from before the recovery may then be the last copy.
+Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
+  const Partition* partition = image_.FindPartition(id);
+  if (partition == nullptr || image_.recovered_from().empty()) return FolderForUnassigned(id);
+  const Replica* replica = partitions_.FindReplica(id);
+  const int32_t last_epoch = replica == nullptr ? 0 : replica->log().last_epoch().value();
+  const bool is_older =
+      last_epoch / kRecoveryEpochStep < partition->leader_epoch.value() / kRecoveryEpochStep;
+  return is_older ? Folder::kStray : FolderForUnassigned(id);
+}
+
+bool PartitionRemover::IsAssigned(const PartitionId& id) const {
+  const Partition* partition = image_.FindPartition(id);
+  return partition != nullptr && partition->HasReplica(self_);
+}
+
+bool PartitionRemover::HasLog(const PartitionId& id) const {
+  return partitions_.FindReplica(id) != nullptr || partitions_.FindDamagedLog(id) != nullptr;
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,59 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_PARTITION_REMOVER_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_PARTITION_REMOVER_H_
+
+#include <functional>
+#include <utility>
+
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/lifecycle/checkpointer.h"
+#include "broker/partition/lifecycle/log_remover.h"
+#include "broker/partition/replica/partition_states.h"
+#include "common/metadata/image.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Removes partitions from this broker. Not thread-safe; use it on the executor of the partitions.
+// All references must outlive this object.
+class PartitionRemover {
+ public:
+  // `stop_following` must end the replication from the partition's leader.
+  PartitionRemover(BrokerId self, const MetadataImage& image, PartitionStates& partitions,
+                   Checkpointer& checkpointer, LogRemover& logs,
+                   std::function<void(const PartitionId&)> stop_following)
+      : self_(self),
+        image_(image),
+        partitions_(partitions),
+        checkpointer_(checkpointer),
+        logs_(logs),
+        stop_following_(std::move(stop_following)) {}
+
+  // Ends the role of the partition and moves its log, open or damaged, to `folder`. Does nothing if
+  // the partition has no log here.
+  void Remove(const PartitionId& id, DataDirectory::Quarantine folder);
+
+  // Removes a partition that the metadata does not assign to this broker.
+  void RemoveUnassigned(const PartitionId& id);
+  // Removes all partitions that the metadata does not assign to this broker.
+  void RemoveAllUnassigned();
+
+  // Returns where to move the log of an unassigned partition.
+  DataDirectory::Quarantine FolderForUnassigned(const PartitionId& id) const;
+  // Returns where to move an unassigned log that the broker has found at its start.
+  DataDirectory::Quarantine FolderAtStart(const PartitionId& id) const;
+
+ private:
+  bool IsAssigned(const PartitionId& id) const;
+  bool HasLog(const PartitionId& id) const;
+
+  const BrokerId self_;
+  const MetadataImage& image_;
+  PartitionStates& partitions_;
+  Checkpointer& checkpointer_;
+  LogRemover& logs_;
+  const std::function<void(const PartitionId&)> stop_following_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_PARTITION_REMOVER_H_

@@ -1,0 +1,101 @@
+#include "broker/partition/lifecycle/replica_opener.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "broker/log/log_damage.h"
+#include "common/error/error.h"
+
+namespace conclave::broker {
+
+log::PartitionLog::OpenOptions ReplicaOpener::OptionsFor(const PartitionId& id, Origin origin) {
+  log::PartitionLog::OpenOptions open;
+  open.tail_budget = &tail_budget_;
+  open.journal = directory_->journal();
+  open.id = id;
+  switch (origin) {
+    case Origin::kCreated:
+      // A new log is durable, so it needs neither a scan nor a sync.
+      open.clean_stop = true;
+      break;
+    case Origin::kEarlierProcess:
+      open.recovery_point = directory_->RecoveryPointOf(id);
+      open.committed = directory_->StoredHighWatermarkOf(id);
+      open.clean_stop = directory_->clean_stop().has_value();
+      open.no_torn_writes = directory_->no_torn_writes();
+      break;
+    case Origin::kLossAccepted: {
+      open.recovery_point = directory_->RecoveryPointOf(id);
+      open.committed = directory_->StoredHighWatermarkOf(id);
+      open.quarantine_directory = directory_->PathForLostSegments(id);
+      const DamagedLog* damaged = partitions_.FindDamagedLog(id);
+      if (damaged != nullptr && damaged->damage) {
+        open.recovery_point = std::min(open.recovery_point, damaged->damage->first_missing);
+        open.committed = std::min(open.committed, damaged->damage->first_missing);
+      }
+      break;
+    }
+  }
+  return open;
+}
+
+absl::Status ReplicaOpener::OpenAndAdd(const std::string& directory,
+                                       const log::PartitionIdentity& identity, Origin origin) {
+  const PartitionId id{identity.topic_id, identity.partition};
+  return Add(directory, identity, log::PartitionLog::Open(fs_, directory, OptionsFor(id, origin)),
+             origin);
+}
+
+absl::Status ReplicaOpener::Add(const std::string& directory,
+                                const log::PartitionIdentity& identity, OpenedLog log,
+                                Origin origin) {
+  if (!log.ok()) {
+    const bool is_temporary = ErrorCodeOf(log.status()) == v1::OUT_OF_RESOURCES;
+    if (is_temporary || origin == Origin::kCreated) return log.status();
+    const auto damage = log::DamageOf(log.status());
+    const std::string what =
+        damage ? absl::StrCat(log::DescribeDamage(*damage), ". ", log::RepairAdvice(*damage))
+               : Describe(log.status());
+    LOG(ERROR) << "the broker works without the log in " << directory << ": " << what;
+    partitions_.SetDamaged({identity, directory, what, damage});
+    return absl::OkStatus();
+  }
+  const PartitionId id{identity.topic_id, identity.partition};
+  Offset high_watermark =
+      origin == Origin::kCreated ? Offset(0) : directory_->StoredHighWatermarkOf(id);
+  const Offset end = (*log)->log_end();
+  if ((*log)->truncation_announced()) high_watermark = std::min(high_watermark, end);
+  if (end < high_watermark && origin == Origin::kEarlierProcess) {
+    const std::string what =
+        absl::StrCat(directory, " ends at offset ", end.value(),
+                     ", although it had committed records up to offset ", high_watermark.value(),
+                     ": the disk has lost records that were synced");
+    LOG(ERROR) << what;
+    partitions_.SetDamaged({identity, directory, what, std::nullopt});
+    return absl::OkStatus();
+  }
+  AddReplica(identity, *std::move(log), high_watermark);
+  return absl::OkStatus();
+}
+
+void ReplicaOpener::AddReplica(const log::PartitionIdentity& identity,
+                               std::unique_ptr<log::PartitionLog> log, Offset high_watermark) {
+  Replica::Options options;
+  options.self = options_.self;
+  options.replica_lag_time_max = options_.replica_lag_time_max;
+  options.incarnation = ++last_incarnation_;
+  options.space = &space_;
+  options.write_failures = &write_failures_;
+  options.set_aside = &set_aside_;
+  options.traffic = traffic_.Of(identity.topic);
+  options.on_damage = [this](const Replica& replica) {
+    partitions_.DamageFound(replica.id());
+    if (on_damage_) on_damage_(replica.id());
+  };
+  pending_.Add(partitions_.SetReplica(std::make_unique<Replica>(
+      identity, std::move(log), high_watermark, std::move(options), clock_)));
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,265 @@
+#ifndef CONCLAVE_BROKER_PARTITION_REPLICA_REPLICA_H_
+#define CONCLAVE_BROKER_PARTITION_REPLICA_REPLICA_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/log/log_damage.h"
+#include "broker/log/log_sync.h"
+#include "broker/log/partition_file.h"
+#include "broker/log/partition_log.h"
+#include "broker/partition/disk/free_space.h"
+#include "broker/partition/disk/set_aside_store.h"
+#include "broker/partition/disk/write_failures.h"
+#include "broker/partition/replica/replica_callbacks.h"
+#include "broker/partition/replica/replica_watchers.h"
+#include "broker/partition/replica/sync_schedule.h"
+#include "broker/partition/replica/topic_traffic.h"
+#include "broker/replication/follower_replica.h"
+#include "broker/replication/leader_replica.h"
+#include "common/clock/clock.h"
+#include "common/config/topic_config.h"
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// One partition on this broker: its log, and its role in replication. The metadata decides whether
+// the replica is the leader, a follower, or has no role yet.
+//
+// Not thread-safe; use it on the executor of the partitions. Calls that change the replica have
+// further effects, such as syncs, messages to other replicas and callbacks. ProcessPending() and
+// ReplicaProcessor produce them later. Outside this folder, change a replica only through a
+// ReplicaHandle, which arranges that.
+class Replica : private replication::LeaderLog, private replication::FollowerLog {
+ public:
+  struct Options {
+    BrokerId self;
+    Duration replica_lag_time_max;
+    // Distinguishes this object from earlier replicas of the same partition in this process.
+    uint64_t incarnation = 0;
+    // These three must outlive the replica.
+    FreeSpace* space = nullptr;
+    WriteFailures* write_failures = nullptr;
+    SetAsideStore* set_aside = nullptr;
+    std::shared_ptr<TopicTraffic> traffic = std::make_shared<TopicTraffic>();
+    // Called during a read that finds the first damaged records.
+    std::function<void(const Replica&)> on_damage;
+  };
+
+  // `high_watermark` comes from the checkpoint; it is limited to the offsets of the log. `clock`
+  // must outlive this object.
+  Replica(log::PartitionIdentity identity, std::unique_ptr<log::PartitionLog> log,
+          Offset high_watermark, Options options, const Clock& clock);
+  ~Replica() override;
+
+  PartitionId id() const { return {identity_.topic_id, identity_.partition}; }
+  const log::PartitionIdentity& identity() const { return identity_; }
+  uint64_t incarnation() const { return options_.incarnation; }
+  // The name for log lines and messages, for example "topic-0".
+  const std::string& name() const { return name_; }
+  log::PartitionLog& log() { return *log_; }
+  const log::PartitionLog& log() const { return *log_; }
+  Offset high_watermark() const;
+  Offset tombstones_removed_below() const override;
+  // True if a reassignment is adding this replica and it has not joined the ISR yet.
+  bool is_being_added() const { return is_being_added_; }
+  void SetBeingAdded(bool is_being_added) { is_being_added_ = is_being_added; }
+  // Reports that `bytes` of batches were sent to a client.
+  void CountSent(size_t bytes) const { options_.traffic->sent_bytes += bytes; }
+  // Sets whether the replica is in the ISR. A follower outside the ISR may have many records to
+  // copy, so its syncs have low priority. They start at once, because the leader waits for them
+  // before it sends more.
+  void SetInIsr(bool is_in_isr) { is_in_isr_ = is_in_isr; }
+  // Sets whether this replica may have acknowledged records that the leader lacks
+  // (PartitionRecord.not_compared). If so, it copies records to the SetAsideStore before every
+  // truncation. Otherwise it does so only if it truncates below its high watermark.
+  void SetNotCompared(bool was_not_compared) { was_not_compared_ = was_not_compared; }
+
+  // --- Reading ---
+
+  // Like the methods of PartitionLog. They also remember damage that they find.
+  absl::StatusOr<log::LogRead> Read(Offset from, size_t max_bytes, Offset limit) const;
+  absl::StatusOr<std::optional<log::TimestampedOffset>> FindTimestamp(int64_t timestamp_ms,
+                                                                      Offset limit) const;
+  // Describes the damaged records of the log to an operator; nullopt if none are known. Damage
+  // disappears when the damaged records have been deleted or truncated. `with_advice` adds how to
+  // repair the log by hand.
+  std::optional<std::string> damage(bool with_advice = true) const;
+  // Sets whether this follower must replace its damaged log by a full copy of the leader's log.
+  void SetNeedsFullCopy(bool needs_full_copy) { needs_full_copy_ = needs_full_copy; }
+  bool needs_full_copy() const override { return needs_full_copy_; }
+  bool counts_unsynced() const override { return config_.acknowledge_unsynced; }
+
+  // Adds a watcher, which must exist until the watch is removed. A caller that only reads the
+  // replica may do this, because watchers do not change it.
+  uint64_t Watch(ReplicaWatcher* watcher) const { return watchers_.Add(watcher); }
+  void Unwatch(uint64_t watch) const { watchers_.Remove(watch); }
+
+  // --- Role ---
+
+  // leader() returns nullptr if the replica is not the leader. follower() returns nullptr if it is
+  // not a follower.
+  replication::LeaderReplica* leader() { return leader_.get(); }
+  const replication::LeaderReplica* leader() const { return leader_.get(); }
+  replication::FollowerReplica* follower() { return follower_.get(); }
+  const replication::FollowerReplica* follower() const { return follower_.get(); }
+  // The broker that this follower replicates from; kNoBroker if it is not a follower.
+  BrokerId following() const { return following_; }
+
+  // Lead() and Follow() end the previous role if the leader or the leader epoch is different;
+  // EndRole() always ends it. Requests that wait in the previous role get an error. If the replica
+  // already is the leader in this epoch, Lead() applies the new state.
+  void Lead(const replication::PartitionState& state, int min_isr,
+            const std::map<BrokerId, replication::LeaderReplica::BrokerInfo>& brokers);
+  void Follow(BrokerId leader, LeaderEpoch epoch);
+  void EndRole();
+  // Ends all requests that wait at this leader with errors, and notifies the watchers. The replica
+  // keeps its role. `why` explains why another broker may be the leader by now.
+  void EndWaitingRequests(const std::string& why);
+
+  void SetConfig(const TopicConfig& config);
+  const TopicConfig& config() const { return config_; }
+
+  // --- Requests to the leader ---
+  //
+  // The callbacks run in ProcessPending(), once each, unless they are cancelled.
+  using Callback = ReplicaCallbacks::Callback;
+
+  // Appends a batch. It must have passed CheckProduced(), which returned `header`. Returns
+  // OUT_OF_RESOURCES if the disk has too little free space.
+  absl::StatusOr<log::AppendResult> Append(const Buffer& batch, const BatchHeader& header);
+
+  // Calls `done` when the high watermark has reached `end`. Calls it with an error if the
+  // leadership ends before that, or if the ISR falls below its minimum size; the records may still
+  // be committed later.
+  replication::AppendId AwaitCommit(Offset end, Callback done);
+  void CancelWait(replication::AppendId append);
+
+  // Calls `done` when the replica has verified that it was still the leader at some moment after
+  // this call. No newer leader can then have committed records before this call. Calls `done` with
+  // an error if the leadership cannot be verified.
+  void ConfirmLeadership(Callback done);
+
+  // Deletes the records below `before` (KIP-107). `before` must not exceed the high watermark. The
+  // log start moves as soon as these records are durable; consumers cannot read them after that.
+  // Calls `done` when every replica in the ISR has deleted them, and the ISR has its minimum size.
+  // Calls it with an error if the deletion fails, or if the leadership ends earlier; the records
+  // may still be deleted then. CancelWait() does not stop the deletion.
+  RemovalId RemoveRecords(Offset before, Callback done);
+  void CancelWait(RemovalId removal) { callbacks_.Cancel(removal); }
+
+  // Deletes committed records that the topic's retention settings do not keep. Returns true if
+  // something was deleted. Only a leader calls this; followers delete what their leader has
+  // deleted.
+  absl::StatusOr<bool> ApplyRetention();
+
+  // --- Syncs (broker/log/README.md) ---
+
+  // Returns true if the replica needs a sync and none is running. After a failed truncation it
+  // needs one even if all data is synced. Records that are in the journal need a sync only after
+  // RequestSegmentSync(), or before they can be deleted.
+  bool NeedsSync() const;
+  // Returns true if NeedsSync() and the sync may start now. With flush.policy=replicated, a sync
+  // that nobody waits for starts only `flush.ms` after the last one.
+  bool IsSyncDue() const;
+  // If BeginSync() or FinishSync() returns an error, check log().failure(). If that is OK, the
+  // replica tries again later. If not, the log cannot be used any more.
+  absl::StatusOr<log::LogSync> BeginSync();
+  absl::Status FinishSync(const log::LogSync& sync, const absl::Status& result);
+  // Requests that the records are also synced in their segments, because the journal needs their
+  // space, or because they must be compacted.
+  void RequestSegmentSync() { is_segment_sync_requested_ = true; }
+  // False again after such a sync has finished.
+  bool is_segment_sync_requested() const { return is_segment_sync_requested_; }
+
+  // --- Pending changes; for ReplicaProcessor ---
+
+  // Marks the replica as changed. Returns false if it was marked already.
+  bool MarkPending() { return !std::exchange(is_pending_, true); }
+  // Removes the mark. Returns false if there was none.
+  bool ClearPending() { return std::exchange(is_pending_, false); }
+  // Runs the callbacks of completed requests, and notifies the watchers.
+  void ProcessPending();
+
+ private:
+  // The log as LeaderReplica and FollowerReplica see it.
+  replication::EpochEnd EndOfEpoch(LeaderEpoch epoch) const override;
+  replication::LogPosition position() const override;
+  LeaderEpoch last_epoch() const override { return log_->last_epoch(); }
+  Offset log_start() const override { return log_->log_start(); }
+  Offset first_batch() const override { return log_->first_batch(); }
+  absl::Status TruncateTo(Offset end) override;
+  absl::Status ResetTo(Offset offset, const v1::RememberedProducers& producers) override;
+  absl::Status RemoveBefore(Offset offset) override;
+  absl::Status ExpectRemovedTombstones(Offset offset) override {
+    return log_->ExpectRemovedTombstones(offset);
+  }
+  absl::Status Append(const Buffer& batches) override;
+
+  absl::Status AfterTruncation(absl::Status truncated);
+  // Returns true if the next sync must not be delayed: requests, a truncation or a deletion of
+  // records may wait for it.
+  bool IsSyncUrgent() const;
+  // Returns true if the next sync must include the segments: the journal is not enough for a
+  // truncation or a deletion of records.
+  bool MustSyncSegments() const;
+  // Returns true if a power loss could remove records.
+  bool HasUnsafeRecords() const { return log_->recoverable_offset() < log_->log_end(); }
+  bool IsCatchingUp() const { return follower_ != nullptr && !is_in_isr_; }
+  void SyncFailed(const absl::Status& why);
+  void AfterAppend(const absl::Status& result);
+  void ReportWrite(WriteFailures::Operation operation, const absl::Status& result);
+  // Copies the records that a truncation to `end` would remove, if they may have been acknowledged.
+  absl::Status SetAsideIfNeeded(Offset end);
+  void CompleteCommits();
+  // Completes the commits, leadership checks and deletions of records that have succeeded or failed
+  // by now.
+  void CompleteRequests();
+  replication::FlushPolicy WantedFlushPolicy() const;
+  void NoteDamage(const absl::Status& status) const;
+  // Moves the log start towards `wanted_log_start_`, as far as the records below it are durable.
+  absl::Status MoveLogStart();
+
+  const log::PartitionIdentity identity_;
+  const std::string name_;
+  const std::unique_ptr<log::PartitionLog> log_;
+  const Options options_;
+  const Clock& clock_;
+  TopicConfig config_;
+
+  // Mutable, because reads are const but can find damage.
+  mutable std::optional<log::LogDamage> damage_;
+  bool is_being_added_ = false;
+  bool is_in_isr_ = false;
+  bool was_not_compared_ = false;
+  bool needs_full_copy_ = false;
+  // Used only while the replica has no role.
+  Offset high_watermark_;
+  std::unique_ptr<replication::LeaderReplica> leader_;
+  std::unique_ptr<replication::FollowerReplica> follower_;
+  BrokerId following_ = kNoBroker;
+  replication::FetchSession last_session_;
+  SyncSchedule sync_schedule_;
+  bool is_segment_sync_requested_ = false;
+  // The log start that the leader has reported, or that a deletion of records has requested.
+  Offset wanted_log_start_;
+
+  ReplicaCallbacks callbacks_;
+  mutable ReplicaWatchers watchers_;
+  bool is_pending_ = false;
+  // True if the watchers must be notified.
+  bool has_changed_ = false;
+  Offset notified_high_watermark_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_REPLICA_REPLICA_H_

@@ -1,0 +1,43 @@
+#ifndef CONCLAVE_BROKER_PARTITION_REPLICA_TOPIC_TRAFFIC_H_
+#define CONCLAVE_BROKER_PARTITION_REPLICA_TOPIC_TRAFFIC_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+
+namespace conclave::broker {
+
+// Counts what clients have written to and read from the partitions of one topic that this broker
+// leads. The sizes are those of the compressed batches. Replication does not count.
+struct TopicTraffic {
+  uint64_t received_bytes = 0;
+  uint64_t received_records = 0;
+  uint64_t sent_bytes = 0;
+};
+
+// The traffic of all topics with partitions on this broker. The replicas of a topic share one
+// TopicTraffic, so that its counters never decrease when a replica moves away.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class TrafficByTopic {
+ public:
+  std::shared_ptr<TopicTraffic> Of(const std::string& topic) {
+    std::shared_ptr<TopicTraffic>& traffic = topics_[topic];
+    if (traffic == nullptr) traffic = std::make_shared<TopicTraffic>();
+    return traffic;
+  }
+
+  // Returns the traffic by topic. Forgets topics without a replica on this broker.
+  const std::map<std::string, std::shared_ptr<TopicTraffic>>& All() {
+    std::erase_if(topics_, [](const auto& topic) { return topic.second.use_count() == 1; });
+    return topics_;
+  }
+
+ private:
+  std::map<std::string, std::shared_ptr<TopicTraffic>> topics_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_REPLICA_TOPIC_TRAFFIC_H_

@@ -1,0 +1,50 @@
+#ifndef CONCLAVE_BROKER_PARTITION_STREAMS_CATCH_UP_WINDOW_H_
+#define CONCLAVE_BROKER_PARTITION_STREAMS_CATCH_UP_WINDOW_H_
+
+#include <cstddef>
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Limits how many bytes a leader sends ahead to one follower for replicas outside the ISR, before
+// the follower has synced them. Such a replica may have gigabytes to copy. Without a limit, the
+// follower's disk would always have a long queue, and all its replicas in the ISR would acknowledge
+// slowly. Not thread-safe.
+class CatchUpWindow {
+ public:
+  explicit CatchUpWindow(size_t max_bytes) : max_bytes_(max_bytes) {}
+
+  // Returns true if more records may be sent. The last message may exceed the limit.
+  bool HasRoom() const { return unsynced_bytes_ < max_bytes_; }
+  // Reports that `bytes` bytes of records, which end before offset `end`, were sent.
+  void Sent(const PartitionId& id, Offset end, size_t bytes);
+  // Reports that the follower has synced the partition up to `durable`.
+  void Synced(const PartitionId& id, Offset durable);
+  // Call this when the fetch session of a partition ends, or when a new one begins.
+  void Forget(const PartitionId& id);
+
+  // Remembers a partition that has more records to send.
+  void Wait(const PartitionId& id) { waiting_.push_back(id); }
+  // Returns the partitions that wait, if there is room again; otherwise an empty list.
+  std::vector<PartitionId> TakeWaiting();
+
+ private:
+  struct Part {
+    Offset end;
+    size_t bytes;
+  };
+
+  const size_t max_bytes_;
+  size_t unsynced_bytes_ = 0;
+  std::map<PartitionId, std::deque<Part>> unsynced_;
+  std::vector<PartitionId> waiting_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_STREAMS_CATCH_UP_WINDOW_H_

@@ -1,0 +1,372 @@
+#include "broker/partition/streams/replication_receiver.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "broker/partition/replica/partition_table.h"
+#include "broker/partition/streams/replication_sender.h"
+#include "common/buffer/buffer.h"
+#include "common/error/error.h"
+#include "common/rpc/reconnecting_stream.h"
+#include "common/rpc/replication_methods.h"
+
+namespace conclave::broker {
+namespace {
+
+// The pauses before a replica asks its leader again after the leader refused it, or after an append
+// failed.
+constexpr Duration kFirstPause = Duration::Milliseconds(20);
+constexpr Duration kLongestPause = Duration::Milliseconds(500);
+// The cause may last for long, for example if a disk is full. It is then logged at this interval.
+constexpr Duration kLogInterval = Duration::Seconds(10);
+
+}  // namespace
+
+using replication::FetchSession;
+using replication::FollowerReplica;
+using replication_methods::LeaderMessage;
+using Stream = ReconnectingStream<v1::FollowerMessage, LeaderMessage>;
+
+// The stream to one broker, for all partitions that it leads and this broker follows.
+class ReplicationReceiver::LeaderStream : private Stream::Handler {
+ public:
+  LeaderStream(ReplicationReceiver& owner, BrokerId leader)
+      : owner_(owner),
+        leader_(leader),
+        stream_(replication_methods::kReplicate, {.silence_limit = ReplicationSender::kPeerTimeout},
+                owner.transport_, owner.executor_,
+                owner.options_.random.Fork(absl::StrCat("leader ", leader.value())), *this) {}
+
+  void Begin(const PartitionId& id) {
+    Followed& followed = followed_[id];
+    if (stream_.is_open()) {
+      QueuePosition(id, followed);
+    } else {
+      Open();
+    }
+  }
+
+  void End(const PartitionId& id) {
+    followed_.Erase(id);
+    refused_.erase(id);
+  }
+
+  void QueueAck(const PartitionId& id) {
+    Followed* followed = followed_.Find(id);
+    if (followed == nullptr || std::exchange(followed->ack_queued, true)) return;
+    queued_acks_.push_back(id);
+  }
+
+  // Closes the stream and opens one to the current address of the broker.
+  void Reopen() {
+    stream_.Close();
+    stream_.ResetPause();
+    Open();
+  }
+
+  void Flush() {
+    if (!stream_.is_open() || (queued_positions_.empty() && queued_acks_.empty())) return;
+    if (stream_.pending_bytes() > 0) return;
+    v1::FollowerMessage message;
+    for (const PartitionId& id : std::exchange(queued_positions_, {})) {
+      Followed* followed = followed_.Find(id);
+      if (followed != nullptr && std::exchange(followed->position_queued, false)) {
+        AddPosition(id, message);
+      }
+    }
+    for (const PartitionId& id : std::exchange(queued_acks_, {})) {
+      Followed* followed = followed_.Find(id);
+      if (followed != nullptr && std::exchange(followed->ack_queued, false)) AddAck(id, message);
+    }
+    if (message.positions_size() > 0 || message.acks_size() > 0) Send(message);
+  }
+
+  void Tick() {
+    RetryRefused();
+    Flush();
+    if (!stream_.is_open() || Now() - last_sent_ < ReplicationSender::kKeepaliveInterval) return;
+    if (stream_.pending_bytes() > 0) return;
+    v1::FollowerMessage ping;
+    ping.set_ping(true);
+    Send(ping);
+  }
+
+  // The reason why the last stream ended; OK if the leader has sent something since, or if this
+  // broker follows no partition of the leader.
+  absl::Status failure() const { return followed_.empty() ? absl::OkStatus() : failure_; }
+
+ private:
+  // Stores what the next message to the leader will contain for a partition: its position, an
+  // acknowledgement, both or neither.
+  struct Followed {
+    bool position_queued = false;
+    bool ack_queued = false;
+  };
+  // A partition that the leader refused to send, or whose records could not be appended. The
+  // replica asks the leader again after a pause.
+  struct Refusal {
+    MonotonicTime retry_at;
+    Duration pause = kFirstPause;
+    // The refusal is not logged again before this time.
+    MonotonicTime next_log_at;
+  };
+
+  MonotonicTime Now() const { return owner_.executor_.clock().Now(); }
+
+  void Send(const v1::FollowerMessage& message) {
+    last_sent_ = Now();
+    stream_.Send(message);
+  }
+
+  void QueuePosition(const PartitionId& id, Followed& followed) {
+    if (!std::exchange(followed.position_queued, true)) queued_positions_.push_back(id);
+  }
+
+  void RetryRefused() {
+    const MonotonicTime now = Now();
+    for (auto& [id, refusal] : refused_) {
+      if (refusal.retry_at > now) continue;
+      // The entry stays until data arrives, so that the pause keeps growing.
+      refusal.retry_at = MonotonicTime::Never();
+      Followed* followed = followed_.Find(id);
+      if (stream_.is_open() && followed != nullptr) QueuePosition(id, *followed);
+    }
+  }
+
+  void Open() {
+    if (stream_.is_open() || followed_.empty()) return;
+    const auto address = owner_.brokers_.find(leader_);
+    // SetBrokers() calls Reopen() as soon as the leader's address is known.
+    if (address == owner_.brokers_.end()) return;
+    stream_.Open(address->second.endpoint);
+    v1::FollowerMessage message;
+    v1::FollowerHello* hello = message.mutable_hello();
+    hello->set_cluster_id(owner_.options_.cluster_id.ToBytes());
+    hello->set_broker_id(owner_.options_.self.value());
+    hello->set_broker_epoch(owner_.epoch_.value());
+    hello->set_leader_id(leader_.value());
+    queued_positions_.clear();
+    queued_acks_.clear();
+    refused_.clear();
+    for (const PartitionId& id : followed_.Ids()) {
+      followed_[id] = {};
+      AddPosition(id, message);
+    }
+    Send(message);
+  }
+
+  void OnMayOpen() override { Open(); }
+
+  void OnMessage(LeaderMessage message) override {
+    failure_ = absl::OkStatus();
+    for (int i = 0; i < message.message.partitions_size(); ++i) {
+      Receive(message.message.partitions(i), std::move(message.payloads[static_cast<size_t>(i)]));
+    }
+    Flush();
+  }
+
+  void OnDrained() override { Flush(); }
+
+  void OnClosed(absl::Status status) override {
+    VLOG(1) << "the replication stream to leader " << leader_ << " ended: " << Describe(status);
+    failure_ = status.ok() ? MakeError(v1::NETWORK_EXCEPTION, "the leader ended the stream")
+                           : std::move(status);
+  }
+
+  // Returns nullptr if the replica does not follow this leader any more.
+  FollowerReplica* Find(const PartitionId& id, Replica** replica) {
+    *replica = followed_.Contains(id) ? owner_.partitions_.FindReplica(id) : nullptr;
+    if (*replica == nullptr || (*replica)->following() != leader_) return nullptr;
+    return (*replica)->follower();
+  }
+
+  void AddPosition(const PartitionId& id, v1::FollowerMessage& message) {
+    Replica* replica = nullptr;
+    FollowerReplica* follower = Find(id, &replica);
+    if (follower == nullptr) return;
+    AddPosition(id, follower->Begin(), message);
+  }
+
+  static void AddPosition(const PartitionId& id, const FollowerReplica::Position& at,
+                          v1::FollowerMessage& message) {
+    v1::FollowerPosition* position = message.add_positions();
+    position->set_topic_id(id.topic.ToBytes());
+    position->set_partition(id.index.value());
+    position->set_session(at.session.value());
+    position->set_leader_epoch(at.leader_epoch.value());
+    position->set_log_end_offset(at.log.end.value());
+    position->set_durable_offset(at.log.durable.value());
+    position->set_last_epoch(at.last_epoch.value());
+    position->set_log_start_offset(at.log_start.value());
+    position->set_needs_full_copy(at.needs_full_copy);
+  }
+
+  void AddAck(const PartitionId& id, v1::FollowerMessage& message) {
+    Replica* replica = nullptr;
+    FollowerReplica* follower = Find(id, &replica);
+    if (follower == nullptr) return;
+    const auto position = follower->TakeAck();
+    if (!position) return;
+    v1::FollowerAck* ack = message.add_acks();
+    ack->set_topic_id(id.topic.ToBytes());
+    ack->set_partition(id.index.value());
+    ack->set_session(position->session.value());
+    ack->set_leader_epoch(position->leader_epoch.value());
+    ack->set_log_end_offset(position->log.end.value());
+    ack->set_durable_offset(position->log.durable.value());
+    ack->set_round(position->round.value());
+    ack->set_log_start_offset(position->log_start.value());
+  }
+
+  void Receive(const v1::LeaderPartition& partition, Buffer batches) {
+    const auto topic = TopicId::FromBytes(partition.topic_id());
+    if (!topic) return;
+    const PartitionId id{*topic, PartitionIndex(partition.partition())};
+    Replica* replica = nullptr;
+    FollowerReplica* follower = Find(id, &replica);
+    if (follower == nullptr) return;
+    const FollowerReplica::Next next = Apply(partition, std::move(batches), *follower);
+    owner_.pending_.Add(*replica);
+    if (std::holds_alternative<FollowerReplica::Nothing>(next)) {
+      refused_.erase(id);
+    } else if (std::holds_alternative<FollowerReplica::Replace>(next)) {
+      owner_.replace_log_(id);  // This may destroy the replica.
+    } else if (const auto* position = std::get_if<FollowerReplica::Position>(&next)) {
+      v1::FollowerMessage message;
+      AddPosition(id, *position, message);
+      Send(message);
+    } else if (const auto* stopped = std::get_if<FollowerReplica::Stopped>(&next)) {
+      RetryLater(id, *replica, stopped->why);
+    }
+  }
+
+  static FollowerReplica::Next Apply(const v1::LeaderPartition& partition, Buffer batches,
+                                     FollowerReplica& follower) {
+    const FetchSession session(partition.session());
+    const LeaderEpoch epoch(partition.leader_epoch());
+    if (partition.has_error()) {
+      return follower.OnRefused(session, epoch, StatusFromError(partition.error()));
+    }
+    if (partition.has_divergence()) {
+      return follower.OnDivergence(session, epoch,
+                                   {LeaderEpoch(partition.divergence().leader_epoch()),
+                                    Offset(partition.divergence().end_offset())});
+    }
+    const Offset log_start(partition.log_start_offset());
+    const Offset tombstones_removed_below(partition.tombstones_removed_below());
+    if (partition.has_begin_at()) {
+      return follower.OnBeginAt(session, epoch,
+                                {Offset(partition.begin_at()), log_start, tombstones_removed_below},
+                                partition.producers());
+    }
+    return follower.OnData(session, epoch,
+                           {std::move(batches), Offset(partition.high_watermark()), log_start,
+                            replication::Round(partition.round()), tombstones_removed_below});
+  }
+
+  // Sends the position again after a growing pause. The leader's metadata may be older than that of
+  // this broker, or one of the two disks may be full.
+  void RetryLater(const PartitionId& id, const Replica& replica, const absl::Status& why) {
+    Refusal& refusal = refused_[id];
+    refusal.retry_at = Now() + refusal.pause;
+    refusal.pause = std::min(refusal.pause * 2, kLongestPause);
+    owner_.executor_.PostAt(refusal.retry_at, [this] { Tick(); });
+    if (refusal.pause == kLongestPause && Now() >= refusal.next_log_at) {
+      refusal.next_log_at = Now() + kLogInterval;
+      LOG(WARNING) << replica.name() << ": cannot follow the leader, broker " << leader_
+                   << "; the broker tries again: " << Describe(why);
+    }
+  }
+
+  ReplicationReceiver& owner_;
+  const BrokerId leader_;
+  Stream stream_;
+  absl::Status failure_;
+  MonotonicTime last_sent_;
+  PartitionTable<Followed> followed_;
+  // The partitions for the next message. They may include partitions that are no longer followed,
+  // so Flush() checks Followed.
+  std::vector<PartitionId> queued_positions_;
+  std::vector<PartitionId> queued_acks_;
+  std::map<PartitionId, Refusal> refused_;
+};
+
+ReplicationReceiver::ReplicationReceiver(Options options, PartitionStates& partitions,
+                                         PendingReplicas& pending, ReplaceLog replace_log,
+                                         Transport& transport, Executor& executor)
+    : options_(std::move(options)),
+      partitions_(partitions),
+      pending_(pending),
+      replace_log_(std::move(replace_log)),
+      transport_(transport),
+      executor_(executor) {}
+
+ReplicationReceiver::~ReplicationReceiver() = default;
+
+ReplicationReceiver::LeaderStream& ReplicationReceiver::StreamTo(BrokerId leader) {
+  std::unique_ptr<LeaderStream>& stream = streams_[leader];
+  if (stream == nullptr) stream = std::make_unique<LeaderStream>(*this, leader);
+  return *stream;
+}
+
+void ReplicationReceiver::SetBrokerEpoch(BrokerEpoch epoch) {
+  if (epoch == epoch_) return;
+  epoch_ = epoch;
+  for (const auto& [leader, stream] : streams_) stream->Reopen();
+}
+
+void ReplicationReceiver::SetBrokers(std::map<BrokerId, Address> brokers) {
+  const std::map<BrokerId, Address> before = std::exchange(brokers_, std::move(brokers));
+  for (const auto& [leader, stream] : streams_) {
+    const auto was = before.find(leader);
+    const auto is = brokers_.find(leader);
+    if (is == brokers_.end()) continue;
+    if (was == before.end() || !(was->second == is->second)) stream->Reopen();
+  }
+}
+
+void ReplicationReceiver::Begin(const Replica& replica) {
+  const PartitionId id = replica.id();
+  const auto before = followed_.find(id);
+  if (before != followed_.end() && before->second != replica.following()) {
+    StreamTo(before->second).End(id);
+  }
+  followed_[id] = replica.following();
+  StreamTo(replica.following()).Begin(id);
+}
+
+void ReplicationReceiver::End(const PartitionId& id) {
+  const auto it = followed_.find(id);
+  if (it == followed_.end()) return;
+  StreamTo(it->second).End(id);
+  followed_.erase(it);
+}
+
+void ReplicationReceiver::Offer(const Replica& replica) {
+  const auto stream = streams_.find(replica.following());
+  if (stream != streams_.end()) stream->second->QueueAck(replica.id());
+}
+
+void ReplicationReceiver::Flush() {
+  for (const auto& [leader, stream] : streams_) stream->Flush();
+}
+
+void ReplicationReceiver::Tick() {
+  for (const auto& [leader, stream] : streams_) stream->Tick();
+}
+
+std::map<BrokerId, absl::Status> ReplicationReceiver::UnreachableLeaders() const {
+  std::map<BrokerId, absl::Status> unreachable;
+  for (const auto& [leader, stream] : streams_) {
+    if (absl::Status failure = stream->failure(); !failure.ok()) unreachable[leader] = failure;
+  }
+  return unreachable;
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,89 @@
+#ifndef CONCLAVE_BROKER_PARTITION_STREAMS_REPLICATION_RECEIVER_H_
+#define CONCLAVE_BROKER_PARTITION_STREAMS_REPLICATION_RECEIVER_H_
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
+#include "common/executor/executor.h"
+#include "common/metadata/partition.h"
+#include "common/random/random.h"
+#include "common/transport/transport.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Receives the records of partitions that this broker follows. It has one stream to each broker
+// that leads some of them. It tells each leader where the replica's log ends, appends the batches
+// that the leader sends, and acknowledges them. While one message is being sent, acknowledgements
+// gather for the next one.
+//
+// Not thread-safe; used on the executor of the partitions, and destroyed after that has stopped.
+class ReplicationReceiver {
+ public:
+  struct Options {
+    ClusterId cluster_id;
+    BrokerId self;
+    // Varies the pauses between attempts to reach a leader.
+    Random random;
+  };
+  // Must replace a log that has lost records by an empty one, which copies the partition again.
+  using ReplaceLog = std::function<void(const PartitionId&)>;
+
+  // All references must outlive this object.
+  ReplicationReceiver(Options options, PartitionStates& partitions, PendingReplicas& pending,
+                      ReplaceLog replace_log, Transport& transport, Executor& executor);
+  ~ReplicationReceiver();
+
+  // Sets this broker's epoch, and opens all streams again under it.
+  void SetBrokerEpoch(BrokerEpoch epoch);
+  struct Address {
+    std::string endpoint;
+    BrokerEpoch epoch;
+    friend bool operator==(const Address&, const Address&) = default;
+  };
+  // Sets the addresses of the brokers. The stream to a broker whose address or epoch changed is
+  // opened again.
+  void SetBrokers(std::map<BrokerId, Address> brokers);
+
+  // Starts to follow the leader of the replica's current leader epoch.
+  void Begin(const Replica& replica);
+  // Stops replicating the partition from its leader.
+  void End(const PartitionId& id);
+
+  // Marks a replica whose log may have grown, so that its new position is acknowledged.
+  void Offer(const Replica& replica);
+  void Flush();
+  // Must be called about every ReplicationSender::kKeepaliveInterval.
+  void Tick();
+
+  // Returns the leaders that this broker follows but cannot reach, with the error of the last
+  // attempt.
+  std::map<BrokerId, absl::Status> UnreachableLeaders() const;
+
+ private:
+  class LeaderStream;
+
+  LeaderStream& StreamTo(BrokerId leader);
+
+  const Options options_;
+  PartitionStates& partitions_;
+  PendingReplicas& pending_;
+  const ReplaceLog replace_log_;
+  Transport& transport_;
+  Executor& executor_;
+  BrokerEpoch epoch_;
+  std::map<BrokerId, Address> brokers_;
+  // A stream is created when it is first needed, and kept until this object is destroyed.
+  std::map<BrokerId, std::unique_ptr<LeaderStream>> streams_;
+  std::map<PartitionId, BrokerId> followed_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_STREAMS_REPLICATION_RECEIVER_H_

@@ -1,0 +1,74 @@
+#ifndef CONCLAVE_BROKER_SERVER_GROUPS_GROUP_REPLAYER_H_
+#define CONCLAVE_BROKER_SERVER_GROUPS_GROUP_REPLAYER_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include "absl/status/status.h"
+#include "broker/group/image.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/replica.h"
+#include "common/buffer/buffer.h"
+#include "common/executor/executor.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Applies the committed records of one replica of __consumer_offsets to a GroupImage, whatever the
+// role of the replica is. A new coordinator starts from this image (decision 0035).
+//
+// Not thread-safe; use it on the executor of the partitions, and own it with a std::shared_ptr.
+class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_this<GroupReplayer> {
+ public:
+  // `on_progress` is called after each step of the replay, also after a failed one. `partitions`
+  // and `executor` must outlive this object; `replica` need not.
+  GroupReplayer(const Replica& replica, const PartitionStates& partitions, Executor& executor,
+                std::function<void()> on_progress);
+  ~GroupReplayer() override;
+
+  // Discards the image if it does not match the log any more, and schedules the replay of new
+  // records. Call this after the constructor, and before reading the image outside `on_progress`.
+  void Update();
+
+  // Returns true if the replica has been removed or replaced. This object then does nothing more.
+  bool IsObsolete() const { return FindReplica() == nullptr; }
+
+  // The state after the records below position(). It is complete only at the end of the log,
+  // because compaction removes records that later ones have replaced.
+  const group::GroupImage& image() const { return image_; }
+  Offset position() const { return position_; }
+  // The error of the last step. The replayer repeats a failed step after a delay.
+  const absl::Status& failure() const { return failure_; }
+
+ private:
+  void OnReplicaChanged(const PartitionId&) override { Update(); }
+  const Replica* FindReplica() const;
+
+  bool MatchesLog(const Replica& replica) const;
+  void RestartUnlessMatching(const Replica& replica);
+  void Step();
+  absl::Status ReplayNext(const Replica& replica);
+  absl::Status ReplayBatch(const Buffer& batch);
+
+  const PartitionId id_;
+  const uint64_t incarnation_;
+  const PartitionStates& partitions_;
+  Executor& executor_;
+  const std::function<void()> on_progress_;
+  const uint64_t watch_;
+
+  group::GroupImage image_;
+  Offset position_;
+  absl::Status failure_;
+  bool is_step_scheduled_ = false;
+  // The log's reset count and compaction offsets at the last check. If they change, the replay may
+  // have to restart; see MatchesLog().
+  uint64_t resets_ = 0;
+  Offset tombstones_removed_below_;
+  Offset clean_end_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_GROUPS_GROUP_REPLAYER_H_

@@ -1,0 +1,498 @@
+#include "broker/server/groups/group_service.h"
+
+#include <glog/logging.h>
+
+#include <optional>
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "absl/strings/str_cat.h"
+#include "broker/group/group_partition.h"
+#include "broker/server/services/partition_lookup.h"
+#include "common/config/replication_factor.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/metadata/offsets_topic.h"
+#include "common/rpc/controller_methods.h"
+#include "common/rpc/group_methods.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr Duration kCreationTimeout = Duration::Seconds(10);
+
+// The newest segment is never compacted, so a broker replays all its records after a start.
+constexpr int64_t kOffsetsSegmentBytes = int64_t{8} << 20;
+
+// No log reaches this offset. The limit keeps sums of offsets from overflowing.
+constexpr int64_t kMaxOffset = int64_t{1} << 62;
+
+// Refuses offsets that cannot exist, and topic ids that belong to another topic than the request
+// names. The coordinator checks everything else.
+absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsRequest& request) {
+  for (const v1::OffsetCommit& commit : request.offsets()) {
+    if (commit.offset() < 0 || commit.offset() > kMaxOffset || commit.leader_epoch() < -1) {
+      return MakeError(
+          v1::INVALID_REQUEST,
+          absl::StrCat("group ", request.group(), ": cannot commit offset ", commit.offset(),
+                       " with leader epoch ", commit.leader_epoch(), " for ", commit.topic(), "-",
+                       commit.partition(), "; no offset of this request was committed. An offset ",
+                       "must be between 0 and 2^62, and a leader epoch at least -1 (unknown)"));
+    }
+    const auto id = TopicId::FromBytes(commit.topic_id());
+    const Topic* topic = id && !commit.topic().empty() ? image.FindTopic(*id) : nullptr;
+    if (topic == nullptr || topic->name == commit.topic()) continue;
+    return ResolvePartition(image, {commit.topic(), commit.topic_id(), commit.partition()})
+        .status();
+  }
+  return absl::OkStatus();
+}
+
+template <class Request>
+absl::Status CheckRequest(const MetadataImage&, const Request&) {
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+// The stream of a group's member. The first message names the group, which cannot change later.
+class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
+ public:
+  using Stream = TypedServerStream<v1::MemberMessage, v1::CoordinatorMessage>;
+
+  MemberStream(GroupService& service, group::StreamId id, std::unique_ptr<Stream> stream)
+      : service_(service), id_(id), stream_(std::move(stream)) {}
+
+  void Start() { stream_->Start(this); }
+
+  void OnMessage(v1::MemberMessage message) override {
+    if (ended_) return;
+    if (!has_group_) {
+      const auto host = service_.HostOf(message.group());
+      if (!host.ok()) return End(host.status());
+      has_group_ = true;
+      host_ = (*host)->weak_from_this();
+    }
+    // If the host does not exist any more, it has already ended this stream, so the message can be
+    // dropped.
+    const auto host = host_.lock();
+    if (host != nullptr) host->Coordinator()->HandleMemberMessage(id_, message, host->Now());
+  }
+
+  void OnHalfClose() override { Closed(); }
+
+  // Destroys this object.
+  void OnClosed(absl::Status) override {
+    Closed();
+    service_.member_streams_.erase(id_);
+  }
+
+  void Send(const v1::CoordinatorMessage& message) {
+    if (!ended_) stream_->Send(message);
+  }
+  void End(const absl::Status& why) {
+    if (std::exchange(ended_, true)) return;
+    stream_->Finish(why);
+  }
+
+ private:
+  void Closed() {
+    const auto host = host_.lock();
+    host_.reset();
+    if (host != nullptr) host->Coordinator()->StreamClosed(id_, host->Now());
+  }
+
+  GroupService& service_;
+  const group::StreamId id_;
+  const std::unique_ptr<Stream> stream_;
+  std::weak_ptr<GroupHost> host_;
+  bool has_group_ = false;
+  bool ended_ = false;
+};
+
+GroupService::GroupService(ClusterId cluster_id, BrokerId self, Duration offsets_retention,
+                           const Random& random, ReplicaSet& replicas, FailoverCaller& controllers,
+                           Executor& executor)
+    : cluster_id_(cluster_id),
+      self_(self),
+      offsets_retention_(offsets_retention),
+      random_(random),
+      replicas_(replicas),
+      controllers_(controllers),
+      executor_(executor) {}
+
+GroupService::~GroupService() = default;
+
+// --- The groups that this broker coordinates
+
+void GroupService::OnMetadata(const MetadataDelta* delta) {
+  if (delta != nullptr) NotifyTopicsChanged(*delta);
+  UpdateReplayers();
+  UpdateHosts();
+}
+
+std::vector<const group::GroupImage*> GroupService::Images() const {
+  std::vector<const group::GroupImage*> images;
+  for (const auto& [partition, host] : hosts_) images.push_back(&host->groups());
+  return images;
+}
+
+void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
+  std::vector<group::GroupCoordinator::TopicChange> changes;
+  std::vector<TopicId> deleted;
+  for (const auto& [id, name] : delta.deleted_topics) {
+    deleted.push_back(id);
+    changes.push_back({name, std::nullopt});
+  }
+  // A partition in the delta may be a new one, so pass on its topic. The coordinators compare the
+  // number of partitions.
+  std::set<TopicId> changed;
+  for (const auto& [id, name] : delta.created_topics) changed.insert(id);
+  for (const PartitionId& partition : delta.partitions) changed.insert(partition.topic);
+  for (const TopicId id : changed) {
+    const Topic* topic = replicas_.image().FindTopic(id);
+    if (topic == nullptr) continue;
+    changes.push_back(
+        {topic->name, group::TopicInfo{id, static_cast<int32_t>(topic->partitions.size())}});
+  }
+  if (changes.empty()) return;
+  for (const auto& [partition, host] : std::map(hosts_)) {
+    host->Coordinator()->TopicsChanged(changes, deleted, host->Now());
+  }
+}
+
+void GroupService::UpdateReplayers() {
+  std::erase_if(replayers_, [](const auto& entry) { return entry.second->IsObsolete(); });
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  if (topic == nullptr) return;
+  for (int32_t partition = 0; partition < std::ssize(topic->partitions); ++partition) {
+    const Replica* replica = replicas_.Find({topic->id, PartitionIndex(partition)});
+    if (replica == nullptr) continue;
+    std::shared_ptr<GroupReplayer>& replayer = replayers_[partition];
+    if (replayer == nullptr) {
+      replayer = std::make_shared<GroupReplayer>(*replica, replicas_.partitions(), executor_,
+                                                 [this, partition] { LoadHost(partition); });
+    }
+    replayer->Update();
+  }
+}
+
+void GroupService::LoadHost(int32_t partition) {
+  const auto host = hosts_.find(partition);
+  if (host != hosts_.end()) host->second->LoadFrom(*replayers_.at(partition));
+}
+
+void GroupService::UpdateHosts() {
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  const auto leads = [&](int32_t partition) -> const replication::LeaderReplica* {
+    if (topic == nullptr) return nullptr;
+    const Replica* replica = replicas_.Find({topic->id, PartitionIndex(partition)});
+    if (replica == nullptr || replicas_.lease().unconfirmed().contains(replica->id()))
+      return nullptr;
+    return replica->leader();
+  };
+  for (auto it = hosts_.begin(); it != hosts_.end();) {
+    const replication::LeaderReplica* leader = leads(it->first);
+    if (leader != nullptr && leader->leader_epoch() == it->second->epoch()) {
+      ++it;
+      continue;
+    }
+    // This sends the members the address of the new coordinator.
+    const bool is_known = topic != nullptr && !IsUnconfirmed(*topic, it->first);
+    it->second->Coordinator()->Resign(is_known ? HintOf(*topic, it->first) : v1::NodeHint());
+    it = hosts_.erase(it);
+  }
+  if (topic == nullptr) return;
+  for (size_t i = 0; i < topic->partitions.size(); ++i) {
+    const auto partition = static_cast<int32_t>(i);
+    if (hosts_.count(partition) > 0 || leads(partition) == nullptr) continue;
+    group::CoordinatorConfig config;
+    config.self = self_;
+    config.offsets_retention = offsets_retention_;
+    hosts_[partition] =
+        std::make_shared<GroupHost>(PartitionId{topic->id, PartitionIndex(partition)}, config,
+                                    random_.Fork(absl::StrCat("group host ", ++last_host_)),
+                                    HostOutputs(), replicas_, executor_);
+    hosts_[partition]->Start();
+    LoadHost(partition);
+  }
+}
+
+GroupHost::Outputs GroupService::HostOutputs() {
+  return {.send =
+              [this](group::StreamId id, const v1::CoordinatorMessage& message) {
+                const auto stream = member_streams_.find(id);
+                if (stream != member_streams_.end()) stream->second->Send(message);
+              },
+          .end =
+              [this](group::StreamId id, const absl::Status& why) {
+                const auto stream = member_streams_.find(id);
+                if (stream != member_streams_.end()) stream->second->End(why);
+              },
+          .reply =
+              [this](group::Reply reply) {
+                const auto request = requests_.find(reply.request);
+                if (request == requests_.end()) return;
+                const ReplyHandler handler = std::move(request->second);
+                requests_.erase(request);
+                handler(std::move(reply));
+              }};
+}
+
+bool GroupService::IsUnconfirmed(const Topic& topic, int32_t partition) const {
+  const Replica* replica = replicas_.Find({topic.id, PartitionIndex(partition)});
+  return replica != nullptr && replica->leader() != nullptr && !replicas_.lease().Holds(*replica);
+}
+
+absl::Status GroupService::NotConfirmed(int32_t partition) const {
+  return MakeError(
+      v1::COORDINATOR_NOT_AVAILABLE,
+      absl::StrCat("broker ", self_.value(), " does not coordinate the groups of ",
+                   kConsumerOffsetsTopic, "-", partition, ": ", replicas_.lease().Explanation()));
+}
+
+v1::NodeHint GroupService::HintOf(const Topic& topic, int32_t partition) const {
+  v1::NodeHint hint;
+  const Partition& state = topic.partitions.at(static_cast<size_t>(partition));
+  hint.set_node_id(state.leader.value());
+  hint.set_epoch(state.leader_epoch.value());
+  if (const Broker* broker = replicas_.image().FindBroker(state.leader)) {
+    hint.set_endpoint(broker->endpoint);
+  }
+  return hint;
+}
+
+absl::StatusOr<v1::FindCoordinatorResponse> GroupService::FindCoordinator(
+    const std::string& group) {
+  if (group.empty()) {
+    return MakeError(v1::INVALID_GROUP_ID, "the name of a group must not be empty");
+  }
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  if (topic == nullptr) {
+    CreateOffsetsTopic();
+    return MakeError(
+        v1::COORDINATOR_NOT_AVAILABLE,
+        absl::StrCat("the topic ", kConsumerOffsetsTopic, " is being created; try again"));
+  }
+  const int32_t partition =
+      group::PartitionOfGroup(group, static_cast<int32_t>(topic->partitions.size()));
+  if (IsUnconfirmed(*topic, partition)) return NotConfirmed(partition);
+  const v1::NodeHint hint = HintOf(*topic, partition);
+  if (hint.node_id() < 0 || hint.endpoint().empty()) {
+    return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
+                     absl::StrCat("group \"", group, "\" has no coordinator, because ",
+                                  kConsumerOffsetsTopic, "-", partition, " has no leader: ",
+                                  topic->partitions[static_cast<size_t>(partition)].note));
+  }
+  v1::FindCoordinatorResponse response;
+  response.set_broker_id(hint.node_id());
+  response.set_endpoint(hint.endpoint());
+  response.set_partition(partition);
+  return response;
+}
+
+absl::Status GroupService::NotStarted(const std::string& group, int32_t partition) const {
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  const LogCreation* creation =
+      replicas_.partitions().FindCreation({topic->id, PartitionIndex(partition)});
+  const std::string why =
+      creation != nullptr && !creation->error.ok()
+          ? absl::StrCat("cannot create its log: ", std::string(creation->error.message()))
+          : "is still starting; try again";
+  return MakeError(
+      v1::COORDINATOR_NOT_AVAILABLE,
+      absl::StrCat("broker ", self_.value(), ", the coordinator of group \"", group, "\", ", why));
+}
+
+absl::StatusOr<GroupHost*> GroupService::HostOf(const std::string& group) {
+  ASSIGN_OR_RETURN(const auto found, FindCoordinator(group));
+  const auto host = hosts_.find(found.partition());
+  if (host != hosts_.end()) return host->second.get();
+  if (BrokerId(found.broker_id()) == self_) return NotStarted(group, found.partition());
+  v1::NodeHint hint;
+  hint.set_node_id(found.broker_id());
+  hint.set_endpoint(found.endpoint());
+  return MakeError(v1::NOT_COORDINATOR,
+                   absl::StrCat("broker ", self_.value(), " is not the coordinator of group \"",
+                                group, "\"; broker ", found.broker_id(), " is"),
+                   hint);
+}
+
+void GroupService::CreateOffsetsTopic() {
+  if (std::exchange(creating_, true)) return;
+  v1::CreateTopicsRequest request;
+  v1::NewTopic* topic = request.add_topics();
+  topic->set_name(kConsumerOffsetsTopic);
+  topic->set_partitions(group::kOffsetsPartitions);
+  for (const auto& [key, value] : RequiredTopicConfigs(kConsumerOffsetsTopic)) {
+    (*topic->mutable_configs())[key] = value;
+  }
+  (*topic->mutable_configs())["segment.bytes"] = absl::StrCat(kOffsetsSegmentBytes);
+  controllers_.Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
+      controller_methods::kCreateInternalTopics, request, Repeatable::kYes,
+      executor_.clock().Now() + kCreationTimeout,
+      [this](absl::StatusOr<v1::CreateTopicsResponse> response) {
+        creating_ = false;
+        const absl::Status status =
+            response.ok() ? StatusFromError(response->topics(0).error()) : response.status();
+        if (status.ok()) return WarnOfFewReplicas(response->topics(0).replication_factor());
+        // Another broker may have created the topic at the same time.
+        if (ErrorCodeOf(status) == v1::TOPIC_ALREADY_EXISTS) return;
+        LOG(WARNING) << "the topic " << kConsumerOffsetsTopic
+                     << " cannot be created: " << Describe(status);
+      });
+}
+
+void GroupService::WarnOfFewReplicas(int32_t replicas) {
+  if (replicas >= kDefaultReplicationFactor) return;
+  LOG(WARNING) << "the topic " << kConsumerOffsetsTopic << " has only " << replicas
+               << " replicas, because no more brokers are registered. If disks fail, committed "
+               << "offsets may be lost. The topic grows to " << kDefaultReplicationFactor
+               << " replicas when more brokers arrive";
+}
+
+// --- Calls
+
+group::RequestId GroupService::NewRequest(ReplyHandler handler) {
+  const group::RequestId id(++last_request_);
+  requests_.emplace(id, std::move(handler));
+  return id;
+}
+
+template <class Request, class Response>
+void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& method,
+                           void (group::GroupCoordinator::*call)(group::RequestId, const Request&,
+                                                                 group::Now)) {
+  table.Unary<Request, Response>(
+      method, executor_,
+      [this, call](Request request, RequestContext, Responder<Response> respond) {
+        if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
+          return respond(valid);
+        }
+        const auto host = HostOf(request.group());
+        if (!host.ok()) return respond(host.status());
+        auto shared = std::make_shared<Responder<Response>>(std::move(respond));
+        const group::RequestId id = NewRequest([shared](group::Reply reply) {
+          if (!reply.status.ok()) return (*shared)(reply.status);
+          (*shared)(std::get<Response>(std::move(reply.response)));
+        });
+        (*(*host)->Coordinator().*call)(id, request, (*host)->Now());
+      });
+}
+
+void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
+                                  Responder<v1::DescribeGroupsResponse> respond) {
+  struct Collector {
+    explicit Collector(Responder<v1::DescribeGroupsResponse> r) : respond(std::move(r)) {}
+    Responder<v1::DescribeGroupsResponse> respond;
+    v1::DescribeGroupsResponse response;
+    int open = 1;
+    void Done() {
+      if (--open == 0) respond(std::move(response));
+    }
+  };
+  const auto collector = std::make_shared<Collector>(std::move(respond));
+  for (const std::string& group : request.groups()) {
+    v1::GroupDescription* description = collector->response.add_groups();
+    description->set_group(group);
+    description->set_coordinator(-1);
+  }
+  for (int i = 0; i < request.groups_size(); ++i) {
+    const auto host = HostOf(request.groups(i));
+    if (!host.ok()) {
+      *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(host.status());
+      continue;
+    }
+    ++collector->open;
+    const group::RequestId id = NewRequest([collector, i](group::Reply reply) {
+      if (!reply.status.ok()) {
+        *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(reply.status);
+      } else {
+        *collector->response.mutable_groups(i) =
+            std::get<v1::DescribeGroupsResponse>(reply.response).groups(0);
+      }
+      collector->Done();
+    });
+    v1::DescribeGroupsRequest one;
+    one.add_groups(request.groups(i));
+    (*host)->Coordinator()->DescribeGroups(id, one, (*host)->Now());
+  }
+  collector->Done();
+}
+
+void GroupService::ListGroups(const v1::ListGroupsRequest& request,
+                              Responder<v1::ListGroupsResponse> respond) {
+  struct Collector {
+    explicit Collector(Responder<v1::ListGroupsResponse> r) : respond(std::move(r)) {}
+    Responder<v1::ListGroupsResponse> respond;
+    v1::ListGroupsResponse response;
+    absl::Status failed;
+    int open = 1;
+    void Done() {
+      if (--open > 0) return;
+      if (!failed.ok()) return respond(failed);
+      respond(std::move(response));
+    }
+  };
+  const auto collector = std::make_shared<Collector>(std::move(respond));
+  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
+  for (int32_t i = 0; topic != nullptr && i < std::ssize(topic->partitions); ++i) {
+    if (IsUnconfirmed(*topic, i)) collector->failed = NotConfirmed(i);
+  }
+  for (const auto& [partition, host] : std::map(hosts_)) {
+    ++collector->open;
+    const group::RequestId id = NewRequest([collector](group::Reply reply) {
+      if (!reply.status.ok()) {
+        // An incomplete list would look like a complete one, so the whole request fails.
+        collector->failed = reply.status;
+      } else {
+        collector->response.MergeFrom(std::get<v1::ListGroupsResponse>(reply.response));
+      }
+      collector->Done();
+    });
+    host->Coordinator()->ListGroups(id, request);
+  }
+  collector->Done();
+}
+
+void GroupService::AddMethods(MethodTable& table) {
+  table.Unary<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
+      group_methods::kFindCoordinator, executor_,
+      [this](const v1::FindCoordinatorRequest& request, RequestContext,
+             Responder<v1::FindCoordinatorResponse> respond) {
+        if (!request.cluster_id().empty() && request.cluster_id() != cluster_id_.ToBytes()) {
+          return respond(MakeError(
+              v1::INCONSISTENT_CLUSTER_ID,
+              absl::StrCat("broker ", self_.value(), " belongs to cluster ", cluster_id_.ToString(),
+                           ", but the request is for another cluster")));
+        }
+        respond(FindCoordinator(request.group()));
+      });
+  table.Stream<v1::MemberMessage, v1::CoordinatorMessage>(
+      group_methods::kMember, executor_, [this](std::unique_ptr<MemberStream::Stream> stream) {
+        const group::StreamId id(++last_stream_);
+        auto member = std::make_unique<MemberStream>(*this, id, std::move(stream));
+        MemberStream* raw = member.get();
+        member_streams_.emplace(id, std::move(member));
+        raw->Start();
+      });
+  AddCall(table, group_methods::kCommitOffsets, &group::GroupCoordinator::CommitOffsets);
+  AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
+  AddCall(table, group_methods::kDeleteGroup, &group::GroupCoordinator::DeleteGroup);
+  AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
+  table.Unary<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse>(
+      group_methods::kDescribeGroups, executor_,
+      [this](const v1::DescribeGroupsRequest& request, RequestContext,
+             Responder<v1::DescribeGroupsResponse> respond) {
+        DescribeGroups(request, std::move(respond));
+      });
+  table.Unary<v1::ListGroupsRequest, v1::ListGroupsResponse>(
+      group_methods::kListGroups, executor_,
+      [this](const v1::ListGroupsRequest& request, RequestContext,
+             Responder<v1::ListGroupsResponse> respond) {
+        ListGroups(request, std::move(respond));
+      });
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,218 @@
+#include "broker/server/metrics/broker_metrics.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/partition/replica/replica.h"
+#include "common/error/error.h"
+#include "common/metrics/node_metrics.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr Metric kFull{"conclave_disk_full", MetricType::kGauge,
+                       "1 if the broker refuses new records because the disk is almost full."};
+constexpr Metric kHangs{"conclave_disk_hangs", MetricType::kGauge,
+                        "1 if the disk does not finish its writes, or has hung within the last "
+                        "minute."};
+constexpr Metric kWritesFail{"conclave_disk_writes_fail", MetricType::kGauge,
+                             "1 if a write to a log has failed within the last 10 s and has not "
+                             "succeeded since."};
+constexpr Metric kSetAside{
+    "conclave_set_aside_directories", MetricType::kGauge,
+    "The number of directories with records that the broker has truncated although they may have "
+    "been acknowledged."};
+constexpr Metric kUnconfirmed{"conclave_unconfirmed_leader_partitions", MetricType::kGauge,
+                              "The number of partitions that the broker does not serve, because "
+                              "neither the active controller "
+                              "nor all other replicas confirm that it still leads them."};
+constexpr Metric kReplicas{"conclave_replicas", MetricType::kGauge,
+                           "The number of replicas on the broker, including those that it leads."};
+constexpr Metric kLed{"conclave_leader_partitions", MetricType::kGauge,
+                      "The number of partitions that the broker leads."};
+constexpr Metric kDamaged{"conclave_damaged_replicas", MetricType::kGauge,
+                          "The number of replicas whose records are damaged."};
+constexpr Metric kRepairs{
+    "conclave_replica_repairs_total", MetricType::kCounter,
+    "The number of damaged replicas that the broker has begun to copy again from their leaders."};
+constexpr Metric kUnreachable{
+    "conclave_unreachable_leaders", MetricType::kGauge,
+    "The number of brokers that lead partitions of this broker but cannot "
+    "be reached."};
+constexpr Metric kUncommitted{
+    "conclave_uncommitted_records", MetricType::kGauge,
+    "The number of records in partitions that the broker leads that not all in-sync replicas have "
+    "yet. It grows if the followers do not keep up."};
+constexpr Metric kReplicationLag{
+    "conclave_replication_lag_records", MetricType::kGauge,
+    "The number of records that connected followers still have to copy from this broker, including "
+    "followers that are not in sync."};
+constexpr Metric kLogBytes{"conclave_log_size_bytes", MetricType::kGauge,
+                           "The size of the broker's replicas in bytes, by topic."};
+constexpr Metric kReceivedBytes{
+    "conclave_received_bytes_total", MetricType::kCounter,
+    "The bytes of the batches that producers have sent, as stored, by topic."};
+constexpr Metric kReceivedRecords{"conclave_received_records_total", MetricType::kCounter,
+                                  "The number of records that producers have sent, by topic."};
+constexpr Metric kSentBytes{"conclave_sent_bytes_total", MetricType::kCounter,
+                            "The bytes of the batches that consumers have received, by topic."};
+
+constexpr Metric kCompactions{
+    "conclave_compactions_total", MetricType::kCounter,
+    "The number of passes of compaction that have ended without an error."};
+constexpr Metric kCompactionRead{"conclave_compaction_read_bytes_total", MetricType::kCounter,
+                                 "The bytes that compaction has read."};
+constexpr Metric kCompactionWritten{"conclave_compaction_written_bytes_total", MetricType::kCounter,
+                                    "The bytes that compaction has written."};
+constexpr Metric kCompactionFailures{"conclave_compaction_failing_replicas", MetricType::kGauge,
+                                     "The number of replicas whose last compaction has failed."};
+constexpr Metric kCompactionFailsFor{
+    "conclave_compaction_failing_seconds", MetricType::kGauge,
+    "The time since compaction of a replica first failed, by topic, partition and error code. At "
+    "most 100 replicas have a series."};
+constexpr size_t kMaxFailureSeries = 100;
+
+constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
+                         "1 if the broker is registered and not fenced, so that it can lead."};
+
+constexpr const Metric* kBrokerMetrics[] = {&kActive,
+                                            &kFull,
+                                            &kHangs,
+                                            &kWritesFail,
+                                            &kSetAside,
+                                            &kUnconfirmed,
+                                            &kReplicas,
+                                            &kLed,
+                                            &kDamaged,
+                                            &kRepairs,
+                                            &kUnreachable,
+                                            &kLogBytes,
+                                            &kReceivedBytes,
+                                            &kReceivedRecords,
+                                            &kSentBytes,
+                                            &kUncommitted,
+                                            &kReplicationLag,
+                                            &kCompactions,
+                                            &kCompactionRead,
+                                            &kCompactionWritten,
+                                            &kCompactionFailures,
+                                            &kCompactionFailsFor};
+
+// One task for so many replicas takes a fraction of a millisecond.
+constexpr size_t kReplicasPerTask = 200;
+
+void AddTopic(const std::string& topic, const TopicSeries::Values& values, MetricSamples& samples) {
+  samples.Add(kLogBytes, values.log_bytes, {{"topic", topic}});
+  samples.Add(kReceivedBytes, values.received_bytes, {{"topic", topic}});
+  samples.Add(kReceivedRecords, values.received_records, {{"topic", topic}});
+  samples.Add(kSentBytes, values.sent_bytes, {{"topic", topic}});
+}
+
+// Reads the counters and updates `series` in one task, so that concurrent scrapes cannot apply
+// their values out of order.
+void AddTopics(ReplicaSet& replicas, TopicSeries::ByTopic topics, TopicSeries& series,
+               MetricSamples& samples) {
+  for (const auto& [topic, traffic] : replicas.traffic().All()) {
+    TopicSeries::Values& values = topics[topic];
+    values.received_bytes = static_cast<double>(traffic->received_bytes);
+    values.received_records = static_cast<double>(traffic->received_records);
+    values.sent_bytes = static_cast<double>(traffic->sent_bytes);
+  }
+  for (const auto& [topic, values] : series.Update(std::move(topics))) {
+    AddTopic(topic, values, samples);
+  }
+}
+
+void AddCompaction(const ReplicaSet& replicas, MonotonicTime now, MetricSamples& samples) {
+  const Compactor::Totals& totals = replicas.compactor().totals();
+  samples.Add(kCompactions, static_cast<double>(totals.passes));
+  samples.Add(kCompactionRead, static_cast<double>(totals.read_bytes));
+  samples.Add(kCompactionWritten, static_cast<double>(totals.written_bytes));
+  size_t count = 0;
+  for (const auto& [id, failure] : replicas.compactor().failures()) {
+    const Replica* replica = replicas.Find(id);
+    if (replica == nullptr || ++count > kMaxFailureSeries) continue;
+    samples.Add(kCompactionFailsFor, (now - failure.since).seconds(),
+                {{"topic", replica->identity().topic},
+                 {"partition", ToString(id.index)},
+                 {"code", v1::ErrorCode_Name(ErrorCodeOf(failure.error))}});
+  }
+  samples.Add(kCompactionFailures, static_cast<double>(count));
+}
+
+struct PartitionSums {
+  TopicSeries::ByTopic topics;
+  double replicas = 0;
+  double led = 0;
+  double uncommitted = 0;
+  double replication_lag = 0;
+};
+
+void AddToSums(const Replica& replica, const MetadataImage& image, PartitionSums& sums) {
+  ++sums.replicas;
+  sums.topics[replica.identity().topic].log_bytes +=
+      static_cast<double>(replica.log().size_bytes());
+  if (replica.leader() == nullptr) return;
+  ++sums.led;
+  sums.uncommitted +=
+      static_cast<double>(replica.log().log_end().value() - replica.high_watermark().value());
+  const Partition* partition = image.FindPartition(replica.id());
+  if (partition == nullptr) return;
+  for (const PartitionReplica& follower : partition->replicas) {
+    if (const auto feed = replica.leader()->FeedOf(follower.broker)) {
+      sums.replication_lag += static_cast<double>(replica.log().log_end() - feed->acknowledged);
+    }
+  }
+}
+
+// Adds all replicas after `after`, in several tasks, so that requests do not wait for thousands of
+// partitions.
+void AddPartitions(const ReplicaSet& replicas, Executor& executor, const PartitionId& after,
+                   const std::shared_ptr<PartitionSums>& sums, std::function<void()> done) {
+  const auto last = replicas.partitions().VisitSome(
+      after, kReplicasPerTask,
+      [&](const Replica& replica) { AddToSums(replica, replicas.image(), *sums); });
+  if (!last) return done();
+  executor.Post([&replicas, &executor, last = *last, sums, done = std::move(done)] {
+    AddPartitions(replicas, executor, last, sums, done);
+  });
+}
+
+}  // namespace
+
+void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
+                      MetricSamples& samples, std::function<void()> done) {
+  AddFreeDiskSpace(replicas.space().free_bytes(), samples);
+  samples.Add(kFull, replicas.space().Check().ok() ? 0 : 1);
+  samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
+  samples.Add(kWritesFail, replicas.write_failures().Check().ok() ? 0 : 1);
+  samples.Add(kSetAside, static_cast<double>(replicas.set_aside().entries().size()));
+  samples.Add(kUnconfirmed, static_cast<double>(replicas.lease().unconfirmed().size()));
+  samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
+  samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
+  samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
+  AddCompaction(replicas, executor.clock().Now(), samples);
+  const auto sums = std::make_shared<PartitionSums>();
+  AddPartitions(replicas, executor, PartitionId(), sums,
+                [&replicas, &series, &samples, sums, done = std::move(done)] {
+                  samples.Add(kReplicas, sums->replicas);
+                  samples.Add(kLed, sums->led);
+                  samples.Add(kUncommitted, sums->uncommitted);
+                  samples.Add(kReplicationLag, sums->replication_lag);
+                  AddTopics(replicas, std::move(sums->topics), series, samples);
+                  done();
+                });
+}
+
+void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {
+  samples.Add(kActive, is_active ? 1 : 0);
+  AddMetadataIndex(metadata_index, samples);
+}
+
+std::span<const Metric* const> BrokerMetrics() { return kBrokerMetrics; }
+
+}  // namespace conclave::broker

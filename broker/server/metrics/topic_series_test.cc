@@ -1,0 +1,35 @@
+#include "broker/server/metrics/topic_series.h"
+
+#include <gtest/gtest.h>
+
+namespace conclave::broker {
+namespace {
+
+TopicSeries::Values All(double value) { return {value, value, value, value}; }
+
+TEST(TopicSeriesTest, FewTopicsHaveOnlyTheirOwnSeries) {
+  const auto series = TopicSeries(1).Update({{"a", All(3)}});
+  ASSERT_EQ(series.size(), 1u);
+  EXPECT_EQ(series.at("a").sent_bytes, 3);
+}
+
+TEST(TopicSeriesTest, TheCountersOfOtherTopicsDoNotDecreaseWhenATopicLeaves) {
+  TopicSeries series(1);
+  series.Update({{"a", All(1)}, {"b", All(10)}, {"c", All(100)}});
+  const auto other = series.Update({{"a", All(1)}, {"b", All(12)}}).at("(other)");
+  EXPECT_EQ(other.log_bytes, 12);
+  EXPECT_EQ(other.received_bytes, 112);
+  EXPECT_EQ(other.received_records, 112);
+  EXPECT_EQ(other.sent_bytes, 112);
+  EXPECT_EQ(series.Update({{"b", All(20)}}).at("(other)").sent_bytes, 112);
+}
+
+TEST(TopicSeriesTest, OnlyNewTrafficOfADisplacedOrRecreatedTopicCounts) {
+  TopicSeries series(1);
+  series.Update({{"b", All(100)}});
+  EXPECT_EQ(series.Update({{"a", All(0)}, {"b", All(105)}}).at("(other)").sent_bytes, 5);
+  EXPECT_EQ(series.Update({{"a", All(0)}, {"b", All(2)}}).at("(other)").sent_bytes, 7);
+}
+
+}  // namespace
+}  // namespace conclave::broker

@@ -1,0 +1,95 @@
+#include "broker/server/services/cluster_metadata.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+
+namespace conclave::broker {
+namespace {
+
+// Returns the topics of which the broker leads a partition that is not unconfirmed.
+std::set<TopicId> ServedTopics(const MetadataImage& image, const BrokerContact& contact) {
+  std::set<TopicId> topics;
+  for (const PartitionId& id : image.PartitionsLedBy(contact.self)) {
+    if (!contact.unconfirmed.contains(id)) topics.insert(id.topic);
+  }
+  return topics;
+}
+
+absl::Status MayBeOutdated(BrokerId broker, const std::string& topic) {
+  return MakeError(v1::NOT_READY,
+                   absl::StrCat("broker ", broker.value(),
+                                " has lost contact with the cluster, so its metadata of topic \"",
+                                topic, "\" may be outdated; ask another broker"));
+}
+
+absl::Status TopicNotInMetadata(const std::string& topic) {
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
+                   absl::StrCat("topic \"", topic,
+                                "\" does not exist, or this broker has not received its metadata "
+                                "yet; 'conclave topic create' creates a topic"));
+}
+
+void FillTopic(const Topic& topic, const std::set<PartitionId>& unconfirmed,
+               v1::TopicMetadata* metadata) {
+  metadata->set_name(topic.name);
+  metadata->set_topic_id(topic.id.ToBytes());
+  for (size_t i = 0; i < topic.partitions.size(); ++i) {
+    const Partition& partition = topic.partitions[i];
+    v1::PartitionMetadata* partition_metadata = metadata->add_partitions();
+    partition_metadata->set_partition(static_cast<int32_t>(i));
+    const bool is_known =
+        !unconfirmed.contains({topic.id, PartitionIndex(static_cast<int32_t>(i))});
+    partition_metadata->set_leader((is_known ? partition.leader : kNoBroker).value());
+    partition_metadata->set_leader_epoch(partition.leader_epoch.value());
+    for (const PartitionReplica& replica : partition.replicas) {
+      partition_metadata->add_replicas(replica.broker.value());
+    }
+    for (const BrokerId member : partition.isr) partition_metadata->add_isr(member.value());
+  }
+}
+
+}  // namespace
+
+bool IsCutOff(const MetadataImage& image, const BrokerContact& contact) {
+  if (contact.unconfirmed.empty() && !contact.misses_leaders) return false;
+  return std::ranges::none_of(image.PartitionsLedBy(contact.self), [&](const PartitionId& id) {
+    return !contact.unconfirmed.contains(id) && image.FindPartition(id)->isr.size() > 1;
+  });
+}
+
+v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
+                                        const v1::GetMetadataRequest& request,
+                                        const BrokerContact& contact) {
+  v1::GetMetadataResponse response;
+  response.set_cluster_id(image.cluster_id().ToBytes());
+  response.set_metadata_index(image.position().index.value());
+  const bool is_cut_off = IsCutOff(image, contact);
+  const std::set<TopicId> served = is_cut_off ? ServedTopics(image, contact) : std::set<TopicId>();
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.fenced || (id == contact.self && is_cut_off && served.empty())) continue;
+    v1::BrokerEndpoint* endpoint = response.add_brokers();
+    endpoint->set_broker_id(id.value());
+    endpoint->set_endpoint(broker.endpoint);
+  }
+  const auto add = [&](const std::string& name, const Topic* topic) {
+    v1::TopicMetadata* metadata = response.add_topics();
+    if (topic != nullptr && (!is_cut_off || served.contains(topic->id))) {
+      return FillTopic(*topic, contact.unconfirmed, metadata);
+    }
+    metadata->set_name(name);
+    *metadata->mutable_error() =
+        ErrorFromStatus(is_cut_off ? MayBeOutdated(contact.self, name) : TopicNotInMetadata(name));
+  };
+  if (request.all_topics()) {
+    for (const auto& [id, topic] : image.topics()) add(topic->name, &*topic);
+  } else {
+    for (const std::string& name : request.topics())
+      add(name, image.FindTopic(std::string_view(name)));
+  }
+  return response;
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,39 @@
+#ifndef CONCLAVE_BROKER_SERVER_SERVICES_CLUSTER_METADATA_H_
+#define CONCLAVE_BROKER_SERVER_SERVICES_CLUSTER_METADATA_H_
+
+#include <set>
+
+#include "common/metadata/image.h"
+#include "common/metadata/partition.h"
+#include "conclave/v1/metadata.pb.h"
+
+namespace conclave::broker {
+
+// Describes which other nodes this broker can still reach.
+struct BrokerContact {
+  BrokerId self = kNoBroker;
+  // The partitions that this broker leads, but whose LeadershipLease has expired.
+  std::set<PartitionId> unconfirmed;
+  // True if the active controller has not confirmed the metadata within the session timeout, and
+  // this broker also cannot reach at least one leader that it follows.
+  bool misses_leaders = false;
+};
+
+// Returns true if the broker has lost contact with some nodes, and no other node confirms any of
+// its leaderships. Its metadata may then be outdated.
+bool IsCutOff(const MetadataImage& image, const BrokerContact& contact);
+
+// Returns the metadata that a client has requested: the brokers that are not fenced, and the
+// partitions of the requested topics. A topic that does not exist gets an error of its own.
+//
+// The answer names no leader for unconfirmed partitions. A broker that is cut off describes only
+// the topics of which it still serves a partition, and answers NOT_READY for the others. If it
+// serves none, the answer does not list the broker either, so that clients ask the others from then
+// on.
+v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
+                                        const v1::GetMetadataRequest& request,
+                                        const BrokerContact& contact = {});
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SERVICES_CLUSTER_METADATA_H_

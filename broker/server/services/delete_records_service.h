@@ -1,0 +1,36 @@
+#ifndef CONCLAVE_BROKER_SERVER_SERVICES_DELETE_RECORDS_SERVICE_H_
+#define CONCLAVE_BROKER_SERVER_SERVICES_DELETE_RECORDS_SERVICE_H_
+
+#include <memory>
+
+#include "absl/status/statusor.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/partition/replica_set.h"
+#include "common/executor/executor.h"
+#include "common/rpc/server.h"
+#include "common/types/ids.h"
+#include "conclave/v1/admin.pb.h"
+
+namespace conclave::broker {
+
+// Deletes the oldest records of partitions that this broker leads (KIP-107; DeleteRecords in
+// admin.proto). It responds when every in-sync replica has deleted them, or after the timeout.
+//
+// Not thread-safe; use it on the executor of the partitions. All references must outlive it.
+class DeleteRecordsService {
+ public:
+  DeleteRecordsService(ReplicaSet& replicas, Executor& executor)
+      : replicas_(replicas), executor_(executor) {}
+
+  void AddMethods(MethodTable& table);
+
+ private:
+  class Request;
+
+  ReplicaSet& replicas_;
+  Executor& executor_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SERVICES_DELETE_RECORDS_SERVICE_H_

@@ -1,0 +1,43 @@
+#ifndef CONCLAVE_BROKER_SERVER_SERVICES_PARTITION_LOOKUP_H_
+#define CONCLAVE_BROKER_SERVER_SERVICES_PARTITION_LOOKUP_H_
+
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/partition/replica_set.h"
+#include "common/metadata/image.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// A partition as a request names it. The topic is given by its name, its id (16 bytes), or both.
+struct PartitionName {
+  const std::string& topic;
+  const std::string& topic_id;
+  int32_t partition;
+};
+
+// Returns the id of a partition. Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REQUEST, and
+// UNKNOWN_TOPIC_ID. The last one means that no topic has the id, for example because the topic was
+// deleted and created again, or that the id belongs to a topic with another name.
+absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image, const PartitionName& name);
+
+// Return the replica if this broker is the leader of the partition. Errors: those of
+// ResolvePartition(), LEADER_NOT_AVAILABLE, OUT_OF_RESOURCES if the log cannot be created, and
+// NOT_LEADER_OR_FOLLOWER with the address of the leader (KIP-951). The last error has no address if
+// this broker's own leadership is not confirmed; see LeadershipLease.
+absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name);
+absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name);
+
+// Compares the leader epoch that a client has sent with the current one (KIP-320). Returns
+// FENCED_LEADER_EPOCH if the client's is older, UNKNOWN_LEADER_EPOCH if it is newer. Returns OK if
+// the client has sent none.
+absl::Status CheckEpoch(const Replica& leader, std::optional<int32_t> epoch);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SERVICES_PARTITION_LOOKUP_H_

@@ -1,0 +1,59 @@
+#ifndef CONCLAVE_BROKER_SERVER_SERVICES_PRODUCER_IDS_H_
+#define CONCLAVE_BROKER_SERVER_SERVICES_PRODUCER_IDS_H_
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/rpc/failover_caller.h"
+#include "common/rpc/responder.h"
+#include "common/types/ids.h"
+#include "conclave/v1/controller.pb.h"
+#include "conclave/v1/produce.pb.h"
+
+namespace conclave::broker {
+
+// Assigns ids to idempotent producers (KIP-98). The active controller allocates blocks of ids to
+// each broker, so no id is assigned twice in a cluster.
+//
+// Not thread-safe; used on `executor`, and destroyed after that has stopped. All references must
+// outlive it.
+class ProducerIds {
+ public:
+  // Returns the epoch of the broker's current registration; nullopt if there is none.
+  using GetBrokerEpoch = std::function<std::optional<BrokerEpoch>()>;
+
+  // `controllers` must call back on `executor`.
+  ProducerIds(BrokerId self, GetBrokerEpoch broker_epoch, FailoverCaller& controllers,
+              Executor& executor);
+
+  // Assigns a new producer id. If the request contains a producer's id and epoch, the producer
+  // keeps its id and gets the next epoch. After the last epoch, it gets a new id.
+  void Init(const v1::InitProducerIdRequest& request,
+            Responder<v1::InitProducerIdResponse> respond);
+
+ private:
+  using Waiting = std::vector<Responder<v1::InitProducerIdResponse>>;
+
+  void AssignNewId(Responder<v1::InitProducerIdResponse> respond);
+  void RequestBlock();
+  void OnBlock(absl::StatusOr<v1::AllocateProducerIdsResponse> block);
+
+  const BrokerId self_;
+  const GetBrokerEpoch broker_epoch_;
+  FailoverCaller& controllers_;
+  Executor& executor_;
+  // The rest of the current block: the next id, and the end of the block.
+  int64_t next_ = 0;
+  int64_t end_ = 0;
+  bool requesting_ = false;
+  // The requests that wait for the next block.
+  Waiting waiting_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SERVICES_PRODUCER_IDS_H_

@@ -1,0 +1,56 @@
+// Runs the cluster simulation with a deliberate bug, which is linked instead of the correct code.
+// The expected invariant must detect it.
+#include <glog/logging.h>
+#include <gtest/gtest.h>
+
+#include <iostream>
+#include <string>
+
+#include "tests/simulation/cluster/simulation.h"
+
+namespace conclave::cluster_sim {
+namespace {
+
+// Most bugs are detected within a few seeds. The correct code passes these seeds in
+// simulation_test.
+constexpr uint64_t kSeeds = 200;
+
+// Command line arguments: the name of the bug, a part of the expected invariant's message, and the
+// seed to try first.
+std::string g_canary;
+std::string g_caught_by;
+uint64_t g_first_seed = 1;
+
+TEST(Canary, IsDetectedByTheExpectedInvariant) {
+  FLAGS_minloglevel = google::GLOG_FATAL;
+  uint64_t others = 0;
+  for (uint64_t i = 0; i < kSeeds; ++i) {
+    const uint64_t seed = (g_first_seed - 1 + i) % kSeeds + 1;
+    const RunResult result = RunSeed({.seed = seed});
+    if (result.violation.empty()) continue;
+    if (result.violation.find(g_caught_by) != std::string::npos) {
+      std::cout << g_canary << " is caught by seed " << seed << ", after " << others
+                << " that something else noticed: " << result.violation << std::endl;
+      return;
+    }
+    std::cout << "seed " << seed << ": " << result.violation << std::endl;
+    ++others;
+  }
+  FAIL() << g_canary << " is not caught by \"" << g_caught_by << "\" in " << kSeeds << " seeds; "
+         << others << " noticed something else";
+}
+
+}  // namespace
+
+int Main(int argc, char** argv) {
+  testing::InitGoogleTest(&argc, argv);
+  CHECK_EQ(argc, 4) << "usage: canary_test NAME CAUGHT_BY FIRST_SEED";
+  g_canary = argv[1];
+  g_caught_by = argv[2];
+  g_first_seed = std::stoull(argv[3]);
+  return RUN_ALL_TESTS();
+}
+
+}  // namespace conclave::cluster_sim
+
+int main(int argc, char** argv) { return conclave::cluster_sim::Main(argc, argv); }

@@ -1,0 +1,266 @@
+#include "tools/cli/base/command_line.h"
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <iostream>
+#include <type_traits>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "common/bytes/utf8.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/suggest.h"
+
+namespace conclave::tools {
+
+namespace {
+
+// The library would read "010" as the octal number 8, and an empty text as 0.
+std::string ToDecimal(std::string& text) {
+  if (text.empty()) return "\"\" is not a whole number";
+  int64_t number = 0;
+  if (absl::SimpleAtoi(text, &number)) text = absl::StrCat(number);
+  return "";
+}
+
+template <class Value>
+constexpr bool kIsInteger = std::is_integral_v<Value>;
+template <class Value>
+constexpr bool kIsInteger<std::optional<Value>> = kIsInteger<Value>;
+template <class Value>
+constexpr bool kIsInteger<std::vector<Value>> = kIsInteger<Value>;
+
+}  // namespace
+
+ValueCheck Range(int64_t least, int64_t greatest) {
+  return {[least, greatest](const std::string& text) -> std::string {
+            int64_t number = 0;
+            if (absl::SimpleAtoi(text, &number) && number >= least && number <= greatest) return "";
+            return absl::StrCat("\"", ToValidUtf8(text), "\" is not a whole number from ", least,
+                                " to ", greatest);
+          },
+          absl::StrCat("[", least, " - ", greatest, "]")};
+}
+
+ValueCheck OneOf(std::vector<std::string> words) {
+  const std::string list = absl::StrJoin(words, ", ");
+  return {[words, list](const std::string& text) -> std::string {
+            if (std::find(words.begin(), words.end(), text) != words.end()) return "";
+            return absl::StrCat("\"", ToValidUtf8(text), "\" is not one of ", list);
+          },
+          absl::StrCat("{", list, "}"), words};
+}
+
+// --- Option
+
+Option* Option::Required() {
+  option_->required();
+  return this;
+}
+
+Option* Option::Check(const ValueCheck& check) {
+  option_->check(CLI::Validator([check = check.check](std::string& text) { return check(text); },
+                                check.description));
+  if (!check.words.empty()) {
+    suggestion_ = Suggestion::kWords;
+    words_ = check.words;
+  }
+  return this;
+}
+
+Option* Option::Transform(std::function<std::string(std::string& text)> transform) {
+  option_->transform(CLI::Validator(std::move(transform), ""));
+  return this;
+}
+
+Option* Option::Excludes(const Option* other) {
+  option_->excludes(other->option_);
+  return this;
+}
+
+Option* Option::Needs(const Option* other) {
+  option_->needs(other->option_);
+  return this;
+}
+
+Option* Option::ShowDefault() {
+  option_->capture_default_str();
+  return this;
+}
+
+Option* Option::ValueName(const std::string& name) {
+  option_->type_name(name);
+  return this;
+}
+
+Option* Option::Suggest(Suggestion suggestion) {
+  suggestion_ = suggestion;
+  return this;
+}
+
+Option* Option::SplitAt(char delimiter) {
+  option_->delimiter(delimiter);
+  return this;
+}
+
+Option* Option::OneValuePerUse() {
+  option_->allow_extra_args(false);
+  return this;
+}
+
+size_t Option::count() const { return option_->count(); }
+
+// --- Command
+
+Command* Command::AddCommand(const std::string& name, const std::string& help) {
+  CLI::App* app = app_->add_subcommand(name, help);
+  // Options of the program may follow the command.
+  app->fallthrough();
+  return commands_.emplace_back(std::make_unique<Command>(app)).get();
+}
+
+Command* Command::AddGroup(const std::string& name, const std::string& help) {
+  Command* group = AddCommand(name, help);
+  group->app_->require_subcommand(1);
+  return group;
+}
+
+Option* Command::Keep(CLI::Option* option) {
+  return options_.emplace_back(std::make_unique<Option>(option)).get();
+}
+
+template <class Value>
+Option* Command::AddOption(const std::string& name, Value& variable, const std::string& help) {
+  Option* option = Keep(app_->add_option(name, variable, help));
+  return kIsInteger<Value> ? option->Transform(&ToDecimal) : option;
+}
+
+// The library would store nullopt for an empty text.
+template <>
+Option* Command::AddOption(const std::string& name, std::optional<std::string>& variable,
+                           const std::string& help) {
+  return Keep(app_->add_option_function<std::string>(
+      name, [&variable](const std::string& text) { variable = text; }, help));
+}
+
+template Option* Command::AddOption(const std::string&, std::string&, const std::string&);
+template Option* Command::AddOption(const std::string&, int32_t&, const std::string&);
+template Option* Command::AddOption(const std::string&, int64_t&, const std::string&);
+template Option* Command::AddOption(const std::string&, uint64_t&, const std::string&);
+template Option* Command::AddOption(const std::string&, double&, const std::string&);
+template Option* Command::AddOption(const std::string&, std::optional<int32_t>&,
+                                    const std::string&);
+template Option* Command::AddOption(const std::string&, std::optional<int64_t>&,
+                                    const std::string&);
+template Option* Command::AddOption(const std::string&, std::optional<uint64_t>&,
+                                    const std::string&);
+template Option* Command::AddOption(const std::string&, std::vector<std::string>&,
+                                    const std::string&);
+template Option* Command::AddOption(const std::string&, std::vector<int32_t>&, const std::string&);
+
+Option* Command::AddFlag(const std::string& name, bool& variable, const std::string& help) {
+  return Keep(app_->add_flag(name, variable, help));
+}
+
+void Command::Hide() { app_->group(""); }
+
+void Command::Footer(const std::string& text) { app_->footer(text); }
+
+void Command::OnParsed(std::function<void()> parsed) { app_->callback(std::move(parsed)); }
+
+OptionDescription Command::DescribeOption(const CLI::Option* option) const {
+  OptionDescription described;
+  for (const std::string& name : option->get_snames()) described.names.push_back("-" + name);
+  for (const std::string& name : option->get_lnames()) described.names.push_back("--" + name);
+  described.takes_value = option->get_items_expected_max() > 0;
+  described.repeats = option->get_items_expected_max() > 1;
+  // The library's own options, such as --help, have no wrapper.
+  const auto wrapper = std::find_if(options_.begin(), options_.end(),
+                                    [&](const auto& known) { return known->Wraps(option); });
+  if (wrapper != options_.end()) {
+    described.suggestion = (*wrapper)->suggestion();
+    described.words = (*wrapper)->words();
+  }
+  return described;
+}
+
+CommandDescription Command::Describe() const {
+  CommandDescription described;
+  described.name = app_->get_name();
+  for (const CLI::Option* option : std::as_const(*app_).get_options()) {
+    described.options.push_back(DescribeOption(option));
+  }
+  for (const auto& command : commands_) {
+    if (!command->app_->get_group().empty()) described.commands.push_back(command->Describe());
+  }
+  return described;
+}
+
+// --- CommandLine
+
+CommandLine::CommandLine(const std::string& description, const std::string& version)
+    : app_(std::make_unique<CLI::App>(description)), root_(std::make_unique<Command>(app_.get())) {
+  app_->require_subcommand(1);
+  app_->fallthrough();
+  app_->set_version_flag("--version", version, "Print the version");
+}
+
+CommandLine::~CommandLine() = default;
+
+void CommandLine::AddHelpCommand() {
+  Command* help = root_->AddCommand("help", "Show the help of the program or of a command");
+  help->AddOption("command", help_words_, "For example: topic create");
+  help->OnParsed([this] { wants_help_ = true; });
+}
+
+int CommandLine::ShowHelp(const std::vector<std::string>& words) const {
+  const CLI::App* at = app_.get();
+  for (const std::string& word : words) {
+    const auto known = at->get_subcommands([&](const CLI::App* a) { return a->check_name(word); });
+    if (known.empty()) {
+      const std::string why = ExplainUnknown(*app_, words);
+      std::cerr << "conclave: " << (why.empty() ? "there is no command '" + word + "'" : why)
+                << std::endl;
+      return kWrongUsage;
+    }
+    at = known.front();
+  }
+  // App::help() would describe the command that was parsed, which is "help". The usage line names
+  // the groups above the command.
+  std::string name = at->get_name();
+  for (const CLI::App* up = at->get_parent(); up != nullptr; up = up->get_parent()) {
+    name = up->get_name() + " " + name;
+  }
+  std::cout << at->get_formatter()->make_help(at, name, CLI::AppFormatMode::Normal) << std::flush;
+  return kDone;
+}
+
+std::optional<int> CommandLine::Parse(int argc, char** argv) {
+  // The help command is added last, so that it is the last one in the list of commands.
+  AddHelpCommand();
+  try {
+    app_->parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    if (error.get_exit_code() == 0) {
+      app_->exit(error);
+      return kDone;
+    }
+    const std::string why = ExplainUnknown(*app_, std::vector<std::string>(argv + 1, argv + argc));
+    if (why.empty()) {
+      app_->exit(error);
+      return kWrongUsage;
+    }
+    std::cerr << "conclave: " << why << "\nRun with --help for more information." << std::endl;
+    return kWrongUsage;
+  } catch (const WrongUsage& error) {
+    std::cerr << "conclave: " << error.what() << "\nRun with --help for more information."
+              << std::endl;
+    return kWrongUsage;
+  }
+  if (wants_help_) return ShowHelp(help_words_);
+  return std::nullopt;
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,503 @@
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <iostream>
+#include <map>
+#include <memory>
+
+#include "absl/strings/str_cat.h"
+#include "common/clock/system_clock.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/fs/posix_file_system.h"
+#include "common/identity/identity.h"
+#include "common/random/entropy.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/cluster/commands.h"
+#include "tools/cluster/local_cluster.h"
+#include "tools/cluster/process.h"
+#include "tools/cluster/readiness.h"
+
+namespace conclave::tools {
+namespace {
+
+struct ClusterArguments {
+  std::string dir = ".conclave";
+  int controllers = 3;
+  int brokers = 3;
+  std::string host = LocalCluster::kDefaultHost;
+  // True if the command line contains --controllers, --brokers or --host, respectively.
+  bool controllers_given = false;
+  bool brokers_given = false;
+  bool host_given = false;
+  std::vector<std::string> names;
+  bool all = false;
+  std::string signal = "KILL";
+};
+
+// After a failed start: how long the started nodes get to stop after SIGTERM, before they get
+// SIGKILL. A broker that reaches no controller needs six seconds.
+constexpr Duration kEndStartedTimeout = Duration::Seconds(10);
+constexpr int kLockPollMs = 50;
+
+const char* StateName(ProcessState state) {
+  switch (state) {
+    case ProcessState::kRunning:
+      return "running";
+    case ProcessState::kStopped:
+      return "paused";
+    case ProcessState::kGone:
+      return "stopped";
+  }
+  return "unknown";
+}
+
+void Show(const Globals& globals, const LocalCluster& cluster) {
+  Json nodes = Json::Array();
+  std::vector<std::vector<std::string>> rows;
+  for (const LocalNode& node : cluster.nodes()) {
+    const ProcessState state = StateOf(node.process);
+    nodes.Add({{"name", node.name},
+               {"role", RoleName(node.role)},
+               {"id", node.id},
+               {"pid", state == ProcessState::kGone ? Json(nullptr) : Json(node.process.pid)},
+               {"state", StateName(state)},
+               {"endpoint", node.listener ? Json(node.endpoint()) : Json(nullptr)},
+               {"http", node.http ? Json(ToString(*node.http)) : Json(nullptr)},
+               {"data_dir", node.data_dir},
+               {"log_file", node.log_file}});
+    rows.push_back({node.name, StateName(state),
+                    state == ProcessState::kGone ? "-" : std::to_string(node.process.pid),
+                    node.listener ? node.endpoint() : "-", node.log_file});
+  }
+  if (globals.json()) {
+    PrintJson({{"bootstrap", cluster.Bootstrap()},
+               {"cluster_id", cluster.cluster_id()},
+               {"nodes", nodes}});
+    return;
+  }
+  PrintTable({"NODE", "STATE", "PID", "ENDPOINT", "LOG"}, rows);
+  std::cout << "\nexport CONCLAVE_BOOTSTRAP=" << cluster.Bootstrap() << std::endl;
+}
+
+// Locks the directory of a cluster for this command. Waits for another command, such as a stop that
+// is not finished.
+absl::StatusOr<std::unique_ptr<FileLock>> LockCluster(FileSystem& fs, const Globals& globals,
+                                                      const std::string& dir) {
+  const SystemClock clock;
+  const MonotonicTime deadline = clock.Now() + Duration::Seconds(globals.timeout_seconds);
+  for (;;) {
+    auto lock = LocalCluster::Lock(fs, dir);
+    if (lock.ok()) return lock;
+    if (clock.Now() >= deadline) {
+      return MakeError(v1::REQUEST_TIMED_OUT,
+                       absl::StrCat("another 'conclave cluster' command is still running for ", dir,
+                                    ": ", std::string(lock.status().message())));
+    }
+    poll(nullptr, 0, kLockPollMs);
+  }
+}
+
+struct Opened {
+  std::unique_ptr<FileLock> lock;
+  LocalCluster cluster;
+};
+
+// Opens an existing cluster and locks it for this command.
+absl::StatusOr<Opened> OpenCluster(FileSystem& fs, const Globals& globals, const std::string& dir) {
+  // Locking would create the directory, so the cluster must be checked before.
+  if (const auto there = LocalCluster::Load(fs, dir); !there.ok()) return there.status();
+  ASSIGN_OR_RETURN(auto lock, LockCluster(fs, globals, dir));
+  ASSIGN_OR_RETURN(auto cluster, LocalCluster::Load(fs, dir));
+  return Opened{std::move(lock), std::move(cluster)};
+}
+
+// Reports on stderr which nodes of a new cluster did not get their usual ports.
+void ReportUnusualPorts(const LocalCluster& cluster) {
+  std::string others;
+  for (const LocalNode& node : cluster.nodes()) {
+    const int usual = LocalCluster::UsualPort(node);
+    if (node.listener->port == usual) continue;
+    absl::StrAppend(&others, others.empty() ? "" : ", ", node.name, " ", node.endpoint(),
+                    " instead of :", usual);
+  }
+  if (others.empty()) return;
+  std::cerr << "conclave: usual ports are in use or belong to another local cluster, so free ones "
+               "were chosen: "
+            << others << std::endl;
+}
+
+// Adds the cluster to the registry. Warns on stderr if there are copies of the cluster, or if the
+// registry cannot be written.
+void RegisterCluster(FileSystem& fs, const LocalCluster& cluster) {
+  for (const std::string& copy : cluster.copies()) {
+    std::cerr
+        << "conclave: the cluster in " << copy
+        << " is a copy of this one, or the other way round. Both have the same ports, so only "
+           "one can run at a time; each keeps its own records from now on"
+        << std::endl;
+  }
+  if (const absl::Status registered = cluster.Register(fs); !registered.ok()) {
+    std::cerr
+        << "conclave: new clusters may get the ports of this one while it is stopped, because "
+           "the list of clusters cannot be written: "
+        << registered.message() << std::endl;
+  }
+}
+
+// Asks nodes to stop. Paused ones continue, because they could not stop otherwise.
+absl::Status AskToStop(const std::vector<LocalNode*>& nodes) {
+  for (const int signal : {SIGTERM, SIGCONT}) {
+    for (const LocalNode* node : nodes) {
+      const absl::Status sent = SendSignal(node->process, signal);
+      if (!sent.ok() && !absl::IsNotFound(sent)) return sent;
+    }
+  }
+  return absl::OkStatus();
+}
+
+// Waits for nodes that were asked to stop. A node with many partitions may need minutes, so this
+// returns an error only if a node has not used the disk for as long as --timeout says.
+absl::Status WaitUntilStopped(const Globals& globals, const std::vector<LocalNode*>& nodes) {
+  for (const LocalNode* node : nodes) {
+    if (WaitWhileUsingDisk(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
+    return MakeError(
+        v1::REQUEST_TIMED_OUT,
+        absl::StrCat(node->name, " (pid ", node->process.pid,
+                     ") has not stopped, and has not used the disk for ", globals.timeout_seconds,
+                     " s; 'conclave cluster kill ", node->name, "' stops it immediately"));
+  }
+  return absl::OkStatus();
+}
+
+// Waits for nodes that an earlier command has asked to stop.
+absl::Status WaitForEarlierStop(const Globals& globals, const std::vector<LocalNode*>& nodes) {
+  std::vector<LocalNode*> stopping;
+  for (LocalNode* node : nodes) {
+    if (!node->stopping || StateOf(node->process) == ProcessState::kGone) continue;
+    std::cerr << "conclave: waiting until " << node->name << " has stopped" << std::endl;
+    stopping.push_back(node);
+  }
+  return WaitUntilStopped(globals, stopping);
+}
+
+std::vector<LocalNode*> AllNodes(LocalCluster& cluster) {
+  std::vector<LocalNode*> nodes;
+  for (LocalNode& node : cluster.nodes()) nodes.push_back(&node);
+  return nodes;
+}
+
+// Reports an error of a start, and returns the exit code. After a start, NOT_READY means that a
+// node has ended, so the exit code is kRefused and not kUnreachable.
+int ReportStart(const absl::Status& status) {
+  const int code = Report(status);
+  return ErrorCodeOf(status) == v1::NOT_READY ? kRefused : code;
+}
+
+// Stops all nodes that a failed start command has started.
+void EndStarted(const std::vector<LocalNode*>& nodes) {
+  const bool asked = AskToStop(nodes).ok();
+  const bool ended = std::all_of(nodes.begin(), nodes.end(), [](const LocalNode* node) {
+    return WaitUntilGone(node->process, kEndStartedTimeout);
+  });
+  if (asked && ended) return;
+  for (const LocalNode* node : nodes) {
+    // SIGKILL loses no acknowledged records. They are on disk or in the page cache, which outlives
+    // the process.
+    if (SendSignal(node->process, SIGKILL).ok()) WaitUntilGone(node->process, kEndStartedTimeout);
+  }
+}
+
+// Checks that --controllers and --brokers match an existing cluster.
+absl::Status CheckNumbers(const LocalCluster& cluster, const ClusterArguments& arguments) {
+  const auto check = [&](NodeRole role, const char* option, bool given, int wanted) {
+    const auto there = std::count_if(cluster.nodes().begin(), cluster.nodes().end(),
+                                     [&](const LocalNode& node) { return node.role == role; });
+    if (!given || there == wanted) return absl::OkStatus();
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("the cluster in ", arguments.dir, " was created with ", option, " ", there,
+                     ", which cannot be changed; use another --dir to create a cluster with ",
+                     wanted));
+  };
+  RETURN_IF_ERROR(check(NodeRole::kController, "--controllers", arguments.controllers_given,
+                        arguments.controllers));
+  return check(NodeRole::kBroker, "--brokers", arguments.brokers_given, arguments.brokers);
+}
+
+// Checks that --host matches an existing cluster.
+absl::Status CheckHost(const LocalCluster& cluster, const ClusterArguments& arguments) {
+  if (!arguments.host_given) return absl::OkStatus();
+  for (const LocalNode& node : cluster.nodes()) {
+    if (!node.listener || node.listener->host == arguments.host) continue;
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat(node.name, " of the cluster in ", arguments.dir, " listens on ",
+                     node.listener->host,
+                     ", which --host cannot change; use another --dir to create a cluster on ",
+                     arguments.host));
+  }
+  return absl::OkStatus();
+}
+
+// Accepts an IPv4 loopback address, except for the network and broadcast addresses.
+ValueCheck LoopbackHost() {
+  return {[](const std::string& text) -> std::string {
+    in_addr address{};
+    if (inet_pton(AF_INET, text.c_str(), &address) == 1 && text.starts_with("127.") &&
+        text != "127.0.0.0" && text != "127.255.255.255") {
+      return "";
+    }
+    return "write a loopback address from 127.0.0.1 to 127.255.255.254, without a port";
+  }};
+}
+
+int Start(const Globals& globals, const ClusterArguments& arguments) {
+  PosixFileSystem fs;
+  const auto programs = FindPrograms(fs);
+  if (!programs.ok()) return Report(programs.status());
+  const auto lock = LockCluster(fs, globals, arguments.dir);
+  if (!lock.ok()) return Report(lock.status());
+  auto cluster = LocalCluster::Load(fs, arguments.dir);
+  const bool made = absl::IsNotFound(cluster.status());
+  if (made) {
+    Random random(EntropySeed());
+    cluster = LocalCluster::Create(fs, arguments.dir, arguments.host, arguments.controllers,
+                                   arguments.brokers, random);
+  }
+  if (!cluster.ok()) return Report(cluster.status());
+  if (made) ReportUnusualPorts(*cluster);
+  const absl::Status numbers = CheckNumbers(*cluster, arguments);
+  if (!numbers.ok()) return Report(numbers);
+  if (const absl::Status host = CheckHost(*cluster, arguments); !host.ok()) return Report(host);
+  const absl::Status stopped = WaitForEarlierStop(globals, AllNodes(*cluster));
+  if (!stopped.ok()) return Report(stopped);
+  std::vector<LocalNode*> to_start;
+  for (LocalNode& node : cluster->nodes()) {
+    if (StateOf(node.process) == ProcessState::kGone) to_start.push_back(&node);
+  }
+  absl::Status status = cluster->CheckBeforeStart(fs, to_start);
+  if (!status.ok()) return Report(status);
+  RegisterCluster(fs, *cluster);
+  for (LocalNode* node : to_start) {
+    if (status.ok()) status = cluster->Start(fs, *programs, *node);
+  }
+  if (status.ok()) {
+    status = WaitUntilClusterIsReady(fs, *cluster, Duration::Seconds(globals.timeout_seconds));
+    // Slow nodes may still become ready, so they keep running.
+    if (ErrorCodeOf(status) == v1::REQUEST_TIMED_OUT) return Report(status);
+  }
+  if (!status.ok()) {
+    EndStarted(to_start);
+    return ReportStart(status);
+  }
+  Show(globals, *cluster);
+  return kDone;
+}
+
+int Status(const Globals& globals, const ClusterArguments& arguments) {
+  PosixFileSystem fs;
+  const auto cluster = LocalCluster::Load(fs, arguments.dir);
+  if (!cluster.ok()) return Report(cluster.status());
+  Show(globals, *cluster);
+  return kDone;
+}
+
+// Returns the named nodes in the order of their names on the command line, or all nodes, brokers
+// first.
+absl::StatusOr<std::vector<LocalNode*>> Chosen(LocalCluster& cluster,
+                                               const ClusterArguments& arguments) {
+  std::vector<LocalNode*> nodes;
+  if (arguments.all == !arguments.names.empty()) {
+    return MakeError(v1::INVALID_REQUEST, "name one or more nodes, or use --all");
+  }
+  for (const std::string& name : arguments.names) {
+    LocalNode* node = cluster.Find(name);
+    if (node == nullptr) {
+      std::string names;
+      for (const LocalNode& known : cluster.nodes()) absl::StrAppend(&names, " ", known.name);
+      return MakeError(v1::INVALID_REQUEST,
+                       absl::StrCat("there is no node ", name, "; the nodes are", names));
+    }
+    if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) nodes.push_back(node);
+  }
+  if (!arguments.all) return nodes;
+  for (const NodeRole role : {NodeRole::kBroker, NodeRole::kController}) {
+    for (LocalNode& node : cluster.nodes()) {
+      if (node.role == role) nodes.push_back(&node);
+    }
+  }
+  return nodes;
+}
+
+int Stop(const Globals& globals, const ClusterArguments& arguments) {
+  PosixFileSystem fs;
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  // The brokers need the controllers for a clean stop.
+  for (const NodeRole role : {NodeRole::kBroker, NodeRole::kController}) {
+    std::vector<LocalNode*> nodes = AllNodes(cluster);
+    std::erase_if(nodes, [role](const LocalNode* node) { return node->role != role; });
+    cluster.MarkStopping(fs, nodes);
+    absl::Status status = AskToStop(nodes);
+    if (status.ok()) status = WaitUntilStopped(globals, nodes);
+    if (!status.ok()) return Report(status);
+  }
+  Show(globals, cluster);
+  return kDone;
+}
+
+int Kill(const Globals& globals, const ClusterArguments& arguments) {
+  static const std::map<std::string, int> kSignals = {
+      {"KILL", SIGKILL}, {"TERM", SIGTERM}, {"STOP", SIGSTOP}, {"CONT", SIGCONT}};
+  PosixFileSystem fs;
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  const auto nodes = Chosen(cluster, arguments);
+  if (!nodes.ok()) return Report(nodes.status());
+  const int signal = kSignals.at(arguments.signal);
+  if (signal == SIGTERM) cluster.MarkStopping(fs, *nodes);
+  size_t hit = 0;
+  std::string missed;
+  // Sends the signal to all nodes before it waits for any of them, so that they stop at the same
+  // time, as in a power failure.
+  for (const LocalNode* node : *nodes) {
+    const absl::Status sent = SendSignal(node->process, signal);
+    if (absl::IsNotFound(sent)) {
+      absl::StrAppend(&missed, missed.empty() ? "" : ", ", node->name);
+      continue;
+    }
+    if (!sent.ok()) return Report(sent);
+    ++hit;
+  }
+  if (arguments.all && hit == 0) {
+    return Report(MakeError(v1::INVALID_REQUEST, "no node is running"));
+  }
+  if (signal == SIGKILL || signal == SIGTERM) {
+    for (const LocalNode* node : *nodes) {
+      if (WaitUntilGone(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
+      return Report(
+          MakeError(v1::REQUEST_TIMED_OUT,
+                    absl::StrCat(node->name, " (pid ", node->process.pid,
+                                 ") is still running after ", globals.timeout_seconds, " s")));
+    }
+  }
+  if (!arguments.all && !missed.empty()) {
+    return Report(
+        MakeError(v1::INVALID_REQUEST,
+                  absl::StrCat(missed, hit + 1 == nodes->size() ? " is" : " are", " not running",
+                               hit > 0 ? "; the signal was sent to the others" : "")));
+  }
+  Show(globals, cluster);
+  return kDone;
+}
+
+int Restart(const Globals& globals, const ClusterArguments& arguments) {
+  PosixFileSystem fs;
+  const auto programs = FindPrograms(fs);
+  if (!programs.ok()) return Report(programs.status());
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  const auto nodes = Chosen(cluster, arguments);
+  if (!nodes.ok()) return Report(nodes.status());
+  const absl::Status waited = WaitForEarlierStop(globals, *nodes);
+  if (!waited.ok()) return Report(waited);
+  std::vector<LocalNode*> stopped;
+  for (LocalNode* node : *nodes) {
+    if (StateOf(node->process) == ProcessState::kGone) {
+      stopped.push_back(node);
+    } else if (!arguments.all) {
+      return Report(MakeError(
+          v1::INVALID_REQUEST,
+          absl::StrCat(node->name, " is running (pid ", node->process.pid,
+                       "); 'conclave cluster kill ", node->name, " --signal TERM' stops it")));
+    }
+  }
+  absl::Status status = cluster.CheckBeforeStart(fs, stopped);
+  if (status.ok()) RegisterCluster(fs, cluster);
+  for (LocalNode* node : stopped) {
+    if (status.ok()) status = cluster.Start(fs, *programs, *node);
+  }
+  if (status.ok()) {
+    status =
+        WaitUntilNodesTakePart(fs, cluster, stopped, Duration::Seconds(globals.timeout_seconds));
+  }
+  if (!status.ok()) return ReportStart(status);
+  Show(globals, cluster);
+  return kDone;
+}
+
+}  // namespace
+
+void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
+  Command* cluster =
+      app.AddGroup("cluster",
+                   "Check the health of a cluster, or run a whole cluster on this machine, for "
+                   "trials and tests");
+  AddHealthCommand(*cluster, globals, run);
+  auto arguments = std::make_shared<ClusterArguments>();
+  const auto add = [&](const char* verb, const char* help,
+                       int (*command)(const Globals&, const ClusterArguments&)) {
+    Command* sub = cluster->AddCommand(verb, help);
+    sub->AddOption("--dir", arguments->dir, "Directory of the cluster")
+        ->Check(NotEmpty())
+        ->Suggest(Suggestion::kFiles)
+        ->ShowDefault();
+    sub->OnParsed([&globals, &run, arguments, command] {
+      run = [&globals, arguments, command] { return command(globals, *arguments); };
+    });
+    return sub;
+  };
+  Command* start = add(
+      "start",
+      "Start the local cluster, after creating it if it does not exist, and wait until it is ready",
+      Start);
+  Option* controllers = start
+                            ->AddOption("--controllers", arguments->controllers,
+                                        "Number of controllers in a new cluster")
+                            ->Check(Range(1, 9))
+                            ->ShowDefault();
+  Option* brokers =
+      start->AddOption("--brokers", arguments->brokers, "Number of brokers in a new cluster")
+          ->Check(Range(0, 99))
+          ->ShowDefault();
+  Option* host =
+      start
+          ->AddOption("--host", arguments->host,
+                      "Loopback address (127.x.y.z) on which the nodes of a new cluster listen")
+          ->Check(LoopbackHost())
+          ->ShowDefault();
+  start->OnParsed([&globals, &run, arguments, controllers, brokers, host] {
+    arguments->host_given = host->count() > 0;
+    arguments->controllers_given = controllers->count() > 0;
+    arguments->brokers_given = brokers->count() > 0;
+    run = [&globals, arguments] { return Start(globals, *arguments); };
+  });
+  add("status", "Show the nodes and whether they are running", Status);
+  add("stop", "Stop all nodes and keep their data", Stop);
+  for (auto& [verb, help, command] :
+       {std::tuple{"kill", "Send a signal to the named nodes, or to all nodes with --all", &Kill},
+        std::tuple{"restart",
+                   "Start nodes that have ended: the named ones, or all with --all. Wait until "
+                   "they are ready. Does not stop running nodes",
+                   &Restart}}) {
+    Command* sub = add(verb, help, command);
+    sub->AddOption("name", arguments->names, "Names of the nodes, such as broker-1");
+    sub->AddFlag("--all", arguments->all, "Select all nodes");
+    if (command == &Kill) {
+      sub->AddOption("--signal", arguments->signal, "Signal to send")
+          ->Check(OneOf({"KILL", "TERM", "STOP", "CONT"}))
+          ->ShowDefault();
+    }
+  }
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,21 @@
+#ifndef CONCLAVE_TOOLS_CLI_CLUSTER_COMMANDS_H_
+#define CONCLAVE_TOOLS_CLI_CLUSTER_COMMANDS_H_
+
+#include "common/identity/identity.h"
+#include "tools/cli/base/cli.h"
+
+namespace conclave::tools {
+
+// Add the groups 'cluster' and 'broker' to the program.
+void AddClusterCommands(Command& app, const Globals& globals, Run& run);
+void AddBrokerCommands(Command& app, const Globals& globals, Run& run);
+
+// Adds 'health' to the group `cluster`.
+void AddHealthCommand(Command& cluster, const Globals& globals, Run& run);
+
+// Adds 'safe-to-stop' to the group `broker` or `quorum`, for the nodes with this role.
+void AddSafeToStopCommand(Command& group, NodeRole role, const Globals& globals, Run& run);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_CLUSTER_COMMANDS_H_

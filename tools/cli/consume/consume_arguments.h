@@ -1,0 +1,55 @@
+#ifndef CONCLAVE_TOOLS_CLI_CONSUME_CONSUME_ARGUMENTS_H_
+#define CONCLAVE_TOOLS_CLI_CONSUME_CONSUME_ARGUMENTS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tools/cli/consume/topic_pattern.h"
+#include "tools/cli/records/record_filter.h"
+#include "tools/cli/records/record_template.h"
+
+namespace conclave::tools {
+
+// The options of `consume`, after they have been checked.
+struct ConsumeArguments {
+  // The topics to read. Empty if there is a pattern.
+  std::vector<std::string> topics;
+  std::optional<TopicPattern> pattern;
+  // The partitions to read; empty for all.
+  std::vector<int32_t> partitions;
+
+  // Where to start in each partition. At most one of these is set. Without them the command starts
+  // at the end.
+  bool from_beginning = false;
+  std::optional<int64_t> offset;
+  // In milliseconds since 1970.
+  std::optional<int64_t> since_ms;
+  // The number of records before the end.
+  std::optional<int64_t> tail;
+
+  // True if the command ends when it has read all records that existed at its start.
+  bool exit_at_end = false;
+  // The command stops in each partition before the first record that is not older than this, in
+  // milliseconds since 1970. Implies `exit_at_end`.
+  std::optional<int64_t> until_ms;
+  // The number of records to print.
+  std::optional<int64_t> count;
+
+  RecordFilter filter;
+  // Nullopt for JSON.
+  std::optional<RecordTemplate> text;
+
+  // The consumer group; empty to read without one. The members below are used only with a group.
+  std::string group;
+  int32_t session_timeout_ms = 10'000;
+  // Nullopt if the member waits for the reader of its output without limit.
+  std::optional<int32_t> max_poll_interval_ms;
+  std::string instance_id;
+  std::string assignor;
+};
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_CONSUME_CONSUME_ARGUMENTS_H_

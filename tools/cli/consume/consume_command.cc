@@ -1,0 +1,271 @@
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/clock/system_clock.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/consume/commands.h"
+#include "tools/cli/consume/consume_arguments.h"
+#include "tools/cli/consume/consume_group.h"
+#include "tools/cli/consume/consume_partitions.h"
+
+namespace conclave::tools {
+namespace {
+
+// The values of the options that need more work before they are arguments of the command.
+struct Given {
+  ConsumeArguments arguments;
+  std::string pattern;
+  bool follow = false;
+  std::optional<std::string> key;
+  std::vector<std::string> headers;
+  std::string format = "lines";
+  std::optional<std::string> text;
+};
+
+// Returns the value of a parsed text. Throws WrongUsage if the text was refused.
+template <class Value>
+Value Accept(const std::string& option, absl::StatusOr<Value> parsed) {
+  if (!parsed.ok()) throw WrongUsage(option + ": " + std::string(parsed.status().message()));
+  return *std::move(parsed);
+}
+
+void CheckTopics(Given& given) {
+  ConsumeArguments& arguments = given.arguments;
+  // A topic that is named twice is read once.
+  std::sort(arguments.topics.begin(), arguments.topics.end());
+  arguments.topics.erase(std::unique(arguments.topics.begin(), arguments.topics.end()),
+                         arguments.topics.end());
+  if (!given.pattern.empty()) {
+    arguments.pattern = Accept("--pattern", TopicPattern::Parse(given.pattern));
+  }
+  if (arguments.topics.empty() && !arguments.pattern) {
+    throw WrongUsage("name the topics to read, or use --pattern");
+  }
+  const bool several = arguments.pattern || arguments.topics.size() > 1;
+  if (several && (!arguments.partitions.empty() || arguments.offset)) {
+    throw WrongUsage("--partition and --offset can be used with one topic only");
+  }
+}
+
+// Decides whether the command ends at the end of the partitions.
+void CheckEnd(Given& given) {
+  ConsumeArguments& arguments = given.arguments;
+  if (arguments.until_ms) {
+    if (*arguments.until_ms > SystemClock().WallNow().unix_millis()) {
+      throw WrongUsage("--until is in the future; use a time in the past");
+    }
+    if (arguments.since_ms && *arguments.since_ms >= *arguments.until_ms) {
+      throw WrongUsage("--since must be earlier than --until");
+    }
+  }
+  if (arguments.until_ms || (arguments.tail && !given.follow)) arguments.exit_at_end = true;
+}
+
+// Returns the template for a format; nullopt for JSON.
+std::optional<RecordTemplate> TemplateOf(const Given& given) {
+  if (given.text) return Accept("--template", RecordTemplate::Parse(*given.text));
+  if (given.format == "json") return std::nullopt;
+  const bool several = given.arguments.pattern || given.arguments.topics.size() > 1;
+  if (given.format == "lines") {
+    return *RecordTemplate::Parse(several ? "{topic}\\t{value}\\n" : "{value}\\n");
+  }
+  if (several) {
+    throw WrongUsage(
+        "--format value does not show which topic a value is from; use another format or "
+        "--template");
+  }
+  return *RecordTemplate::Parse("{value}");
+}
+
+void Complete(Given& given) {
+  CheckTopics(given);
+  CheckEnd(given);
+  ConsumeArguments& arguments = given.arguments;
+  if (given.key) arguments.filter.RequireKey(*given.key);
+  for (const std::string& header : given.headers) arguments.filter.RequireHeader(header);
+  arguments.text = TemplateOf(given);
+}
+
+void AddTopicOptions(Command& consume, Given& given) {
+  Option* topics =
+      consume
+          .AddOption("topic", given.arguments.topics,
+                     "Topics to read. With more than one, the output shows the topic of each "
+                     "record")
+          ->Check(Utf8Text())
+          ->Suggest(Suggestion::kTopics);
+  consume
+      .AddOption("--pattern", given.pattern,
+                 "Read all topics whose whole names match this regular expression (RE2 syntax), "
+                 "such as "
+                 "'orders-.*'. Topics that are created later are found within seconds and read "
+                 "from their beginning; with --group, only if --from-beginning is used as well")
+      ->Check(Utf8Text())
+      ->ValueName("REGEX")
+      ->Excludes(topics);
+}
+
+// Adds the options that select a range of each partition. Returns those that --group excludes,
+// because a group has its own positions.
+std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
+  ConsumeArguments& arguments = given.arguments;
+  Option* partition =
+      consume
+          .AddOption("--partition", arguments.partitions, "Read only this partition (repeatable)")
+          ->OneValuePerUse()
+          ->Check(Range(0, 2147483647));
+  Option* beginning =
+      consume.AddFlag("--from-beginning", arguments.from_beginning, "Start at the earliest record");
+  Option* offset =
+      consume.AddOption("--offset", arguments.offset, "Start at this offset in each partition")
+          ->Check(WholeNumber(0));
+  Option* since = consume
+                      .AddOption("--since,--timestamp", arguments.since_ms,
+                                 "Start at the first record with this timestamp or a later one. "
+                                 "See below for the forms of TIME")
+                      ->Transform(TimeToMilliseconds())
+                      ->ValueName("TIME");
+  Option* tail = consume
+                     .AddOption("--tail", arguments.tail,
+                                "Print the last N records of each partition and exit. --key and "
+                                "--header select from these records")
+                     ->Check(WholeNumber(0))
+                     ->ValueName("N");
+  beginning->Excludes(offset)->Excludes(since)->Excludes(tail);
+  offset->Excludes(since)->Excludes(tail);
+  since->Excludes(tail);
+  Option* until = consume
+                      .AddOption("--until", arguments.until_ms,
+                                 "Stop before the first record with this timestamp or a later one, "
+                                 "and exit")
+                      ->Transform(TimeToMilliseconds())
+                      ->ValueName("TIME");
+  Option* at_end =
+      consume.AddFlag("--exit-at-end", arguments.exit_at_end,
+                      "Exit when all records that existed at the start of the command have been "
+                      "read; with --group, when the group has read them");
+  consume
+      .AddFlag("--follow", given.follow,
+               "With --tail: continue with new records. Without --tail this is the default")
+      ->Excludes(at_end)
+      ->Excludes(until);
+  consume.AddOption("--count", arguments.count, "Exit after printing this number of records")
+      ->Check(WholeNumber(0));
+  return {partition, offset, since, tail, until};
+}
+
+void AddFilterOptions(Command& consume, Given& given) {
+  consume.AddOption("--key", given.key, "Print only records with exactly this key");
+  consume
+      .AddOption("--header", given.headers,
+                 "Print only records with this header, or with this value of it (repeatable; all "
+                 "must match)")
+      ->OneValuePerUse()
+      ->ValueName("NAME[=VALUE]");
+}
+
+void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
+                     const std::vector<Option*>& excluded) {
+  Option* group =
+      consume
+          .AddOption("--group", arguments.group,
+                     "Read as a member of this consumer group, from the group's committed "
+                     "offsets. The offsets of printed records are committed every 5 seconds and "
+                     "at the end, so a command that was killed may print some records again. "
+                     "Records that --key or --header leave out are committed, too. In a partition "
+                     "without a committed offset, reading starts at the end, or with "
+                     "--from-beginning at the earliest record")
+          ->Check(GroupName())
+          ->Suggest(Suggestion::kGroups);
+  for (const Option* option : excluded) group->Excludes(option);
+  consume
+      .AddOption(
+          "--session-timeout-ms", arguments.session_timeout_ms,
+          "Time without a heartbeat, in milliseconds, after which the group removes this member")
+      ->Transform(DurationToMilliseconds())
+      ->Check(Range(1, 2147483647))
+      ->Needs(group)
+      ->ShowDefault();
+  consume
+      .AddOption("--max-poll-interval-ms", arguments.max_poll_interval_ms,
+                 "Leave the group while the output is blocked for longer than this, in "
+                 "milliseconds or with a unit such as 5m (default: never)")
+      ->Transform(DurationToMilliseconds())
+      ->Check(Range(1000, 2147483647))
+      ->Needs(group);
+  consume
+      .AddOption("--instance-id", arguments.instance_id,
+                 "Fixed name of this member. If it restarts within the session timeout, it gets "
+                 "the same partitions again")
+      ->Check(Utf8Text())
+      ->Needs(group);
+  consume
+      .AddOption("--assignor", arguments.assignor,
+                 "How to distribute the partitions over the members (default: uniform)")
+      ->Check(OneOf({"uniform", "range", "sticky"}))
+      ->Needs(group);
+}
+
+// Returns the option --format.
+Option* AddFormatOptions(Command& consume, Given& given) {
+  Option* format =
+      consume
+          .AddOption("--format", given.format,
+                     "lines: each value and a newline; with several topics, the topic and a tab "
+                     "come first. json: one JSON object per line; the default with --output json. "
+                     "value: only the values, without newlines")
+          ->Check(OneOf({"lines", "json", "value"}))
+          ->ShowDefault();
+  consume
+      .AddOption(
+          "--template", given.text,
+          "Print this text for each record, such as '{partition}:{offset} {key} {value}\\n'. "
+          "See below for the fields")
+      ->Excludes(format);
+  return format;
+}
+
+constexpr char kFooter[] =
+    "TIME is an age such as 90m, 1h or 7d, an ISO 8601 time such as 2026-12-20T10:00:00Z (local "
+    "time without Z or an offset), a date, or milliseconds since 1970.\n"
+    "The fields of --template are {topic}, {partition}, {offset}, {time} (ISO 8601 in UTC), "
+    "{timestamp} (milliseconds since 1970), {key}, {value}, {headers} and {header:NAME}. A record "
+    "without a key, value or header prints nothing there. \\n is a newline, \\t a tab, \\0 a zero "
+    "byte, \\\\ a backslash and \\{ a brace. No newline is added.\n"
+    "The command ends after --count records, at the end of the topics with --exit-at-end, --tail "
+    "or --until, when the reader of its output is gone, or when it is stopped. --timeout limits "
+    "each request, such as the search for a "
+    "topic, "
+    "and not the whole command. A command that ends at the end of the topics also stops with an "
+    "error if it has not reached the end and no record arrives within --timeout. With --group, it "
+    "waits without limit for the partitions of other members.";
+
+}  // namespace
+
+void AddConsumeCommand(Command& app, const Globals& globals, Run& run) {
+  auto given = std::make_shared<Given>();
+  Command* consume =
+      app.AddCommand("consume", "Print the records of topics, by default only new ones");
+  consume->Footer(kFooter);
+  AddTopicOptions(*consume, *given);
+  const std::vector<Option*> range = AddRangeOptions(*consume, *given);
+  AddFilterOptions(*consume, *given);
+  AddGroupOptions(*consume, given->arguments, range);
+  Option* format = AddFormatOptions(*consume, *given);
+  consume->OnParsed([&globals, &run, given, format] {
+    if (format->count() == 0 && globals.json()) given->format = "json";
+    Complete(*given);
+    run = [&globals, given] {
+      const ConsumeArguments& arguments = given->arguments;
+      return arguments.group.empty() ? ConsumePartitions(globals, arguments)
+                                     : ConsumeAsMember(globals, arguments);
+    };
+  });
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,218 @@
+#include "tools/cli/group/set_offsets_command.h"
+
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "common/clock/system_clock.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/cli/session/data_session.h"
+#include "tools/cli/session/topic_error.h"
+
+namespace conclave::tools {
+namespace {
+
+constexpr char kBeginning[] = "beginning";
+constexpr char kEnd[] = "end";
+// The clocks of two machines may differ by this much.
+constexpr int64_t kClockToleranceMs = 60'000;
+
+struct SetOffsetsArguments {
+  std::string group;
+  std::string topic;
+  std::vector<int32_t> partitions;
+  std::string to;
+  int64_t timestamp = -1;
+  bool dry_run = false;
+};
+
+ValueCheck Position() {
+  return {[](const std::string& text) -> std::string {
+            int64_t offset = 0;
+            if (text == kBeginning || text == kEnd) return "";
+            if (absl::SimpleAtoi(text, &offset) && offset >= 0) return "";
+            return absl::StrCat("\"", text, "\" is not an offset; use a whole number from 0, \"",
+                                kBeginning, "\" or \"", kEnd, "\"");
+          },
+          "OFFSET|beginning|end"};
+}
+
+v1::OffsetSpec SpecOf(const SetOffsetsArguments& arguments) {
+  if (arguments.timestamp >= 0) return v1::OFFSET_SPEC_TIMESTAMP;
+  return arguments.to == kBeginning ? v1::OFFSET_SPEC_EARLIEST : v1::OFFSET_SPEC_LATEST;
+}
+
+// Returns the new committed offset for a partition, for which the leader returned `answer`.
+absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionIndex partition,
+                                const client::OffsetAnswer& answer) {
+  int64_t offset = 0;
+  if (!absl::SimpleAtoi(arguments.to, &offset)) {
+    // If no record is that new, the group continues with the next record that arrives.
+    return answer.offset < Offset(0) ? answer.high_watermark : answer.offset;
+  }
+  if (Offset(offset) >= answer.log_start && Offset(offset) <= answer.high_watermark) {
+    return Offset(offset);
+  }
+  return MakeError(
+      v1::OFFSET_OUT_OF_RANGE,
+      absl::StrCat("offset ", offset, " is not in ",
+                   ToString(client::TopicPartition{arguments.topic, partition}),
+                   ", whose log has the offsets from ", answer.log_start.value(), " to ",
+                   answer.high_watermark.value(),
+                   "; nothing was changed. Use an offset in this range, or --partition to select "
+                   "partitions"));
+}
+
+using Targets = std::map<PartitionIndex, Offset>;
+
+absl::StatusOr<Targets> FindTargets(DataSession& session, const SetOffsetsArguments& arguments) {
+  session.MakeConsumer(client::ResetPolicy::kNone);
+  ASSIGN_OR_RETURN(const auto partitions, session.Chosen(arguments.topic, arguments.partitions));
+  ASSIGN_OR_RETURN(const auto answers, session.ListOffsets(arguments.topic, partitions,
+                                                           SpecOf(arguments), arguments.timestamp));
+  Targets targets;
+  for (size_t i = 0; i < answers.size(); ++i) {
+    ASSIGN_OR_RETURN(const auto target, TargetIn(arguments, partitions[i], answers[i]));
+    targets[partitions[i]] = target;
+  }
+  return targets;
+}
+
+struct GroupNow {
+  int members = 0;
+  std::map<PartitionIndex, int64_t> committed;
+};
+
+// Returns an empty result if the group does not exist.
+absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArguments& arguments) {
+  GroupNow now;
+  const auto group = session.DescribeGroup(arguments.group);
+  if (ErrorCodeOf(group.status()) == v1::GROUP_ID_NOT_FOUND) return now;
+  if (!group.ok()) return group.status();
+  now.members = group->members_size();
+  for (const v1::CommittedOffset& offset : group->offsets()) {
+    if (offset.topic() != arguments.topic || !offset.has_offset()) continue;
+    now.committed[PartitionIndex(offset.partition())] = offset.offset();
+  }
+  return now;
+}
+
+absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
+                    const Targets& targets) {
+  std::vector<v1::OffsetCommit> offsets;
+  for (const auto& [partition, target] : targets) {
+    v1::OffsetCommit& offset = offsets.emplace_back();
+    offset.set_topic(arguments.topic);
+    offset.set_partition(partition.value());
+    offset.set_offset(target.value());
+    offset.set_leader_epoch(-1);
+  }
+  ASSIGN_OR_RETURN(const auto response, session.SetOffsets(arguments.group, std::move(offsets)));
+  for (const v1::OffsetCommitResult& result : response.offsets()) {
+    if (result.error().code() != v1::NONE) return StatusFromError(result.error());
+  }
+  return absl::OkStatus();
+}
+
+void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& arguments,
+                     const GroupNow& group, const Targets& targets) {
+  Json offsets = Json::Array();
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [partition, target] : targets) {
+    const auto old = group.committed.find(partition);
+    const bool known = old != group.committed.end();
+    offsets.Add({{"topic", arguments.topic},
+                 {"partition", partition.value()},
+                 {"before", known ? Json(old->second) : Json(nullptr)},
+                 {"committed", target.value()}});
+    rows.push_back({arguments.topic, std::to_string(partition.value()),
+                    known ? std::to_string(old->second) : "-", std::to_string(target.value())});
+  }
+  if (globals.json()) {
+    PrintJson({{"group", arguments.group}, {"dry_run", arguments.dry_run}, {"offsets", offsets}});
+  } else {
+    PrintTable({"TOPIC", "PARTITION", "BEFORE", arguments.dry_run ? "WOULD BE" : "COMMITTED"},
+               rows);
+  }
+}
+
+int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
+  absl::StatusOr<Targets> targets;
+  const int looked_up = WithDataSession(globals, [&](DataSession& session) -> int {
+    targets = FindTargets(session, arguments);
+    return targets.ok() ? kDone : ReportTopicError(globals, arguments.topic, targets.status());
+  });
+  if (looked_up != kDone) return looked_up;
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    const auto before = FindGroup(session, arguments);
+    if (!before.ok()) return Report(before.status());
+    if (!arguments.dry_run) {
+      const absl::Status committed = Commit(session, arguments, *targets);
+      if (!committed.ok()) return Report(committed);
+    }
+    PrintNewOffsets(globals, arguments, *before, *targets);
+    if (arguments.dry_run && before->members > 0) {
+      return Report(MakeError(v1::NON_EMPTY_GROUP,
+                              absl::StrCat("group \"", arguments.group, "\" has ", before->members,
+                                           before->members == 1 ? " member" : " members",
+                                           "; stop the members before you set offsets")));
+    }
+    return kDone;
+  });
+}
+
+}  // namespace
+
+void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
+  auto arguments = std::make_shared<SetOffsetsArguments>();
+  Command* command = offsets.AddCommand("set",
+                                        "Set the committed offsets of a consumer group for one "
+                                        "topic. The group's members must be stopped");
+  command
+      ->AddOption("group", arguments->group,
+                  "Name of the group, which is created if it does not exist")
+      ->Required()
+      ->Check(GroupName())
+      ->Suggest(Suggestion::kGroups);
+  command->AddOption("topic", arguments->topic, "Name of the topic")
+      ->Required()
+      ->Check(Utf8Text())
+      ->Suggest(Suggestion::kTopics);
+  Option* to = command
+                   ->AddOption("--to", arguments->to,
+                               "Offset at which the group continues in each partition, or the "
+                               "beginning or end of the log")
+                   ->Check(Position());
+  Option* timestamp = command
+                          ->AddOption("--timestamp", arguments->timestamp,
+                                      "Continue at the first record with this timestamp or a later "
+                                      "one. TIME is an age such as 90m, 1h or 7d, an ISO 8601 time "
+                                      "such as 2026-12-20T10:00:00Z, a date, or milliseconds since "
+                                      "1970")
+                          ->Transform(TimeToMilliseconds())
+                          ->ValueName("TIME")
+                          ->Excludes(to);
+  command
+      ->AddOption("--partition", arguments->partitions,
+                  "Change only this partition (repeatable; default: all partitions)")
+      ->OneValuePerUse()
+      ->Check(Range(0, INT32_MAX));
+  command->AddFlag("--dry-run", arguments->dry_run, "Show the new offsets without setting them");
+  command->OnParsed([&globals, &run, arguments, to, timestamp] {
+    if (to->count() + timestamp->count() == 0) {
+      throw WrongUsage("say where the group continues: use --to POSITION or --timestamp TIME");
+    }
+    if (arguments->timestamp > SystemClock().WallNow().unix_millis() + kClockToleranceMs) {
+      throw WrongUsage(
+          "--timestamp is in the future; check the time zone. To skip all records, use --to end");
+    }
+    run = [&globals, arguments] { return SetOffsets(globals, *arguments); };
+  });
+}
+
+}  // namespace conclave::tools

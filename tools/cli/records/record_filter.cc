@@ -1,0 +1,22 @@
+#include "tools/cli/records/record_filter.h"
+
+#include <algorithm>
+
+namespace conclave::tools {
+
+void RecordFilter::RequireHeader(const std::string& header) {
+  const size_t equals = header.find('=');
+  Header& required = headers_.emplace_back(Header{header.substr(0, equals), std::nullopt});
+  if (equals != std::string::npos) required.value = header.substr(equals + 1);
+}
+
+bool RecordFilter::Matches(const RecordView& record) const {
+  if (key_ && record.key != *key_) return false;
+  return std::all_of(headers_.begin(), headers_.end(), [&](const Header& required) {
+    return std::any_of(record.headers.begin(), record.headers.end(), [&](const HeaderView& header) {
+      return header.key == required.name && (!required.value || header.value == *required.value);
+    });
+  });
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,74 @@
+#ifndef CONCLAVE_TOOLS_CLI_SESSION_ADMIN_SESSION_H_
+#define CONCLAVE_TOOLS_CLI_SESSION_ADMIN_SESSION_H_
+
+#include <future>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "client/admin/admin_client.h"
+#include "client/group/group_admin.h"
+#include "common/clock/system_clock.h"
+#include "common/executor/thread_executor.h"
+#include "common/transport/grpc_transport.h"
+#include "tools/cli/base/cli.h"
+
+namespace conclave::tools {
+
+// Returns the addresses from --bootstrap, else from CONCLAVE_BOOTSTRAP, else from the local cluster
+// in ./.conclave. For a local cluster these are the running brokers, or the controllers if no
+// broker runs. Errors: INVALID_REQUEST if none of them is set; INVALID_CONFIG if an address is
+// malformed; NETWORK_EXCEPTION if the local cluster is stopped; INCONSISTENT_CLUSTER_ID if another
+// cluster uses its addresses.
+absl::StatusOr<std::vector<std::string>> FindBootstrap(const Globals& globals);
+// Reports an error of FindBootstrap() and returns the exit code for it.
+int ReportNoBootstrap(const absl::Status& status);
+
+// Admin clients and the objects that they need. Every method waits for the answer.
+class AdminSession {
+ public:
+  AdminSession(std::vector<std::string> bootstrap, Duration timeout);
+  ~AdminSession();
+
+  template <class Request, class Response>
+  absl::StatusOr<Response> Call(
+      void (client::AdminClient::*method)(Request, client::AdminClient::Done<Response>),
+      Request request) {
+    std::promise<absl::StatusOr<Response>> answer;
+    ((*client_).*method)(std::move(request), [&answer](absl::StatusOr<Response> response) {
+      answer.set_value(std::move(response));
+    });
+    return answer.get_future().get();
+  }
+
+  absl::StatusOr<v1::GroupDescription> DescribeGroup(const std::string& group);
+  absl::StatusOr<client::GroupAdmin::AvailableGroups> ListGroups(
+      const v1::ListGroupsRequest& request);
+  absl::StatusOr<v1::DeleteGroupResponse> DeleteGroup(const std::string& group);
+  absl::StatusOr<v1::DeleteOffsetsResponse> DeleteOffsets(v1::DeleteOffsetsRequest request);
+  absl::StatusOr<v1::CommitOffsetsResponse> SetOffsets(const std::string& group,
+                                                       std::vector<v1::OffsetCommit> offsets);
+
+ private:
+  SystemClock clock_;
+  ThreadExecutor executor_;
+  std::unique_ptr<GrpcTransport> transport_;
+  std::unique_ptr<client::AdminClient> client_;
+  std::unique_ptr<client::GroupAdmin> groups_;
+};
+
+// Calls `use` with a session and returns its exit code. If FindBootstrap() fails, reports that
+// error instead.
+template <class Use>
+int WithSession(const Globals& globals, Use use) {
+  auto bootstrap = FindBootstrap(globals);
+  if (!bootstrap.ok()) return ReportNoBootstrap(bootstrap.status());
+  AdminSession session(*std::move(bootstrap), Duration::Seconds(globals.timeout_seconds));
+  return use(session);
+}
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_SESSION_ADMIN_SESSION_H_

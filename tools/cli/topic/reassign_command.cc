@@ -1,0 +1,217 @@
+#include <algorithm>
+#include <cstdint>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/cli/session/topic_error.h"
+#include "tools/cli/topic/commands.h"
+
+namespace conclave::tools {
+namespace {
+
+struct ReassignArguments {
+  std::vector<std::string> topics;
+  bool all = false;
+  std::vector<int32_t> partitions;
+  int32_t replicas = 0;
+  std::vector<int32_t> to;
+  std::vector<int32_t> without;
+  bool validate_only = false;
+};
+
+std::string BrokersText(const google::protobuf::RepeatedField<int32_t>& brokers) {
+  return brokers.empty() ? "-" : absl::StrJoin(brokers, ",");
+}
+
+Json BrokersJson(const google::protobuf::RepeatedField<int32_t>& brokers) {
+  Json json = Json::Array();
+  for (const int32_t broker : brokers) json.Add(broker);
+  return json;
+}
+
+v1::ReassignPartitionsRequest RequestOf(const Globals& globals, const ReassignArguments& arguments,
+                                        const std::string& topic) {
+  v1::ReassignPartitionsRequest request;
+  request.set_topic(topic);
+  for (const int32_t partition : arguments.partitions) request.add_partitions(partition);
+  for (const int32_t broker : arguments.to) request.add_brokers(broker);
+  for (const int32_t broker : arguments.without) request.add_without(broker);
+  if (arguments.to.empty()) request.set_replication_factor(arguments.replicas);
+  request.set_validate_only(arguments.validate_only);
+  request.set_timeout_ms(globals.timeout_seconds * 1000);
+  return request;
+}
+
+absl::StatusOr<std::vector<std::string>> TopicsOf(AdminSession& session,
+                                                  const ReassignArguments& arguments) {
+  if (!arguments.all) return arguments.topics;
+  ASSIGN_OR_RETURN(const auto all,
+                   session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest()));
+  std::vector<std::string> names;
+  for (const v1::TopicDescription& topic : all.topics()) names.push_back(topic.name());
+  return names;
+}
+
+// Returns an error if --to lowers the number of replicas, and --replicas does not confirm that.
+absl::Status CheckNoReplicaIsDropped(const ReassignArguments& arguments, const std::string& topic,
+                                     const v1::ReassignPartitionsResponse& planned) {
+  if (arguments.to.empty() || arguments.replicas > 0) return absl::OkStatus();
+  for (const v1::PartitionReassignment& partition : planned.partitions()) {
+    const int dropped = partition.removing_size() - partition.adding_size();
+    if (dropped <= 0) continue;
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat("--to names the brokers of all replicas, so partition ", partition.partition(),
+                     " of topic \"", topic, "\" would keep ", arguments.to.size(), " of its ",
+                     partition.brokers_size() + dropped,
+                     " replicas. If you want that, add --replicas ", arguments.to.size()));
+  }
+  return absl::OkStatus();
+}
+
+// Checks all topics before any of them is changed. In "reassign t --to 4 1 2", for example, "1" and
+// "2" are parsed as topics. Without this check, t would end up with one replica.
+int CheckTopics(AdminSession& session, const Globals& globals, ReassignArguments arguments,
+                const std::vector<std::string>& topics) {
+  int exit_code = kDone;
+  if (arguments.topics.size() < 2 && arguments.to.empty()) return exit_code;
+  arguments.validate_only = true;
+  for (const std::string& topic : topics) {
+    const auto planned = session.Call(&client::AdminClient::ReassignPartitions,
+                                      RequestOf(globals, arguments, topic));
+    const absl::Status status =
+        planned.ok() ? CheckNoReplicaIsDropped(arguments, topic, *planned) : planned.status();
+    if (!status.ok()) exit_code = ReportTopicError(globals, topic, status);
+    // The same error would occur for every topic.
+    if (ErrorCodeOf(status) == v1::BROKER_ID_NOT_REGISTERED) break;
+  }
+  return exit_code;
+}
+
+int Reassign(const Globals& globals, const ReassignArguments& arguments) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    const auto topics = TopicsOf(session, arguments);
+    if (!topics.ok()) return Report(topics.status());
+    int exit_code = CheckTopics(session, globals, arguments, *topics);
+    if (exit_code != kDone) return exit_code;
+    size_t moving = 0;
+    Json json = Json::Array();
+    std::vector<std::vector<std::string>> rows;
+    for (const std::string& topic : *topics) {
+      const auto response = session.Call(&client::AdminClient::ReassignPartitions,
+                                         RequestOf(globals, arguments, topic));
+      if (!response.ok()) {
+        exit_code = ReportTopicError(globals, topic, response.status());
+        // The same error would occur for every topic.
+        if (ErrorCodeOf(response.status()) == v1::BROKER_ID_NOT_REGISTERED) break;
+        continue;
+      }
+      for (const v1::PartitionReassignment& partition : response->partitions()) {
+        if (!partition.done()) ++moving;
+        json.Add({{"topic", topic},
+                  {"partition", partition.partition()},
+                  {"replicas", BrokersJson(partition.brokers())},
+                  {"adding", BrokersJson(partition.adding())},
+                  {"removing", BrokersJson(partition.removing())},
+                  {"done", partition.done()}});
+        rows.push_back({topic, std::to_string(partition.partition()),
+                        BrokersText(partition.brokers()), BrokersText(partition.adding()),
+                        BrokersText(partition.removing())});
+      }
+    }
+    if (globals.json()) {
+      PrintJson({{"partitions", json}});
+    } else if (!rows.empty()) {
+      PrintTable({"TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING"}, rows);
+    }
+    if (moving > 0 && !arguments.validate_only) {
+      std::cerr
+          << "conclave: " << moving << (moving == 1 ? " partition moves" : " partitions move")
+          << " when all its new replicas are in sync; 'conclave topic describe' shows the progress"
+          << std::endl;
+    }
+    return exit_code;
+  });
+}
+
+void DropRepeated(std::vector<std::string>& topics) {
+  for (auto it = topics.begin(); it != topics.end();) {
+    it = std::find(topics.begin(), it, *it) == it ? std::next(it) : topics.erase(it);
+  }
+}
+
+void CheckReassignArguments(const ReassignArguments& arguments) {
+  if (arguments.topics.empty() != arguments.all) {
+    throw WrongUsage("name one or more topics, or use --all");
+  }
+  if (arguments.replicas == 0 && arguments.to.empty() && arguments.without.empty()) {
+    throw WrongUsage("say how to place the replicas: use --replicas, --without or --to");
+  }
+  if (arguments.replicas > 0 && !arguments.to.empty() &&
+      static_cast<size_t>(arguments.replicas) != arguments.to.size()) {
+    throw WrongUsage("--to must name as many brokers as --replicas says");
+  }
+}
+
+}  // namespace
+
+void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
+  auto arguments = std::make_shared<ReassignArguments>();
+  Command* reassign =
+      topic.AddCommand("reassign",
+                       "Change the number of replicas of partitions, or the brokers that have "
+                       "them. New replicas are copied while the topic is in use. Old replicas are "
+                       "deleted when all new ones are in sync. Use --replicas, --without or --to");
+  Option* names = reassign->AddOption("name", arguments->topics, "Names of the topics")
+                      ->Check(Utf8Text())
+                      ->Suggest(Suggestion::kTopics);
+  Option* all =
+      reassign->AddFlag("--all", arguments->all, "Select all topics, including internal ones")
+          ->Excludes(names);
+  reassign
+      ->AddOption("--partition", arguments->partitions,
+                  "Select these partitions (comma-separated; default: all)")
+      ->SplitAt(',')
+      ->OneValuePerUse()
+      ->Check(WholeNumber(0))
+      ->Excludes(all);
+  reassign
+      ->AddOption("--replication-factor,--replicas", arguments->replicas,
+                  "Number of replicas per partition (default: unchanged)")
+      ->Check(Range(1, INT32_MAX));
+  Option* without =
+      reassign
+          ->AddOption("--without", arguments->without,
+                      "Move all replicas from these brokers to others (comma-separated)")
+          ->SplitAt(',')
+          ->OneValuePerUse()
+          ->Check(WholeNumber(0));
+  reassign
+      ->AddOption(
+          "--to", arguments->to,
+          "Place the replicas on exactly these brokers, the preferred leader first "
+          "(comma-separated). If these are fewer than now, confirm their number with --replicas")
+      ->SplitAt(',')
+      ->OneValuePerUse()
+      ->Check(WholeNumber(0))
+      ->Excludes(without);
+  reassign->AddFlag("--validate-only", arguments->validate_only,
+                    "Show the new assignment without changing anything");
+  reassign->OnParsed([&globals, &run, arguments] {
+    DropRepeated(arguments->topics);
+    CheckReassignArguments(*arguments);
+    run = [&globals, arguments] { return Reassign(globals, *arguments); };
+  });
+}
+
+}  // namespace conclave::tools

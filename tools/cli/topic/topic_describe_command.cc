@@ -1,0 +1,225 @@
+#include <algorithm>
+#include <cstdint>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/cluster/health_text.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/cli/session/topic_error.h"
+#include "tools/cli/topic/commands.h"
+#include "tools/cli/topic/partition_filter.h"
+#include "tools/cli/topic/topic_settings.h"
+
+namespace conclave::tools {
+namespace {
+
+struct DescribeArguments {
+  // Empty: all topics.
+  std::vector<std::string> names;
+  PartitionFilter filter;
+};
+
+std::string Joined(const google::protobuf::RepeatedField<int32_t>& ids) {
+  std::string text;
+  for (const int32_t id : ids) absl::StrAppend(&text, text.empty() ? "" : ",", id);
+  return text.empty() ? "-" : text;
+}
+
+bool Contains(const google::protobuf::RepeatedField<int32_t>& ids, int32_t id) {
+  return std::find(ids.begin(), ids.end(), id) != ids.end();
+}
+
+Json ToJson(const google::protobuf::RepeatedField<int32_t>& ids) {
+  Json json = Json::Array();
+  for (const int32_t id : ids) json.Add(id);
+  return json;
+}
+
+Json ToJson(const v1::PartitionDescription& partition) {
+  Json replicas = Json::Array();
+  for (const v1::Replica& replica : partition.replicas()) replicas.Add(replica.broker_id());
+  const auto offset = [](bool known, int64_t value) { return known ? Json(value) : Json(nullptr); };
+  Json json = {
+      {"partition", partition.partition()},
+      {"leader", partition.leader()},
+      {"leader_epoch", partition.leader_epoch()},
+      {"partition_epoch", partition.partition_epoch()},
+      {"replicas", replicas},
+      {"isr", ToJson(partition.isr())},
+      {"elr", ToJson(partition.elr())},
+      {"flush_policy",
+       partition.flush_policy() == v1::FLUSH_POLICY_REPLICATED ? "replicated" : "fsync"},
+      {"log_start_offset", offset(partition.has_log_start_offset(), partition.log_start_offset())},
+      {"high_watermark", offset(partition.has_high_watermark(), partition.high_watermark())},
+      {"log_end_offset", offset(partition.has_log_end_offset(), partition.log_end_offset())}};
+  if (partition.adding_size() > 0) json.Set("adding", ToJson(partition.adding()));
+  if (partition.removing_size() > 0) json.Set("removing", ToJson(partition.removing()));
+  if (partition.stopped_uncleanly_size() > 0) {
+    json.Set("stopped_uncleanly", ToJson(partition.stopped_uncleanly()));
+  }
+  if (partition.problem() != v1::HEALTH_PROBLEM_UNSPECIFIED) {
+    json.Set("problem", ProblemName(partition.problem()));
+  }
+  if (!partition.note().empty()) json.Set("note", partition.note());
+  return json;
+}
+
+Json ToJson(const v1::TopicDescription& topic) {
+  Json partitions = Json::Array();
+  for (const v1::PartitionDescription& partition : topic.partitions()) {
+    partitions.Add(ToJson(partition));
+  }
+  return {{"name", topic.name()},
+          {"topic_id", IdText(topic.topic_id())},
+          {"partitions", partitions},
+          {"config", SettingsToJson(topic)}};
+}
+
+// Returns the text of the NOTE column: the progress of a reassignment, and the controller's note.
+std::string NoteOf(const v1::PartitionDescription& partition) {
+  std::string note;
+  const auto add = [&note](const std::string& text) {
+    absl::StrAppend(&note, note.empty() ? "" : "; ", text);
+  };
+  google::protobuf::RepeatedField<int32_t> copied;
+  for (const int32_t broker : partition.adding()) {
+    if (!Contains(partition.isr(), broker) && !Contains(partition.removing(), broker)) {
+      copied.Add(broker);
+    }
+  }
+  if (!copied.empty()) add(absl::StrCat("copying to ", Joined(copied)));
+  if (partition.removing_size() > 0) {
+    add(absl::StrCat("removing from ", Joined(partition.removing()),
+                     " when the others are in sync"));
+  }
+  if (!partition.note().empty()) add(partition.note());
+  return note;
+}
+
+using Row = std::vector<std::string>;
+
+Row Headings() {
+  return {"PARTITION", "LEADER",    "EPOCH",          "REPLICAS", "ISR",
+          "ELR",       "LOG START", "HIGH WATERMARK", "NOTE"};
+}
+
+Row RowOf(const v1::PartitionDescription& p) {
+  const auto offset = [](bool known, int64_t value) {
+    return known ? std::to_string(value) : std::string("-");
+  };
+  std::string replicas;
+  for (const v1::Replica& r : p.replicas()) {
+    absl::StrAppend(&replicas, replicas.empty() ? "" : ",", r.broker_id());
+  }
+  return {std::to_string(p.partition()),
+          p.leader() < 0 ? "none" : std::to_string(p.leader()),
+          std::to_string(p.leader_epoch()),
+          replicas,
+          Joined(p.isr()),
+          Joined(p.elr()),
+          offset(p.has_log_start_offset(), p.log_start_offset()),
+          offset(p.has_high_watermark(), p.high_watermark()),
+          NoteOf(p)};
+}
+
+void PrintTopic(const v1::TopicDescription& topic) {
+  std::cout << "topic " << topic.name() << ", id " << IdText(topic.topic_id()) << "\n\n";
+  std::vector<Row> rows;
+  for (const v1::PartitionDescription& partition : topic.partitions()) {
+    rows.push_back(RowOf(partition));
+  }
+  PrintTable(Headings(), rows);
+  std::cout << '\n';
+  PrintSettings(topic);
+}
+
+void PrintTopics(const std::vector<v1::TopicDescription>& topics) {
+  if (topics.empty()) std::cout << "there are no topics" << std::endl;
+  for (size_t i = 0; i < topics.size(); ++i) {
+    if (i > 0) std::cout << '\n';
+    PrintTopic(topics[i]);
+  }
+}
+
+// Prints the selected partitions of all topics in one table, without the settings of the topics.
+void PrintSelected(const std::vector<v1::TopicDescription>& topics, const PartitionFilter& filter) {
+  std::vector<Row> rows;
+  for (const v1::TopicDescription& topic : topics) {
+    for (const v1::PartitionDescription& partition : topic.partitions()) {
+      Row row = RowOf(partition);
+      row.insert(row.begin(), {topic.name(), PartitionHealthText(partition.problem())});
+      // Moves the number of the partition next to the name of its topic.
+      std::swap(row[1], row[2]);
+      rows.push_back(std::move(row));
+    }
+  }
+  if (rows.empty()) {
+    std::cout << "no partition is " << filter.Description() << std::endl;
+    return;
+  }
+  Row headings = Headings();
+  headings.insert(headings.begin(), {"TOPIC", "HEALTH"});
+  std::swap(headings[1], headings[2]);
+  PrintTable(headings, rows);
+}
+
+int DescribeTopics(const Globals& globals, const DescribeArguments& arguments) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    v1::DescribeTopicsRequest request;
+    for (const std::string& name : arguments.names) request.add_names(name);
+    auto response =
+        session.Call(&client::AdminClient::DescribeTopicsWithOffsets, std::move(request));
+    if (!response.ok()) return Report(response.status());
+    int exit_code = kDone;
+    std::vector<v1::TopicDescription> topics;
+    for (v1::TopicDescription& topic : *response->mutable_topics()) {
+      if (topic.error().code() != v1::NONE) {
+        exit_code = ReportTopicError(globals, topic.name(), StatusFromError(topic.error()));
+        continue;
+      }
+      arguments.filter.Apply(topic);
+      if (arguments.filter.SelectsAll() || topic.partitions_size() > 0) {
+        topics.push_back(std::move(topic));
+      }
+    }
+    if (globals.json()) {
+      Json json = Json::Array();
+      for (const v1::TopicDescription& topic : topics) json.Add(ToJson(topic));
+      PrintJson({{"topics", json}});
+    } else if (topics.empty() && exit_code != kDone) {
+      return exit_code;
+    } else if (arguments.filter.SelectsAll()) {
+      PrintTopics(topics);
+    } else {
+      PrintSelected(topics, arguments.filter);
+    }
+    return exit_code;
+  });
+}
+
+}  // namespace
+
+void AddTopicDescribeCommand(Command& topic, const Globals& globals, Run& run) {
+  auto arguments = std::make_shared<DescribeArguments>();
+  Command* describe = topic.AddCommand("describe", "Show the partitions and settings of topics");
+  describe->AddOption("name", arguments->names, "Names of the topics (default: all topics)")
+      ->Check(Utf8Text())
+      ->Suggest(Suggestion::kTopics);
+  describe->AddFlag("--offline", arguments->filter.offline,
+                    "Show only partitions that have no leader");
+  describe->AddFlag("--under-replicated", arguments->filter.under_replicated,
+                    "Show only partitions that lack in-sync replicas, including offline ones");
+  describe->OnParsed([&globals, &run, arguments] {
+    run = [&globals, arguments] { return DescribeTopics(globals, *arguments); };
+  });
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,81 @@
+#include <iostream>
+#include <string>
+#include <vector>
+
+#include "common/error/error.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/cli/topic/commands.h"
+#include "tools/cli/topic/described_logs.h"
+#include "tools/cli/topic/topic_summary.h"
+
+namespace conclave::tools {
+namespace {
+
+// Asks the active brokers for their logs. Prints the brokers that do not answer on stderr, and
+// returns what the others know.
+client::BrokerAnswers DescribeLogs(AdminSession& session) {
+  v1::DescribeBrokerRequest request;
+  request.set_with_logs(true);
+  auto answers = session.Call(&client::AdminClient::DescribeBrokers, std::move(request));
+  if (!answers.ok()) {
+    std::cerr << "conclave: the sizes of the topics are unknown: " << Describe(answers.status())
+              << std::endl;
+    return {};
+  }
+  for (const auto& [id, answer] : *answers) {
+    if (answer.ok()) continue;
+    std::cerr << "conclave: broker " << id.value()
+              << " does not answer, so SIZE and RECORDS lack the partitions that it leads: "
+              << Describe(answer.status()) << std::endl;
+  }
+  return *std::move(answers);
+}
+
+int ListTopics(const Globals& globals) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    const auto response =
+        session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
+    if (!response.ok()) return Report(response.status());
+    const client::BrokerAnswers answers = DescribeLogs(session);
+    const DescribedLogs logs(answers);
+    Json topics = Json::Array();
+    std::vector<std::vector<std::string>> rows;
+    for (const v1::TopicDescription& topic : response->topics()) {
+      const int replicas = topic.partitions_size() == 0 ? 0 : topic.partitions(0).replicas_size();
+      const TopicSummary summary(topic, logs);
+      Json json = {{"name", topic.name()},
+                   {"topic_id", IdText(topic.topic_id())},
+                   {"partitions", topic.partitions_size()},
+                   {"replication_factor", replicas}};
+      summary.AddTo(json);
+      topics.Add(json);
+      rows.push_back({topic.name(), std::to_string(topic.partitions_size()),
+                      std::to_string(replicas), summary.HealthText(), summary.SizeCell(),
+                      summary.RecordsCell(), IdText(topic.topic_id())});
+    }
+    if (globals.json()) {
+      PrintJson({{"topics", topics}});
+    } else {
+      PrintTable({"TOPIC", "PARTITIONS", "REPLICAS", "HEALTH", "SIZE", "RECORDS", "TOPIC ID"},
+                 rows);
+    }
+    return kDone;
+  });
+}
+
+}  // namespace
+
+void AddTopicListCommand(Command& topic, const Globals& globals, Run& run) {
+  Command* list = topic.AddCommand("list", "List all topics with their health, size and records");
+  list->Footer(
+      "HEALTH: the most severe problem of the topic, and how many partitions have it.\n"
+      "SIZE: the size of the leaders' logs on disk, without the other replicas.\n"
+      "RECORDS: the high watermarks minus the log start offsets.\n"
+      "'<=' means that the topic is compacted, and may have fewer records.\n"
+      "'>=' means that some leaders did not answer.");
+  list->OnParsed([&globals, &run] { run = [&globals] { return ListTopics(globals); }; });
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,131 @@
+#include "tools/cli/topic/topic_settings.h"
+
+#include <iostream>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "common/config/units.h"
+#include "tools/cli/base/cli.h"
+
+namespace conclave::tools {
+
+namespace {
+
+constexpr int64_t kLeastPlainNumber = 1000;
+constexpr int64_t kDayMs = 86'400'000;
+constexpr int64_t kHourMs = 3'600'000;
+constexpr int64_t kMebibyte = 1 << 20;
+
+std::pair<std::string, std::string> SplitSetting(const std::string& text) {
+  const size_t equals = text.find('=');
+  return {text.substr(0, equals), text.substr(equals + 1)};
+}
+
+bool IsRetentionLimit(const std::string& key) {
+  return key == "retention.ms" || key == "retention.bytes";
+}
+
+bool IsCompactionSetting(const std::string& key) {
+  return key == "min.cleanable.dirty.ratio" || key == "min.compaction.lag.ms" ||
+         key == "max.compaction.lag.ms" || key == "delete.retention.ms";
+}
+
+}  // namespace
+
+ValueCheck PlausibleSetting() {
+  return {[](const std::string& text) -> std::string {
+    const auto [key, value] = SplitSetting(text);
+    int64_t number = 0;
+    if (!absl::SimpleAtoi(value, &number) || number < 0 || number >= kLeastPlainNumber) return "";
+    const bool is_lag = key == "delete.retention.ms" || key == "min.compaction.lag.ms";
+    if (!IsRetentionLimit(key) && !(is_lag && number > 0)) return "";
+    const bool is_size = key == "retention.bytes";
+    return absl::StrCat(text, " means ", number, is_size ? " bytes" : " milliseconds",
+                        ", so records would be removed almost at once. Add a unit, such as ",
+                        is_size ? "10GiB or " : "7d or ", number, is_size ? "B" : "ms",
+                        is_lag ? "" : "; -1 means no limit");
+  }};
+}
+
+std::vector<std::string> SettingWarnings(const std::vector<std::string>& given,
+                                         const std::string& policy) {
+  std::vector<std::string> warnings;
+  for (const std::string& text : given) {
+    const auto [key, value] = SplitSetting(text);
+    int64_t number = 0;
+    if ((policy == "compact" && IsRetentionLimit(key) && value != "-1") ||
+        (policy == "delete" && IsCompactionSetting(key))) {
+      warnings.push_back(absl::StrCat(key, " has no effect with cleanup.policy=", policy));
+    } else if (key == "retention.ms" && absl::SimpleAtoi(value, &number) && number >= 0 &&
+               number < kDayMs && (number < kHourMs || number % kHourMs != 0)) {
+      warnings.push_back(absl::StrCat(text, " keeps records for only ", DurationWithUnit(number),
+                                      "; if you meant seconds, write ", text, "s"));
+    } else if (key == "retention.bytes" && absl::SimpleAtoi(value, &number) && number >= 0 &&
+               number < kMebibyte) {
+      warnings.push_back(absl::StrCat(text, " keeps only ", number,
+                                      " bytes of each partition; if you meant mebibytes, write ",
+                                      text, "MiB"));
+    }
+  }
+  return warnings;
+}
+
+void PrintSettingWarnings(const std::string& topic, const std::vector<std::string>& given,
+                          const std::string& policy) {
+  for (const std::string& warning : SettingWarnings(given, policy)) {
+    std::cerr << "conclave: topic " << topic << ": " << warning << std::endl;
+  }
+}
+
+std::string SettingOf(const v1::TopicDescription& topic, const std::string& key) {
+  for (const v1::ConfigEntry& entry : topic.configs()) {
+    if (entry.key() == key) return entry.value();
+  }
+  return "";
+}
+
+bool IsCompacted(const v1::TopicDescription& topic) {
+  return SettingOf(topic, "cleanup.policy").find("compact") != std::string::npos;
+}
+
+void AddSettings(const std::vector<std::string>& given,
+                 google::protobuf::Map<std::string, std::string>& configs) {
+  for (const std::string& config : given) {
+    const auto [key, value] = SplitSetting(config);
+    configs[key] = value;
+  }
+}
+
+const char* OriginName(v1::ConfigOrigin origin) {
+  switch (origin) {
+    case v1::CONFIG_ORIGIN_DEFAULT:
+      return "default";
+    case v1::CONFIG_ORIGIN_TOPIC:
+      return "topic";
+    case v1::CONFIG_ORIGIN_BROKER_FILE:
+      return "broker-file";
+    case v1::CONFIG_ORIGIN_BROKER_DYNAMIC:
+      return "broker";
+    default:
+      return "unknown";
+  }
+}
+
+Json SettingsToJson(const v1::TopicDescription& topic) {
+  Json config = Json::Object();
+  for (const v1::ConfigEntry& entry : topic.configs()) {
+    config.Set(entry.key(), {{"value", entry.value()}, {"origin", OriginName(entry.origin())}});
+  }
+  return config;
+}
+
+void PrintSettings(const v1::TopicDescription& topic) {
+  std::vector<std::vector<std::string>> rows;
+  for (const v1::ConfigEntry& entry : topic.configs()) {
+    rows.push_back({entry.key(), entry.value(), OriginName(entry.origin())});
+  }
+  PrintTable({"SETTING", "VALUE", "ORIGIN"}, rows);
+}
+
+}  // namespace conclave::tools
