@@ -8,32 +8,62 @@ cd "$root"
 message() { printf '%s\n' "$*" >&2; }
 fail() { message "$*"; exit 1; }
 
-# Installs the Debian packages in tools/lib/packages that are missing.
+# Runs a command as root.
+as_root() {
+  if [ "$(id -u)" = 0 ]; then
+    "$@"
+  else
+    command -v sudo >/dev/null || fail "only root can run this, and sudo is missing: $*"
+    sudo "$@"
+  fi
+}
+
+update_package_lists() {
+  as_root apt-get update -qq ||
+    fail "apt-get update failed; is there a network, and a Debian mirror in /etc/apt?"
+}
+
+# Installs the Debian packages that are missing: those in tools/lib/packages, and the arguments.
 install_packages() {
-  missing=""
-  for package in $(grep -v '^#' tools/lib/packages); do
+  local package missing=""
+  for package in $(grep -v '^#' tools/lib/packages) "$@"; do
     dpkg-query -W -f '${Status}\n' "$package" 2>/dev/null | grep -q 'install ok installed' ||
       missing="$missing $package"
   done
   [ -n "$missing" ] || return 0
   message "installing:$missing"
-  sudo=""
-  if [ "$(id -u)" != 0 ]; then
-    command -v sudo >/dev/null || fail "these packages are missing and only root can install them:$missing"
-    sudo=sudo
-  fi
-  export DEBIAN_FRONTEND=noninteractive
-  $sudo apt-get update -qq || fail "apt-get update failed; is there a network, and a Debian mirror in /etc/apt?"
+  update_package_lists
   # shellcheck disable=SC2086
-  $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >&2 ||
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >&2 ||
     fail "apt-get could not install:$missing"
+}
+
+# Installs promtool, which tests the alert rules. Debian 13 has a package for it. In Debian 12 it is a
+# part of the package prometheus, whose installation starts a server. This function therefore copies
+# only the one program from that package.
+install_promtool() {
+  [ ! -x /usr/bin/promtool ] && [ ! -x /usr/local/bin/promtool ] || return 0
+  update_package_lists
+  if apt-cache show promtool >/dev/null 2>&1; then
+    install_packages promtool
+    return
+  fi
+  message "installing: /usr/local/bin/promtool, from the package prometheus"
+  local directory
+  directory=$(mktemp -d)
+  (cd "$directory" && apt-get download -qq -o APT::Sandbox::User=root prometheus &&
+    dpkg-deb --extract prometheus_*.deb files) || fail "apt-get could not download the package prometheus"
+  as_root install "$directory/files/usr/bin/promtool" /usr/local/bin/promtool
+  rm -rf "$directory"
 }
 
 # Sets JAVA_HOME. Otherwise Debian's Bazel looks for the link `javac`, which may not exist.
 use_java() {
   [ -n "${JAVA_HOME:-}" ] && return 0
-  for home in /usr/lib/jvm/java-1.17.0-openjdk-* /usr/lib/jvm/java-17-openjdk-*; do
-    if [ -d "$home" ]; then
+  local home
+  # Debian 12 has Java 17, and Debian 13 has Java 21.
+  for home in /usr/lib/jvm/java-17-openjdk-* /usr/lib/jvm/java-21-openjdk-*; do
+    if [ -x "$home/bin/java" ]; then
       export JAVA_HOME="$home"
       return 0
     fi
