@@ -21,7 +21,7 @@ inline uint64_t ZigZag(int64_t value) {
 
 }  // namespace varint_internal
 
-// Returns the number that the bits of a varint stand for.
+// Decodes a zigzag-encoded number: 0, 1, 2 and 3 become 0, -1, 1 and -2.
 inline int64_t UnZigZag(uint64_t bits) {
   return static_cast<int64_t>((bits >> 1) ^ (~(bits & 1) + 1));
 }

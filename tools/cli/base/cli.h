@@ -34,8 +34,9 @@ struct Globals {
 // the command.
 using Run = std::function<int()>;
 
-// Each subfolder with commands declares functions in its commands.h that add them to a Command.
-// Their arguments `globals` and `run` must outlive that Command.
+// A command of the program, or a group of commands such as 'topic'; see command_line.h. Functions
+// such as AddTopicCommands() add commands to it. Their arguments `globals` and `run` must outlive
+// it.
 class Command;
 
 // --- Output

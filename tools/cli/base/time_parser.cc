@@ -32,8 +32,9 @@ std::optional<int64_t> ParseNumber(std::string_view text) {
   return number;
 }
 
-// Returns the milliseconds since 1970 of the local time that looks like `utc` does in UTC. Unlike
-// Abseil, the C library understands every form of the variable TZ, such as "CET-1CEST".
+// Takes the date and the time of day of `utc` as a time in the local time zone, and returns it in
+// milliseconds since 1970. This uses the C library, because Abseil does not understand every form
+// of the variable TZ, such as "CET-1CEST".
 int64_t AsLocalTime(absl::Time utc) {
   std::tm fields = absl::ToTM(utc, absl::UTCTimeZone());
   // The C library finds out whether daylight saving time applies.

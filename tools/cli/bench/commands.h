@@ -5,7 +5,7 @@
 
 namespace conclave::tools {
 
-// Adds the group 'bench' to the program.
+// Adds the command group 'bench' to the program.
 void AddBenchCommands(Command& app, const Globals& globals, Run& run);
 
 }  // namespace conclave::tools

@@ -6,7 +6,7 @@
 
 namespace conclave::tools {
 
-// Add the groups 'cluster' and 'broker' to the program.
+// These functions add the command groups 'cluster' and 'broker' to the program.
 void AddClusterCommands(Command& app, const Globals& globals, Run& run);
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run);
 

@@ -5,7 +5,7 @@
 
 namespace conclave::tools {
 
-// Adds the groups 'group' and 'offsets' to the program.
+// Adds the command groups 'group' and 'offsets' to the program.
 void AddGroupCommands(Command& app, const Globals& globals, Run& run);
 
 }  // namespace conclave::tools

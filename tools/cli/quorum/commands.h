@@ -5,10 +5,11 @@
 
 namespace conclave::tools {
 
-// Adds the group 'quorum' to the program.
+// Adds the command group 'quorum' to the program.
 void AddQuorumCommands(Command& app, const Globals& globals, Run& run);
 
-// Add the commands that change the voters, and those for a lost quorum, to the group `quorum`.
+// These functions add the commands that change the voters, and those for a lost quorum, to the
+// group `quorum`.
 void AddVoterCommands(Command& quorum, const Globals& globals, Run& run);
 void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run);
 

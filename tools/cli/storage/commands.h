@@ -5,7 +5,7 @@
 
 namespace conclave::tools {
 
-// Add the groups 'storage' and 'dump' to the program.
+// These functions add the command groups 'storage' and 'dump' to the program.
 void AddStorageCommands(Command& app, const Globals& globals, Run& run);
 void AddDumpCommands(Command& app, const Globals& globals, Run& run);
 

@@ -5,10 +5,11 @@
 
 namespace conclave::tools {
 
-// Adds the group 'topic' to the program.
+// Adds the command group 'topic' to the program.
 void AddTopicCommands(Command& app, const Globals& globals, Run& run);
 
-// Add 'list', 'describe', 'alter', 'elect-leader' and 'reassign' to the group `topic`.
+// These functions add 'list', 'describe', 'alter', 'elect-leader' and 'reassign' to the group
+// `topic`.
 void AddTopicListCommand(Command& topic, const Globals& globals, Run& run);
 void AddTopicDescribeCommand(Command& topic, const Globals& globals, Run& run);
 void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run);
