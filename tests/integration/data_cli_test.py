@@ -5,6 +5,7 @@ import base64
 import fcntl
 import json
 import os
+import re
 import signal
 import subprocess
 import tempfile
@@ -210,7 +211,10 @@ class DataCliTest(unittest.TestCase):
         self.brokers.send_signal(signal.SIGCONT)
         self.assertEqual(producing.returncode, 1, error)
         self.assertIn(b"10 of 11 records failed", error)
-        self.assertIn(b"lines 2 to 11: ", error)
+        # If the lines form two batches, the second one fails for another reason.
+        runs = re.findall(rb"^  lines? (\d+)(?: to (\d+))?: ", error, re.M)
+        self.assertEqual([n for first, last in runs for n in range(int(first), int(last or first) + 1)],
+                         list(range(2, 12)), error)
         result = json.loads(out)
         self.assertEqual((result["acknowledged"], result["failed"]), (1, 10))
 
