@@ -259,6 +259,16 @@ groups:
             health' to see the partitions and the cause. The broker tries again by itself.
 
       # --- Requests
+      - alert: ConclaveReadsWait
+        # One fetch has at most four reads at a time, so a single consumer does not cause this.
+        expr: conclave_waiting_file_reads > 10
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "Reads of old records wait for the disk of {{ $labels.instance }}"
+          description: >-
+            More than 10 reads have waited for a thread for 30 minutes. Consumers and replicas that
+            are behind catch up slowly. See 'Consumers read old records' in docs/operations.md.
       - alert: ConclaveSlowProduce
         # Fetch is not watched, because it waits for new records.
         expr: >-

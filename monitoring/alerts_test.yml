@@ -183,6 +183,20 @@ tests:
           - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}
       - {expr: *firing, eval_time: 3m, exp_samples: []}
 
+  - name: Reads wait for the disk for a long time
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x50}
+      - {series: 'conclave_waiting_file_reads{job="conclave", instance="b1"}', values: 50x40 0x10}
+      - {series: 'conclave_waiting_file_reads{job="conclave", instance="b2"}', values: 1x50}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 29m, exp_samples: []}
+      - expr: *firing
+        eval_time: 31m
+        exp_samples:
+          - {labels: '{alertname="ConclaveReadsWait", instance="b1"}', value: 1}
+      - {expr: *firing, eval_time: 45m, exp_samples: []}
+
   - name: A replica that was repaired between two scrapes
     interval: 1m
     input_series:

@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "broker/compaction/latest_offsets.h"
 #include "broker/compaction/segment_reader.h"
-#include "broker/log/producer_state.h"
+#include "broker/log/derived/producer_state.h"
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
 

@@ -3,31 +3,21 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/log/compaction_state.h"
+#include "broker/log/small_files/compaction_state.h"
 #include "common/error/status_macros.h"
 
 namespace conclave::compaction {
 
-absl::StatusOr<std::unique_ptr<CompactionPass>> CompactionPass::Begin(log::PartitionLog& log,
-                                                                      const CompactionPlan& plan,
-                                                                      Offset high_watermark,
-                                                                      size_t key_bytes,
-                                                                      WallTime now) {
-  RETURN_IF_ERROR(log.DiscardReplacement());
-  log::CompactionState state = log.compaction();
-  state.end = plan.end;
-  state.tombstones_removed_below = std::max(state.tombstones_removed_below, plan.tombstones_end);
-  RETURN_IF_ERROR(log.StoreCompaction(state));
-  std::unique_ptr<CompactionPass> pass(new CompactionPass(
-      log, plan, {state.clean_end, plan.tombstones_end, high_watermark, key_bytes}));
-  pass->BeginReadingKeys(log, now);
-  return pass;
-}
+CompactionPass::CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan,
+                               Offset high_watermark, size_t key_bytes)
+    : plan_(plan),
+      resets_(log.resets()),
+      filter_({log.compaction().clean_end, plan.tombstones_end, high_watermark, key_bytes},
+              log.producers().producers()) {}
 
 // --- On any thread
 
 void CompactionPass::Work(size_t max_bytes) {
-  segments_to_close_.clear();
   status_ = ReadBatches(max_bytes);
   if (!status_.ok() || !is_writing()) return;
   const uint64_t before = writer_->size_bytes();
@@ -65,40 +55,62 @@ absl::StatusOr<bool> CompactionPass::HandleBatch(StoredBatch& batch) {
 
 // --- On the thread of the log
 
-absl::StatusOr<bool> CompactionPass::Advance(log::PartitionLog& log, WallTime now) {
-  if (log.resets() != resets_) return false;
-  if (!segments_.empty() && segments_.front().base < log.oldest_segment()) {
+absl::StatusOr<CompactionPass::Step> CompactionPass::Advance(log::PartitionLog& log, WallTime now) {
+  if (log.resets() != resets_) phase_ = Phase::kEnded;
+  if (has_ended()) return std::nullopt;
+  const bool uses_segments =
+      phase_ != Phase::kReplace && phase_ != Phase::kStoreResult && !segments_.empty();
+  if (uses_segments && segments_.front().base < log.oldest_segment()) {
     // Retention has deleted a segment of this phase. Continue with the remaining ones.
-    if (phase_ == Phase::kReadKeys) {
-      BeginReadingKeys(log, now);
-      return true;
-    }
-    writer_.reset();
-    RETURN_IF_ERROR(log.DiscardReplacement());
-    return ContinueAt(log.oldest_segment(), log, now);
+    status_ = absl::OkStatus();
+    if (phase_ != Phase::kReadKeys) return ContinueAt(log.oldest_segment(), log, now);
+    BeginReadingKeys(log, now);
   }
   if (!status_.ok()) return status_;
-  return is_phase_complete_ ? FinishPhase(log, now) : true;
+  return is_phase_complete_ ? FinishPhase(log, now) : std::nullopt;
 }
 
-absl::StatusOr<bool> CompactionPass::FinishPhase(log::PartitionLog& log, WallTime now) {
-  if (phase_ == Phase::kReadKeys) return ContinueAt(log.oldest_segment(), log, now);
-  if (has_found_change_) {
-    RETURN_IF_ERROR(BeginWriting(log, segments_));
-    return true;
+CompactionPass::Step CompactionPass::FinishPhase(log::PartitionLog& log, WallTime now) {
+  switch (phase_) {
+    case Phase::kNew:
+      return StoreBegin(log);
+    case Phase::kStoreBegin:
+      BeginReadingKeys(log, now);
+      return std::nullopt;
+    case Phase::kReadKeys:
+      return ContinueAt(log.oldest_segment(), log, now);
+    case Phase::kFindChange:
+      return has_found_change_ ? BeginWriting(log, segments_)
+                               : ContinueAt(segments_.back().end, log, now);
+    case Phase::kCreate:
+      writer_.emplace(std::move(*created_));
+      BeginPhase(Phase::kWrite, segments_);
+      return std::nullopt;
+    case Phase::kWrite:
+      return BeginChange(Phase::kReplace, log.BeginReplacement(writer_->TakeSegment()));
+    case Phase::kReplace:
+      for (const log::ClosedSegment& old : segments_) statistics_.replaced_bytes += old.size_bytes;
+      return ContinueAt(segments_.back().end, log, now);
+    case Phase::kStoreResult:
+    case Phase::kEnded:
+      phase_ = Phase::kEnded;
   }
-  if (is_writing()) {
-    RETURN_IF_ERROR(log.Replace(writer_->TakeSegment()));
-    for (const log::ClosedSegment& old : segments_) statistics_.replaced_bytes += old.size_bytes;
-  }
-  return ContinueAt(segments_.back().end, log, now);
+  return std::nullopt;
 }
 
 void CompactionPass::BeginPhase(Phase phase, std::vector<log::ClosedSegment> segments) {
   phase_ = phase;
-  segments_to_close_ = std::exchange(segments_, std::move(segments));
+  segments_ = std::move(segments);
   reader_.emplace(segments_);
   is_phase_complete_ = has_found_change_ = false;
+}
+
+CompactionPass::Step CompactionPass::BeginChange(Phase phase, log::FileChange change) {
+  phase_ = phase;
+  is_phase_complete_ = true;
+  reader_.reset();
+  writer_.reset();
+  return change;
 }
 
 void CompactionPass::BeginReadingKeys(const log::PartitionLog& log, WallTime now) {
@@ -107,23 +119,19 @@ void CompactionPass::BeginReadingKeys(const log::PartitionLog& log, WallTime now
   BeginPhase(Phase::kReadKeys, std::move(dirty));
 }
 
-absl::Status CompactionPass::BeginWriting(log::PartitionLog& log,
-                                          std::vector<log::ClosedSegment> segments) {
-  ASSIGN_OR_RETURN(auto replacement, log.CreateReplacement(segments.front().base));
-  writer_.emplace(std::move(replacement));
-  BeginPhase(Phase::kWrite, std::move(segments));
-  return absl::OkStatus();
+CompactionPass::Step CompactionPass::BeginWriting(log::PartitionLog& log,
+                                                  std::vector<log::ClosedSegment> segments) {
+  segments_ = std::move(segments);
+  return BeginChange(Phase::kCreate,
+                     log.BeginReplacementCreation(segments_.front().base, created_));
 }
 
-absl::StatusOr<bool> CompactionPass::ContinueAt(Offset from, log::PartitionLog& log, WallTime now) {
+CompactionPass::Step CompactionPass::ContinueAt(Offset from, log::PartitionLog& log, WallTime now) {
   std::vector<log::ClosedSegment> next = log.ClosedSegments(plan_.end, now);
   std::erase_if(next, [this, from](const log::ClosedSegment& segment) {
     return segment.base < from || segment.base >= filter_.keys_end();
   });
-  if (next.empty()) {
-    RETURN_IF_ERROR(StoreResult(log, now));
-    return false;
-  }
+  if (next.empty()) return StoreResult(log, now);
   // Retention deletes a segment by the age of its newest record. If old records were always merged
   // with new ones, they would never expire.
   const log::LogConfig& config = log.config();
@@ -132,22 +140,26 @@ absl::StatusOr<bool> CompactionPass::ContinueAt(Offset from, log::PartitionLog& 
   const uint64_t max_bytes =
       std::min(static_cast<uint64_t>(config.segment_bytes), plan_.max_merged_bytes);
   next.resize(SegmentsToMerge(next, max_bytes, max_span));
-  if (next.size() == 1) {
-    BeginPhase(Phase::kFindChange, std::move(next));
-  } else if (absl::Status status = BeginWriting(log, std::move(next)); !status.ok()) {
-    return status;
-  }
-  return true;
+  if (next.size() > 1) return BeginWriting(log, std::move(next));
+  BeginPhase(Phase::kFindChange, std::move(next));
+  return std::nullopt;
 }
 
-absl::Status CompactionPass::StoreResult(log::PartitionLog& log, WallTime now) const {
+CompactionPass::Step CompactionPass::StoreBegin(log::PartitionLog& log) {
+  log::CompactionState state = log.compaction();
+  state.end = plan_.end;
+  state.tombstones_removed_below = std::max(state.tombstones_removed_below, plan_.tombstones_end);
+  return BeginChange(Phase::kStoreBegin, log.BeginCompactionStore(state));
+}
+
+CompactionPass::Step CompactionPass::StoreResult(log::PartitionLog& log, WallTime now) {
   log::CompactionState state = log.compaction();
   state.clean_end = filter_.keys_end();
   std::erase_if(state.tombstones, [this](const log::TombstoneRange& range) {
     return range.end <= plan_.tombstones_end;
   });
   if (const auto end = filter_.new_tombstones_end()) log::AddTombstoneRange({*end, now}, state);
-  return log.StoreCompaction(state);
+  return BeginChange(Phase::kStoreResult, log.BeginCompactionStore(state));
 }
 
 }  // namespace conclave::compaction

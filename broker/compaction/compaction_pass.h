@@ -13,8 +13,9 @@
 #include "broker/compaction/compaction_plan.h"
 #include "broker/compaction/segment_reader.h"
 #include "broker/compaction/segment_writer.h"
-#include "broker/log/closed_segment.h"
+#include "broker/log/changes/file_change.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/closed_segment.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
@@ -23,23 +24,25 @@ namespace conclave::compaction {
 // One pass of compaction over a log. It reads the keys of the dirty records, and then replaces the
 // segments, the oldest first.
 //
-// Call Work() and Advance() in turns. Work() uses only files that are already open, so it can run
-// on another thread while the log is used, moved or destroyed. All other calls belong to the thread
-// of the log. The caller may abandon the pass at any time; see PartitionLog::DiscardReplacement().
+// Call Advance() on the thread of the log, while no FileChange of the log is unfinished. If it
+// returns a change, run and finish that. Otherwise call Work(). Repeat this until has_ended().
+// Work() uses only files that are already open, so it can run on another thread while the log is
+// used, moved or destroyed. The caller may abandon the pass at any time; see
+// PartitionLog::BeginReplacementDiscard().
 class CompactionPass {
  public:
-  // Stores in the log that the pass begins. From now on, the log treats the tombstones of the plan
-  // as removed. `key_bytes` limits the memory for keys.
-  static absl::StatusOr<std::unique_ptr<CompactionPass>> Begin(log::PartitionLog& log,
-                                                               const CompactionPlan& plan,
-                                                               Offset high_watermark,
-                                                               size_t key_bytes, WallTime now);
+  // `key_bytes` limits the memory for keys. Call Advance() in the same task in which the plan was
+  // made. From then on, the log treats the tombstones of the plan as removed.
+  CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan, Offset high_watermark,
+                 size_t key_bytes);
 
   // Reads about `max_bytes` of batches, and writes those that stay. Blocks on disk I/O.
   void Work(size_t max_bytes);
-  // Applies the result of Work() to the log. Returns false if the pass has ended, which a reset of
-  // the log also causes. Returns the errors of the disk, and a DamageError for damaged batches.
-  absl::StatusOr<bool> Advance(log::PartitionLog& log, WallTime now);
+  // Continues after Work() or after a change that has succeeded. Returns the errors of the disk,
+  // and a DamageError for damaged batches.
+  absl::StatusOr<std::optional<log::FileChange>> Advance(log::PartitionLog& log, WallTime now);
+  // True after the last change, or after a reset of the log.
+  bool has_ended() const { return phase_ == Phase::kEnded; }
 
   struct Statistics {
     uint64_t read_bytes = 0;
@@ -55,16 +58,19 @@ class CompactionPass {
   uint64_t replacement_bytes() const { return writer_->size_bytes(); }
 
  private:
+  using Step = std::optional<log::FileChange>;
   enum class Phase {
+    kNew,
+    kStoreBegin,
     kReadKeys,
     // Reads one segment up to the first batch that must change. Without one, the segment stays.
     kFindChange,
+    kCreate,
     kWrite,
+    kReplace,
+    kStoreResult,
+    kEnded,
   };
-
-  CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan,
-                 const CompactionFilter::Options& filter)
-      : plan_(plan), resets_(log.resets()), filter_(filter, log.producers().producers()) {}
 
   absl::Status ReadBatches(size_t max_bytes);
   // Returns false if the current phase needs no more batches.
@@ -72,26 +78,28 @@ class CompactionPass {
 
   void BeginPhase(Phase phase, std::vector<log::ClosedSegment> segments);
   void BeginReadingKeys(const log::PartitionLog& log, WallTime now);
-  absl::Status BeginWriting(log::PartitionLog& log, std::vector<log::ClosedSegment> segments);
-  // Continues with the segments from offset `from` on. Returns false if there are none left.
-  absl::StatusOr<bool> ContinueAt(Offset from, log::PartitionLog& log, WallTime now);
-  absl::StatusOr<bool> FinishPhase(log::PartitionLog& log, WallTime now);
-  absl::Status StoreResult(log::PartitionLog& log, WallTime now) const;
+  Step BeginChange(Phase phase, log::FileChange change);
+  Step BeginWriting(log::PartitionLog& log, std::vector<log::ClosedSegment> segments);
+  // Continues with the segments from offset `from` on.
+  Step ContinueAt(Offset from, log::PartitionLog& log, WallTime now);
+  Step FinishPhase(log::PartitionLog& log, WallTime now);
+  Step StoreBegin(log::PartitionLog& log);
+  Step StoreResult(log::PartitionLog& log, WallTime now);
 
   const CompactionPlan plan_;
   const uint64_t resets_;
   CompactionFilter filter_;
-  Phase phase_ = Phase::kReadKeys;
+  Phase phase_ = Phase::kNew;
   // The segments of the current phase.
   std::vector<log::ClosedSegment> segments_;
-  // The segments of the previous phase. Work() closes them, because it takes long to close a large
-  // file that was deleted.
-  std::vector<log::ClosedSegment> segments_to_close_;
   std::optional<SegmentReader> reader_;
+  // Receives the segment that the phase kCreate creates.
+  const std::shared_ptr<std::unique_ptr<log::Segment>> created_ =
+      std::make_shared<std::unique_ptr<log::Segment>>();
   std::optional<SegmentWriter> writer_;
   // The results of Work().
   absl::Status status_;
-  bool is_phase_complete_ = false;
+  bool is_phase_complete_ = true;
   bool has_found_change_ = false;
   Statistics statistics_;
 };

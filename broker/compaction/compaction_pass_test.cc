@@ -8,7 +8,9 @@
 #include <set>
 #include <string>
 
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/keyed_records.h"
+#include "common/error/status_macros.h"
 #include "common/fs/sim_file_system.h"
 #include "common/random/random.h"
 #include "common/sim/sim_clock.h"
@@ -51,24 +53,32 @@ class CompactionPassTest : public testing::Test {
   }
   void AddSegment(const std::string& records, const BatchSpec& spec = {}) {
     ASSERT_TRUE(Add(records, spec).ok());
-    ASSERT_TRUE(log_->RollIfAged(kLater).ok());
+    ASSERT_TRUE(RollIfAgedNow(*log_, kLater).ok());
     ASSERT_TRUE(log_->SyncNow().ok());
   }
 
+  absl::Status MakeChanges(CompactionPass& pass, WallTime now) {
+    for (;;) {
+      ASSIGN_OR_RETURN(auto change, pass.Advance(*log_, now));
+      if (!change) return absl::OkStatus();
+      RETURN_IF_ERROR(change->RunNow());
+    }
+  }
   // Runs passes until none is due. Calls `meanwhile_` before the step with the number `step_`.
   absl::Status Compact(WallTime now = kNow, Offset committed = Offset(INT64_MAX)) {
     int steps = 0;
+    RETURN_IF_ERROR(log_->MaintainNow());
     while (const auto plan = PlanCompaction(log_->ClosedSegments(committed, now),
                                             log_->compaction(), compaction_, committed, now)) {
-      auto pass = CompactionPass::Begin(*log_, *plan, committed, key_bytes_, now);
-      if (!pass.ok()) return pass.status();
-      for (absl::StatusOr<bool> continues = true; *continues;) {
+      CompactionPass pass(*log_, *plan, committed, key_bytes_);
+      RETURN_IF_ERROR(MakeChanges(pass, now));
+      while (!pass.has_ended()) {
         if (steps++ == step_) meanwhile_();
-        (*pass)->Work(1);
-        continues = (*pass)->Advance(*log_, now);
-        if (!continues.ok()) return continues.status();
+        pass.Work(1);
+        RETURN_IF_ERROR(MakeChanges(pass, now));
       }
-      written_bytes_ = (*pass)->statistics().written_bytes;
+      written_bytes_ = pass.statistics().written_bytes;
+      RETURN_IF_ERROR(log_->BeginReplacementDiscard().RunNow());
     }
     return absl::OkStatus();
   }
@@ -151,9 +161,10 @@ TEST_F(CompactionPassTest, AStepEndsEarlyIfItsBatchesAreHighlyCompressed) {
   for (int i = 0; i < 3; ++i) {
     AddSegment("e=" + std::string(100'000, 'x'), {.codec = Compression::kZstd});
   }
-  auto pass = CompactionPass::Begin(*log_, {Offset(10), Offset()}, Offset(10), 1024, kNow).value();
-  pass->Work(10'000);
-  EXPECT_EQ(pass->filter().keys_end(), Offset(8));
+  CompactionPass pass(*log_, {Offset(10), Offset()}, Offset(10), 1024);
+  ASSERT_TRUE(MakeChanges(pass, kNow).ok());
+  pass.Work(10'000);
+  EXPECT_EQ(pass.filter().keys_end(), Offset(8));
 }
 
 TEST_F(CompactionPassTest, ProducersCanBeRebuiltFromBatchesWithoutRecords) {
@@ -211,13 +222,13 @@ TEST_F(CompactionPassTest, ContinuesAfterALackOfDiskSpaceOrFileDescriptors) {
 }
 
 TEST_F(CompactionPassTest, RetentionMayDeleteSegmentsDuringAPass) {
-  AtEachStep([this] { ASSERT_TRUE(log_->RemoveBefore(Offset(5)).ok()); }, "5:c=2 6:d=1");
+  AtEachStep([this] { ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(5)).ok()); }, "5:c=2 6:d=1");
 }
 
 TEST_F(CompactionPassTest, TheLogMayBeResetDuringAPass) {
   AtEachStep(
       [this] {
-        ASSERT_TRUE(log_->ResetTo(Offset(0), {}).ok());
+        ASSERT_TRUE(ResetNow(*log_, Offset(0), {}).ok());
         AddSegment("a=8 a=9");
       },
       "1:a=9");
@@ -227,7 +238,7 @@ TEST_F(CompactionPassTest, TheLogMayBeTruncatedToTheEndOfAPass) {
   AtEachStep(
       [this] {
         ASSERT_TRUE(Add("e=1").ok());
-        ASSERT_TRUE(log_->TruncateTo(Offset(7)).ok());
+        ASSERT_TRUE(TruncateNow(*log_, Offset(7)).ok());
         ASSERT_TRUE(Add("e=2").ok());
       },
       std::string(kAfter) + " 7:e=2");
@@ -235,7 +246,7 @@ TEST_F(CompactionPassTest, TheLogMayBeTruncatedToTheEndOfAPass) {
 
 TEST_F(CompactionPassTest, ATruncationOfCompactedRecordsEmptiesTheLog) {
   ASSERT_TRUE(Compact().ok());
-  ASSERT_TRUE(log_->TruncateTo(Offset(5)).ok());
+  ASSERT_TRUE(TruncateNow(*log_, Offset(5)).ok());
   Reopen();
   EXPECT_EQ(log_->log_end(), Offset(0));
   EXPECT_EQ(log_->compaction(), log::CompactionState());

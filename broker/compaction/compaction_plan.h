@@ -5,8 +5,8 @@
 #include <optional>
 #include <span>
 
-#include "broker/log/closed_segment.h"
-#include "broker/log/compaction_state.h"
+#include "broker/log/segments/closed_segment.h"
+#include "broker/log/small_files/compaction_state.h"
 #include "common/config/topic_config.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"

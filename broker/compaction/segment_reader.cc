@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "broker/log/log_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "common/error/status_macros.h"
 
 namespace conclave::compaction {

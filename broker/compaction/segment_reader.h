@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "broker/log/batch_scanner.h"
-#include "broker/log/closed_segment.h"
+#include "broker/log/segments/batch_scanner.h"
+#include "broker/log/segments/closed_segment.h"
 #include "common/buffer/buffer.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"

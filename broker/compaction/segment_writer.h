@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "broker/compaction/segment_reader.h"
-#include "broker/log/segment.h"
+#include "broker/log/segments/segment.h"
 #include "common/buffer/buffer.h"
 #include "common/record/batch_header.h"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/compaction/segment_reader.h"
-#include "broker/log/log_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "common/fs/sim_file_system.h"
 #include "common/record/batch_filter.h"
 

@@ -7,9 +7,10 @@
 
 #include "broker/journal/journal.h"
 #include "broker/journal/journaled_records.h"
-#include "broker/log/log_damage.h"
+#include "broker/log/derived/producer_state.h"
 #include "broker/log/partition_log.h"
-#include "broker/log/producer_state.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/metadata/partition.h"
@@ -211,7 +212,7 @@ class DoomedLog {
       }
     }
     must_sync_segments_ = true;
-    if (!log_->TruncateTo(to).ok()) return false;
+    if (!TruncateNow(*log_, to).ok()) return false;
     entries_.erase(entries_.lower_bound(log_->log_end()), entries_.end());
     ++epoch_;
     return true;
@@ -242,15 +243,15 @@ class DoomedLog {
   }
 
   bool StoreRecoveryPoint() {
-    if (!log_->Checkpoint().ok()) return false;
+    if (!CheckpointNow(*log_).ok()) return false;
     recovery_point_ = log_->synced_offset();
-    return log_->RecoveryPointStored(recovery_point_).ok();
+    return RecoveryPointStoredNow(*log_, recovery_point_).ok();
   }
 
   bool RemoveBefore() {
     const Offset to = log_->log_start() + random_.Between(0, log_->log_end() - log_->log_start());
     start_max_ = std::max(start_max_, to);
-    return log_->RemoveBefore(to).ok();
+    return RemoveBeforeNow(*log_, to).ok();
   }
 
   bool Reset() {
@@ -259,7 +260,7 @@ class DoomedLog {
     entries_.clear();
     durable_ = Offset(0);
     start_max_ = std::max(start_max_, to);
-    return log_->ResetTo(to, {}).ok();
+    return ResetNow(*log_, to, {}).ok();
   }
 
   // Closes the log with its own syncs, or with syncs of the whole disk.

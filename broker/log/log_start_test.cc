@@ -6,10 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/epoch_cache.h"
-#include "broker/log/log_damage.h"
-#include "broker/log/log_loader.h"
+#include "broker/log/changes/log_loader.h"
+#include "broker/log/derived/epoch_cache.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/error/error.h"
@@ -79,7 +80,7 @@ class LogStartTest : public testing::Test {
 
 TEST_F(LogStartTest, MayBeInTheMiddleOfABatchAndSurvivesRestarts) {
   // In the middle of a batch with epoch 2.
-  ASSERT_TRUE(log_->RemoveBefore(Offset(40)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(40)).ok());
   ExpectStart(Offset(40));
   EXPECT_EQ(log_->epochs().starts(),
             (std::vector<EpochStart>{{LeaderEpoch(2), Offset(39)}, {LeaderEpoch(3), Offset(60)}}));
@@ -100,13 +101,13 @@ TEST_F(LogStartTest, MayBeInTheMiddleOfABatchAndSurvivesRestarts) {
 }
 
 TEST_F(LogStartTest, NeverMovesBack) {
-  ASSERT_TRUE(log_->RemoveBefore(Offset(40)).ok());
-  ASSERT_TRUE(log_->RemoveBefore(Offset(10)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(40)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(10)).ok());
   ExpectStart(Offset(40));
 }
 
 TEST_F(LogStartTest, AtTheLogEndAllRecordsAreDeleted) {
-  ASSERT_TRUE(log_->RemoveBefore(Offset(1000)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(1000)).ok());
   ExpectStart(Offset(90));
   EXPECT_EQ(log_->segment_count(), 1u);
   EXPECT_EQ(log_->size_bytes(), 0u);
@@ -122,7 +123,7 @@ TEST_F(LogStartTest, AtTheLogEndAllRecordsAreDeleted) {
 // If all replicas stopped uncleanly, the controller compares their last leader epochs. A log
 // without records must not look older than one with records.
 TEST_F(LogStartTest, ALogWithoutRecordsKeepsItsLastEpoch) {
-  ASSERT_TRUE(log_->RemoveBefore(Offset(1000)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(1000)).ok());
   for (const bool clean : {true, false, true}) {
     EXPECT_EQ(log_->last_epoch(), LeaderEpoch(3));
     EXPECT_EQ(log_->EndOfEpoch(LeaderEpoch(3)), (EpochEnd{LeaderEpoch(3), Offset(90)}));
@@ -131,14 +132,14 @@ TEST_F(LogStartTest, ALogWithoutRecordsKeepsItsLastEpoch) {
   }
   Append(*log_, {}, LeaderEpoch(7));
   EXPECT_EQ(log_->EndOfEpoch(LeaderEpoch(5)), (EpochEnd{LeaderEpoch(3), Offset(90)}));
-  ASSERT_TRUE(log_->TruncateTo(Offset(90)).ok());
+  ASSERT_TRUE(TruncateNow(*log_, Offset(90)).ok());
   EXPECT_EQ(log_->last_epoch(), LeaderEpoch(3));
 }
 
 // After an unclean election, even the deleted records may differ from the leader's.
 TEST_F(LogStartTest, ATruncationBelowTheStartEmptiesTheLog) {
-  ASSERT_TRUE(log_->RemoveBefore(Offset(40)).ok());
-  ASSERT_TRUE(log_->TruncateTo(Offset(39)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(40)).ok());
+  ASSERT_TRUE(TruncateNow(*log_, Offset(39)).ok());
   for (const bool clean : {true, false}) {
     EXPECT_EQ(log_->log_start(), Offset(0));
     EXPECT_EQ(log_->log_end(), Offset(0));
@@ -149,10 +150,10 @@ TEST_F(LogStartTest, ATruncationBelowTheStartEmptiesTheLog) {
 
 TEST_F(LogStartTest, IsNeverGreaterThanTheDurableOffset) {
   for (int i = 0; i < 5; ++i) Append(*log_, {}, LeaderEpoch(3));
-  ASSERT_TRUE(log_->RemoveBefore(Offset(93)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(93)).ok());
   ExpectStart(Offset(90));
   ASSERT_TRUE(log_->SyncNow().ok());
-  ASSERT_TRUE(log_->RemoveBefore(Offset(93)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(93)).ok());
   ExpectStart(Offset(93));
 }
 
@@ -161,18 +162,18 @@ TEST_F(LogStartTest, MovesDuringASyncAndSegmentsAreDeletedLater) {
   auto sync = log_->BeginSync();
   ASSERT_TRUE(sync.ok());
   const size_t before = log_->segment_count();
-  ASSERT_TRUE(log_->RemoveBefore(Offset(61)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(61)).ok());
   ExpectStart(Offset(61));
   EXPECT_EQ(log_->segment_count(), before);
   ASSERT_TRUE(log_->FinishSync(*sync, sync->Run()).ok());
-  ASSERT_TRUE(log_->RemoveBefore(Offset(61)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(61)).ok());
   EXPECT_LT(log_->segment_count(), before);
   ExpectStart(Offset(61));
 }
 
 TEST_F(LogStartTest, ATruncationIntoTheFirstBatchLeavesAnEmptyLogThere) {
-  ASSERT_TRUE(log_->RemoveBefore(Offset(40)).ok());
-  ASSERT_TRUE(log_->TruncateTo(Offset(41)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(40)).ok());
+  ASSERT_TRUE(TruncateNow(*log_, Offset(41)).ok());
   ExpectStart(Offset(40));
   EXPECT_EQ(log_->log_end(), Offset(40));
   Reopen(/*clean=*/false);
@@ -188,7 +189,7 @@ TEST_F(LogStartTest, SurvivesACrashAtEveryStep) {
     for (int i = 0; i < 40; ++i) Append(*log, {});
     ASSERT_TRUE(log->SyncNow().ok());
     fs.DieAfter(steps);
-    const bool done = log->RemoveBefore(Offset(33)).ok();
+    const bool done = RemoveBeforeNow(*log, Offset(33)).ok();
     log.reset();
     fs.Crash();
     log = Open(fs, config_);
@@ -202,7 +203,7 @@ TEST_F(LogStartTest, SurvivesACrashAtEveryStep) {
 
 // Everything below the stored log start was durable, whatever the recovery point is.
 TEST_F(LogStartTest, ALogThatEndsBeforeItsStartIsDamaged) {
-  ASSERT_TRUE(log_->RemoveBefore(Offset(88)).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log_, Offset(88)).ok());
   const Offset first = FirstSegment(fs_);
   log_.reset();
   fs_.Change(PathOf(first, ".log"), [](std::string& bytes) { bytes.resize(bytes.size() / 4); });
@@ -231,7 +232,7 @@ class OddTimestampsTest : public testing::Test {
   }
   bool RetentionAfter(int64_t ms) {
     const auto removed =
-        log_->ApplyRetention(WallTime::FromUnixMillis(kNowMs + ms), log_->log_end());
+        ApplyRetentionNow(*log_, WallTime::FromUnixMillis(kNowMs + ms), log_->log_end());
     EXPECT_TRUE(removed.ok()) << removed.status();
     return removed.ok() && *removed;
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "broker/log/partition_log.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/random/random.h"
@@ -190,7 +191,7 @@ class Model {
     if (!entries_.empty() && entries_.front().base < start_ && entries_.front().next > to) {
       gone_.reset();
     }
-    const auto status = log_->TruncateTo(to);
+    const auto status = TruncateNow(*log_, to);
     ASSERT_TRUE(status.ok()) << status;
     while (!entries_.empty() && entries_.back().next > to) entries_.pop_back();
     EXPECT_LE(log_->synced_offset(), end());
@@ -204,15 +205,15 @@ class Model {
   }
 
   void StoreRecoveryPoint() {
-    ASSERT_TRUE(log_->Checkpoint().ok());
+    ASSERT_TRUE(CheckpointNow(*log_).ok());
     recovery_point_ = log_->synced_offset();
-    ASSERT_TRUE(log_->RecoveryPointStored(recovery_point_).ok());
+    ASSERT_TRUE(RecoveryPointStoredNow(*log_, recovery_point_).ok());
   }
 
   void RemoveBefore() {
     const Offset to = RandomOffset();
     start_ = std::max(start_, std::min(to, log_->synced_offset()));
-    ASSERT_TRUE(log_->RemoveBefore(to).ok());
+    ASSERT_TRUE(RemoveBeforeNow(*log_, to).ok());
     EXPECT_EQ(log_->log_start(), start_);
     EXPECT_LE(log_testing::FirstSegment(fs_), start_);
     while (!entries_.empty() && entries_.front().next <= start_) {
@@ -226,7 +227,7 @@ class Model {
     start_ = Offset(random_.Between(0, 2 * end().value() + 1));
     entries_.clear();
     gone_.reset();
-    ASSERT_TRUE(log_->ResetTo(start_, {}).ok());
+    ASSERT_TRUE(ResetNow(*log_, start_, {}).ok());
   }
 
   void Reopen(bool clean) {

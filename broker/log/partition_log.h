@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_LOG_PARTITION_LOG_H_
 #define CONCLAVE_BROKER_LOG_PARTITION_LOG_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -11,21 +12,28 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
 #include "broker/journal/journaled_records.h"
-#include "broker/log/closed_segment.h"
-#include "broker/log/compaction_state.h"
-#include "broker/log/derived_state.h"
-#include "broker/log/epoch_cache.h"
-#include "broker/log/log_damage.h"
-#include "broker/log/log_durability.h"
-#include "broker/log/log_loader.h"
-#include "broker/log/log_sync.h"
+#include "broker/log/changes/file_change.h"
+#include "broker/log/changes/log_config.h"
+#include "broker/log/changes/log_durability.h"
+#include "broker/log/changes/log_files.h"
+#include "broker/log/changes/log_loader.h"
+#include "broker/log/changes/log_maintenance.h"
+#include "broker/log/changes/log_sync.h"
+#include "broker/log/changes/log_truncation.h"
+#include "broker/log/derived/derived_state.h"
+#include "broker/log/derived/epoch_cache.h"
+#include "broker/log/derived/producer_state.h"
+#include "broker/log/log_reader.h"
 #include "broker/log/log_tail.h"
-#include "broker/log/producer_state.h"
-#include "broker/log/segment.h"
+#include "broker/log/segments/closed_segment.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/segments/segment.h"
+#include "broker/log/small_files/compaction_state.h"
 #include "common/buffer/buffer.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
@@ -36,17 +44,6 @@
 
 namespace conclave::log {
 
-// The topic settings that a log needs: when to start a new segment, and how long to keep records.
-// See common/config/topic_config.h.
-struct LogConfig {
-  int64_t segment_bytes = int64_t{1} << 30;
-  Duration segment_age = Duration::Seconds(7 * 24 * 3600);
-  int64_t index_interval_bytes = 4096;
-  // The limits for the age and the size of the log. Absent: no limit.
-  std::optional<Duration> retention_age;
-  std::optional<int64_t> retention_bytes;
-};
-
 struct AppendResult {
   // The offset of the first appended record, and the offset after the last one.
   Offset base_offset;
@@ -55,20 +52,13 @@ struct AppendResult {
   bool duplicate = false;
 };
 
-struct LogRead {
-  // Whole batches; empty if there are none to return. The first batch may begin below the requested
-  // offset.
-  Buffer batches;
-  // The offset at which the next read should continue.
-  Offset next_offset;
-};
-
 // The log of one partition: a sequence of segments, and the state that is derived from their
 // batches (leader epochs and producers).
 //
-// Threads: use the log from one thread at a time. Only a LogSync may run on another thread
-// meanwhile. All other calls may block on disk I/O; truncation, reset, retention and Checkpoint()
-// also sync.
+// Threads: use the log from one thread at a time. Work that waits for the disk has three steps: a
+// Begin...() method returns a LogReader, a LogSync or a FileChange, which runs on any thread, and
+// whose result is applied on the thread of the log. Methods that wait for the disk themselves say
+// so.
 //
 // Offsets: log_start <= synced <= recoverable <= log_end. The log may start in the middle of a
 // segment, or even of a batch. Records below the log start are not read any more, except for the
@@ -122,19 +112,16 @@ class PartitionLog {
   static absl::StatusOr<std::unique_ptr<PartitionLog>> Open(FileSystem& fs, std::string directory,
                                                             OpenOptions options);
 
-  const std::string& directory() const { return directory_; }
+  const std::string& directory() const { return files_.directory; }
   // The log start and log end offsets. They already include a truncation or a reset that could not
   // be finished because the disk was full.
-  Offset log_start() const { return unfinished_reset_ ? unfinished_reset_->to : log_start_; }
-  // Returns the base offset of the batch that contains log_start(). Returns log_start() if there is
-  // no such batch or if its header cannot be read. May block on disk I/O.
-  Offset first_batch() const;
-  Offset log_end() const {
-    if (unfinished_reset_) return unfinished_reset_->to;
-    return unfinished_cut_.value_or(segments_.back()->next_offset());
-  }
-  // The segments have all records below this offset durably. After Checkpoint(), this value can be
-  // stored in `recovery-points`.
+  Offset log_start() const { return files_.log_start(); }
+  Offset log_end() const { return files_.log_end(); }
+  // The base offset of the batch that contains log_start(). It is log_start() if there is no such
+  // batch or if its header cannot be read.
+  Offset first_batch() const { return files_.unfinished_reset ? log_start() : files_.first_batch; }
+  // The segments have all records below this offset durably. This value can be stored in
+  // `recovery-points`.
   Offset synced_offset() const { return durability_.synced(); }
   // The next process has all records below this offset, even after a power loss: they are in synced
   // segments or in the journal. They can be acknowledged.
@@ -142,16 +129,16 @@ class PartitionLog {
   // The leader epoch of the last record, even if retention has deleted that record. -1 if it is not
   // known.
   LeaderEpoch last_epoch() const;
-  const EpochCache& epochs() const { return derived_->epochs(); }
-  const ProducerState& producers() const { return derived_->producers(); }
+  const EpochCache& epochs() const { return files_.derived->epochs(); }
+  const ProducerState& producers() const { return files_.derived->producers(); }
   uint64_t size_bytes() const;
-  size_t segment_count() const { return segments_.size(); }
+  size_t segment_count() const { return files_.segments.size(); }
   // The base offset of the oldest segment.
-  Offset oldest_segment() const { return segments_.front()->base_offset(); }
+  Offset oldest_segment() const { return files_.segments.front()->base_offset(); }
   // The base offset of the newest segment.
-  Offset newest_segment() const { return segments_.back()->base_offset(); }
-  // The number of times that all records were removed since the log was opened; see ResetTo().
-  uint64_t resets() const { return resets_; }
+  Offset newest_segment() const { return files_.segments.back()->base_offset(); }
+  // The number of times that all records were removed since the log was opened; see BeginReset().
+  uint64_t resets() const { return files_.resets; }
   // The number of bytes that recovery has removed when the log was opened.
   uint64_t recovered_bytes_cut() const { return bytes_cut_; }
   // Damaged records that an earlier process has found and that this process could not read either
@@ -159,22 +146,29 @@ class PartitionLog {
   const std::optional<LogDamage>& known_damage() const { return known_damage_; }
   // True while the stored high watermark may be from before a truncation or a reset of the log, and
   // thus beyond its end.
-  bool truncation_announced() const { return truncation_announced_; }
-  // Stores that a read has found damage at offset `at`, so that the next process checks it when it
-  // opens the log.
-  absl::Status RememberDamage(Offset at);
+  bool truncation_announced() const { return files_.truncation_announced; }
   // The error of a failed sync or a failed reset, after which the log accepts no more changes. OK
   // if there was none.
   const absl::Status& failure() const { return durability_.failure(); }
 
-  const LogConfig& config() const { return config_; }
-  void SetConfig(const LogConfig& config) { config_ = config; }
+  const LogConfig& config() const { return files_.config; }
+  void SetConfig(const LogConfig& config) { files_.config = config; }
 
   // --- Append ---
 
   // Checks the sequence numbers of a batch (KIP-98). Call this before checking the minimum ISR,
   // because a duplicate must be acknowledged whatever the ISR is.
   Classification Classify(const BatchHeader& header) const { return producers().Classify(header); }
+
+  // The methods that append wait for the disk if they must start a new segment or finish another
+  // change first. To avoid that, call one of these two before, with the same `now`. If they return
+  // false or nullopt, they have requested the change: finish it, and try again. An append must not
+  // begin while a change runs for which they return false or nullopt.
+  bool PrepareLeaderAppend(const BatchHeader& header, size_t bytes, WallTime now);
+  // Returns how many bytes at the beginning of `run` can be appended; these are whole batches. See
+  // ExpectRemovedTombstones() for `tombstones_removed_below`.
+  std::optional<size_t> PrepareFollowerAppend(const Buffer& run, Offset tombstones_removed_below,
+                                              WallTime now);
 
   // Appends a batch as the leader in `epoch`. The batch must have passed CheckProduced(), which
   // returned `header`. This sets the base offset and the leader epoch; everything else is stored as
@@ -197,90 +191,143 @@ class PartitionLog {
   // `limit`, which is the high watermark for consumers and the log end offset for followers.
   // Returns at most `max_bytes`, but at least one batch. The result is empty if the first batch
   // does not end at or below `limit`. The CRCs have been checked. Returns OFFSET_OUT_OF_RANGE if
-  // `from` is not within [log_start, log_end].
+  // `from` is not within [log_start, log_end], and NOT_READY during a truncation. Waits for the
+  // disk.
   absl::StatusOr<LogRead> Read(Offset from, size_t max_bytes, Offset limit) const;
 
   // Returns the first record below `limit` whose timestamp is at least `timestamp_ms`; nullopt if
-  // there is none. See Segment::FindTimestamp() for records that cannot be read.
+  // there is none. See SegmentView::FindTimestamp() for records that cannot be read. Waits for the
+  // disk.
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestamp(int64_t timestamp_ms,
                                                                  Offset limit) const;
+
+  // The following methods do the same in steps, of which only those of LogReader wait for the disk.
+  //
+  // Like Read(), but returns nullopt if the records must be read from the files.
+  absl::StatusOr<std::optional<LogRead>> ReadFromMemory(Offset from, size_t max_bytes,
+                                                        Offset limit) const;
+  // Return a reader for LogReader::Read() or LogReader::FindTimestamp(), which must be called with
+  // the same argument.
+  absl::StatusOr<LogReader> BeginRead(Offset from, size_t max_bytes, Offset limit) const;
+  absl::StatusOr<LogReader> BeginFindTimestamp(int64_t timestamp_ms, Offset limit) const;
+  // Returns true if the result of the reader is still right. Returns false if the log was
+  // truncated, or if the records were deleted or compacted meanwhile. The caller must then discard
+  // the result, even if it is an error, and may read again. If the reader has found a wrong
+  // index, this requests its repair.
+  bool FinishRead(const LogReader& reader) const;
 
   // Returns the greatest leader epoch in the log that is not greater than `epoch`, and its end
   // offset (KIP-101, KIP-279). If there is none, returns epoch -1 and the start of the first epoch,
   // or the log end if no epoch is known.
   EpochEnd EndOfEpoch(LeaderEpoch epoch) const;
 
-  // --- Truncate ---
+  // --- Changes of the files ---
+  //
+  // The Begin...() methods require that no other FileChange of this log is unfinished.
 
   // Removes all records at `offset` and later. If `offset` is in the middle of a batch, the whole
   // batch is removed. Does nothing if the log ends at or before `offset`. If `offset` is below the
   // log start or among compacted records, the log becomes empty and starts at 0. This can happen
   // only after an unclean election, when even committed records differ from the leader's.
   //
-  // synced_offset() decreases to the new log end if it was greater. A follower must not
-  // acknowledge its new position before the truncation has been synced; NeedsSync() is true until
-  // then.
-  absl::Status TruncateTo(Offset offset);
+  // The getters describe the old log until the change is finished. synced_offset() then decreases
+  // to the new log end if it was greater. A follower must not acknowledge its new position before
+  // the next sync; NeedsSync() is true until then.
+  FileChange BeginTruncation(Offset offset);
 
-  // Removes all records. The log then starts and ends at `offset`. A follower does this if its log
-  // ends before the leader's log starts. `producers` is the leader's state of producers whose
-  // batches the leader's log no longer has. The reset is durable when this returns. If the disk is
-  // full, the log refuses all other changes until the reset could be finished.
-  absl::Status ResetTo(Offset offset, const ProducerState::Producers& producers);
+  // Removes all records. The log then starts and ends at `offset`, durably. A follower does this if
+  // its log ends before the leader's log starts. `producers` is the leader's state of producers
+  // whose batches the leader's log no longer has.
+  FileChange BeginReset(Offset offset, ProducerState::Producers producers);
+
+  // True while a change of the kind kTruncation is unfinished.
+  bool is_truncating() const { return running_ == FileChange::Kind::kTruncation; }
+  // True if a full disk has interrupted a truncation, a reset or a replacement of segments. The
+  // next maintenance continues it. Until then, the log takes no records and no other changes.
+  bool IsInterrupted() const { return files_.IsInterrupted(); }
+
+  // --- Maintenance ---
+  //
+  // These methods only request changes, which BeginMaintenance() then returns one by one. If a
+  // change fails, the log does not try it again by itself.
 
   // Moves the log start to `offset`, or to synced_offset() if that is less. Never moves it
-  // backwards. The new log start is durable when this returns. Segments that lie completely below
-  // it are deleted; if that includes the newest one, a new segment is started first. While a sync
-  // is running, no segment is deleted; call this again later.
-  absl::Status RemoveBefore(Offset offset);
+  // backwards. Segments that lie completely below it are deleted; if that includes the newest one,
+  // a new segment is started first.
+  void RemoveBefore(Offset offset);
+  // Returns the offset for RemoveBefore() that the retention settings require; see segment_ages.h.
+  Offset RetentionStart(WallTime now, Offset high_watermark) const;
+  // Starts a new segment if the newest one has reached the age `segment.ms`, and returns true then.
+  // Call this regularly, so that it also happens in partitions without new records.
+  bool RollIfAged(WallTime now);
+  // Stores the leader epochs and the producers, if a new segment was started since the last time.
+  // The next start then has less to read.
+  void Checkpoint();
+  // Call this after the recovery point has been stored durably. Removes the marker file of earlier
+  // truncations, which is no longer needed.
+  void RecoveryPointStored(Offset recovery_point);
+  // Stores that a read has found damage at offset `at`, so that the next process checks it when it
+  // opens the log.
+  void RememberDamage(Offset at);
+  // Releases disk space that was reserved for future records.
+  void ReleaseReserved();
+  // Releases the reserved disk space if nothing was appended since the previous call.
+  void ReleaseReservedIfIdle();
 
-  // Deletes the oldest segments if they are too old, or if the log is too large. Only segments that
-  // end at or below `high_watermark` are deleted. If the newest segment must be deleted, a new one
-  // is started first. Returns true if a segment was deleted. While a sync is running, nothing is
-  // deleted.
-  //
-  // The age of a segment is the age of its greatest timestamp. If that timestamp is later than
-  // `now`, or so small that it must be in seconds instead of milliseconds, the time of the last
-  // write to the segment counts instead. Otherwise such a timestamp would keep the segment for
-  // years, or delete it at once.
-  absl::StatusOr<bool> ApplyRetention(WallTime now, Offset high_watermark);
-
-  // Starts a new segment if the newest one has reached the age `segment.ms`. Call this regularly,
-  // so that it also happens in partitions without new records.
-  absl::Status RollIfAged(WallTime now);
+  // Returns true if BeginMaintenance() may return a change.
+  bool NeedsMaintenance() const {
+    return failure().ok() && (IsInterrupted() || maintenance_.IsDue());
+  }
+  // Returns true if one of these changes moves the log start.
+  bool IsLogStartDue() const { return maintenance_.IsLogStartDue(); }
+  // Returns true if a change waits until the records are synced in their segments.
+  bool AwaitsSegmentSync() const { return maintenance_.AwaitsSync(); }
+  std::optional<FileChange> BeginMaintenance();
+  // Like BeginMaintenance(), but returns only a change that appends need.
+  std::optional<FileChange> BeginForAppends();
+  // Makes all requested changes, and the syncs that they need. Waits for the disk.
+  absl::Status MaintainNow();
 
   // --- Compaction; CompactionPass does the work ---
 
-  const CompactionState& compaction() const { return compaction_; }
+  const CompactionState& compaction() const { return files_.compaction; }
   // Tombstones below this offset may be missing. A reader that was below it before it increased may
   // miss the deletion of keys. It exceeds the log end while a follower copies a compacted log.
-  Offset tombstones_removed_below() const { return compaction_.tombstones_removed_below; }
+  Offset tombstones_removed_below() const {
+    return std::max(compaction().tombstones_removed_below, storing_removed_below_);
+  }
   // Stores that the next appended batches may lack tombstones below `offset`, because the leader
-  // has removed them. Syncs if this changes tombstones_removed_below().
+  // has removed them. Waits for the disk unless PrepareFollowerAppend() has succeeded.
   absl::Status ExpectRemovedTombstones(Offset offset);
-  // Stores the state durably.
-  absl::Status StoreCompaction(const CompactionState& state);
-
   // Returns the synced segments that end at or below `limit`, except for the newest segment.
   std::vector<ClosedSegment> ClosedSegments(Offset limit, WallTime now) const;
-  // Creates a temporary segment, which the caller fills and syncs on any thread.
-  absl::StatusOr<std::unique_ptr<Segment>> CreateReplacement(Offset base);
+
+  // The following changes fail while IsInterrupted().
+  //
+  // Stores the state durably.
+  FileChange BeginCompactionStore(const CompactionState& state);
+  // Creates a temporary segment in place of an earlier one, and puts it into `*created`. The caller
+  // fills and syncs it on any thread.
+  FileChange BeginReplacementCreation(Offset base,
+                                      std::shared_ptr<std::unique_ptr<Segment>> created);
   // Replaces the segments that have the offsets of `replacement`. They must lie below
-  // compaction().end. If the disk is full, the log refuses changes, and reads of these offsets,
-  // until it could finish the replacement. Other disk errors may set failure().
-  absl::Status Replace(std::unique_ptr<Segment> replacement);
-  // Deletes the files of a replacement that was not passed to Replace().
-  absl::Status DiscardReplacement();
+  // compaction().end. If the disk is full, the log refuses reads of these offsets until it could
+  // finish the replacement. Other disk errors may set failure().
+  FileChange BeginReplacement(std::unique_ptr<Segment> replacement);
+  // Deletes the files of a temporary segment that has not replaced any.
+  FileChange BeginReplacementDiscard();
 
   // --- Durability ---
 
   // Returns true if the segments or the directory have changes that have not been synced, or if a
   // truncation or reset is not finished. The journal may have these changes.
-  bool NeedsSync() const { return durability_.NeedsSync() || unfinished_cut_ || unfinished_reset_; }
+  bool NeedsSync() const {
+    return durability_.NeedsSync() || files_.unfinished_cut || files_.unfinished_reset;
+  }
   bool SyncInFlight() const { return durability_.SyncInFlight(); }
 
   // Returns a sync that covers all changes so far. SyncInFlight() must be false, because only one
-  // sync may run at a time.
+  // sync may run at a time. No truncation may be running. Waits for the disk if IsInterrupted().
   absl::StatusOr<LogSync> BeginSync();
 
   // Reports the result of a sync. Increases recoverable_offset() to the offset that it covers, and
@@ -291,26 +338,14 @@ class PartitionLog {
 
   // Runs a complete sync on this thread.
   absl::Status SyncNow();
-  // Makes all records durable in their segments, on this thread. Unlike SyncNow(), this may be
-  // called during another sync. Call it before the log is moved away and kept, because the journal
-  // will not have its records any more.
-  absl::Status SyncBeforeRemoval() const;
-
-  // Call this before storing synced_offset() as the recovery point. If a new segment was started
-  // since the last write, writes the leader epochs and producer states to disk. This may include a
-  // sync.
-  absl::Status Checkpoint();
-  // Call this after the recovery point has been stored durably. Removes the marker file of earlier
-  // truncations, which is no longer needed.
-  absl::Status RecoveryPointStored(Offset recovery_point);
-
-  // Releases disk space that was reserved for future records.
-  void ReleaseReserved() { active().ReleaseReserved(); }
-  // Releases the reserved disk space if nothing was appended since the previous call.
-  void ReleaseReservedIfIdle();
+  // Returns the work that must be done before the directory is moved away. It may run on any
+  // thread, after the last FileChange, and does not need this object. With `must_sync`, it makes
+  // all records durable in their segments, because the journal will not have them any more.
+  FileChange::Work PrepareRemoval(bool must_sync);
 
   // Writes the indexes, the leader epochs and the producers, and syncs everything. This is the
-  // log's part of a clean stop. No sync may be running. Afterwards only getters may be called.
+  // log's part of a clean stop. No sync or change may be running. Afterwards only getters may be
+  // called.
   absl::Status Close();
   // Returns true if Close() has to sync, because the log has changed since a clean stop.
   bool CloseNeedsSync() const { return durability_.has_changed() || NeedsSync(); }
@@ -322,12 +357,7 @@ class PartitionLog {
   absl::Status FinishClose();
 
  private:
-  PartitionLog(FileSystem& fs, std::string directory, const OpenOptions& options)
-      : fs_(fs),
-        directory_(std::move(directory)),
-        config_(options.config),
-        tail_(options.tail_budget),
-        durability_(fs, directory_, options.journal, options.id) {}
+  PartitionLog(FileSystem& fs, std::string directory, const OpenOptions& options);
 
   absl::Status Load(const OpenOptions& options);
   // Appends the journaled records that the segments do not have, and makes the log durable without
@@ -338,65 +368,53 @@ class PartitionLog {
   absl::Status RemoveAppliedRecords(const journal::JournaledRecords::Log& kept,
                                     const std::string& quarantine_directory);
   void FindKnownDamage();
-  Segment& active() { return *segments_.back(); }
-  size_t SegmentIndexOf(Offset offset) const;
-  absl::Status RollFor(const BatchHeader& header, size_t bytes, WallTime now);
-  bool IsActiveAged(WallTime now) const;
-  absl::Status Roll();
+  Segment& active() const { return files_.active(); }
+
+  bool HoldsAppends() const {
+    return running_ && running_ != FileChange::Kind::kOther &&
+           running_ != FileChange::Kind::kLogStart;
+  }
+  // Returns true if the newest segment can grow by `bytes`, which end with the batch of `header`.
+  bool HasRoomFor(const BatchHeader& header, size_t bytes) const;
+  // Returns true if the batch needs a new segment, and requests one then.
+  bool RequestRollFor(const BatchHeader& header, size_t bytes, WallTime now);
+  // Makes the changes that appends have requested. Waits for the disk.
+  absl::Status PrepareAppendNow();
   absl::Status AppendToActive(const Buffer& bytes, std::span<const BatchHeader> headers,
                               WallTime now);
   absl::Status CheckFollows(std::span<const PlacedBatch> batches) const;
-  // Returns OK if the log may be changed. First finishes a truncation, a reset or a replacement of
-  // segments that a disk error has interrupted.
+  // Returns OK if the log may be changed. If IsInterrupted(), waits for the disk to finish that
+  // first.
   absl::Status CheckWritable();
-  absl::Status FinishReplacement();
-  // Returns OK unless an unfinished replacement may have deleted a segment at or after `from`.
   absl::Status CheckReadable(Offset from) const;
-  void ForgetDamageFrom(Offset end);
-  absl::Status Cut(Offset offset);
-  absl::Status RemoveOldest(size_t count);
-  bool IsTooOld(const Segment& segment, WallTime now) const;
-  absl::Status ReplayProducers();
-  absl::Status StoreDerived();
+
+  // Marks `change` as running until it is finished.
+  FileChange Track(FileChange change);
+  FileChange BeginCut(absl::AnyInvocable<absl::Status(LogTruncation&)> work);
+  FileChange BeginSwap(Offset base, Offset end);
+  FileChange ContinueInterrupted();
+  // Returns a change that only fails, if the log cannot be compacted now.
+  std::optional<FileChange> RefuseCompaction() const;
   // Writes the indexes of a changed log and marks everything that Close() has to sync.
   absl::Status FlushForClose();
-  absl::Status SyncAndRequireAnother();
 
-  FileSystem& fs_;
-  const std::string directory_;
-  LogConfig config_;
-  std::vector<std::unique_ptr<Segment>> segments_;
-  std::unique_ptr<DerivedState> derived_;
+  LogFiles files_;
   LogTail tail_;
   LogDurability durability_;
-  // The log start offset. Segments below it may still exist, because the log deletes no segment
-  // while a sync is running.
-  Offset log_start_;
+  // Mutable, because reads are const but can find a wrong index.
+  mutable LogMaintenance maintenance_;
+  // The kind of the unfinished change, if there is one.
+  std::optional<FileChange::Kind> running_;
+  // True while that change replaces segments.
+  bool is_replacing_ = false;
+  // The tombstones_removed_below that a running change stores for compaction.
+  Offset storing_removed_below_;
   uint64_t bytes_cut_ = 0;
-  std::vector<Offset> damaged_at_;
   std::optional<LogDamage> known_damage_;
-  // True while the file `truncated-to` limits the recovery point of the next start.
-  bool truncation_announced_ = false;
   // The log end offset at the last call of ReleaseReservedIfIdle().
   Offset end_at_last_release_;
-  // The new log end of a truncation that has failed half way. It must be finished before any other
-  // change.
-  std::optional<Offset> unfinished_cut_;
-  struct Reset {
-    Offset to;
-    ProducerState::Producers producers;
-  };
-  // A reset that was interrupted because the disk was full.
-  std::optional<Reset> unfinished_reset_;
-  uint64_t resets_ = 0;
-  CompactionState compaction_;
-  // The first offset and the end offset of segments whose replacement was interrupted.
-  std::optional<std::pair<Offset, Offset>> unfinished_replacement_;
-  bool replay_producers_ = false;
-  // The time of the first append to the newest segment, if this process made it. Record timestamps
-  // are used only if this is not set. Otherwise a producer that sends old data would start a new
-  // segment with each batch.
-  std::optional<WallTime> active_since_;
+  // The number of truncations and resets that have begun, even if they have failed.
+  uint64_t truncations_ = 0;
 };
 
 }  // namespace conclave::log

@@ -12,14 +12,16 @@
 #include <utility>
 #include <vector>
 
-#include "broker/log/clean_stop.h"
-#include "broker/log/offset_checkpoint.h"
-#include "broker/log/partition_file.h"
-#include "broker/log/segment.h"
+#include "broker/log/segments/segment.h"
+#include "broker/log/small_files/clean_stop.h"
+#include "broker/log/small_files/offset_checkpoint.h"
+#include "broker/log/small_files/partition_file.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/error/error.h"
 #include "common/fs/posix_file_system.h"
+#include "common/fs/sim_file_system.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
@@ -112,14 +114,14 @@ TEST(PartitionLogTest, R32ProducersSurviveRestartTruncationAndRetention) {
   const auto producers = log->producers().producers();
   log = Open(fs, config);
   EXPECT_EQ(log->producers().producers(), producers) << "by scan";
-  ASSERT_TRUE(log->TruncateTo(Offset(9)).ok());
+  ASSERT_TRUE(TruncateNow(*log, Offset(9)).ok());
   EXPECT_EQ(Kind(*log, Produced(7, 4)), Classification::Kind::kDuplicate) << "replayed";
   EXPECT_EQ(Kind(*log, Produced(7, 9)), Classification::Kind::kNew);
   EXPECT_EQ(Kind(*log, Produced(8, 0)), Classification::Kind::kNew);
   Append(*log, Produced(7, 9));
   for (int i = 0; i < 60; ++i) Append(*log, Produced(8, i));
   ASSERT_TRUE(log->SyncNow().ok());
-  ASSERT_TRUE(log->RemoveBefore(log->log_end()).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log, log->log_end()).ok());
   EXPECT_EQ(log->log_start(), log->log_end());
   EXPECT_EQ(Kind(*log, Produced(7, 9)), Classification::Kind::kDuplicate);
   for (const bool clean : {false, true}) {
@@ -142,8 +144,8 @@ TEST(PartitionLogTest, R32ATruncatedBatchIsNoDuplicateAfterARestart) {
   for (int i = 0; i < 10; ++i) Append(*log, Produced(7, i));
   ASSERT_TRUE(log->Close().ok());
   log = Open(fs, config, log->synced_offset(), /*clean_stop=*/true);
-  ASSERT_TRUE(log->TruncateTo(Offset(8)).ok());
-  ASSERT_TRUE(log->TruncateTo(Offset(0)).ok());
+  ASSERT_TRUE(TruncateNow(*log, Offset(8)).ok());
+  ASSERT_TRUE(TruncateNow(*log, Offset(0)).ok());
   for (int i = 0; i < 9; ++i) Append(*log, Produced(8, i));
   Append(*log, Produced(7, 0, 5));
   log = Open(fs, config);
@@ -225,7 +227,7 @@ TEST(PartitionLogTest, R14R15LeaderEpochsShowWhereLogsDiffer) {
   EXPECT_EQ(log->EndOfEpoch(LeaderEpoch(4)), (EpochEnd{LeaderEpoch(2), Offset(3)}));
   EXPECT_EQ(log->EndOfEpoch(LeaderEpoch(5)), (EpochEnd{LeaderEpoch(5), Offset(7)}));
   EXPECT_EQ(log->EndOfEpoch(LeaderEpoch(9)), (EpochEnd{LeaderEpoch(5), Offset(7)}));
-  ASSERT_TRUE(log->TruncateTo(Offset(3)).ok());
+  ASSERT_TRUE(TruncateNow(*log, Offset(3)).ok());
   EXPECT_EQ(log->last_epoch(), LeaderEpoch(2));
   const Buffer batch = MakeBatch({});
   EXPECT_EQ(ErrorCodeOf(log->AppendAsLeader(batch, HeaderOf(batch), LeaderEpoch(1), kNow).status()),
@@ -286,14 +288,14 @@ TEST(PartitionLogTest, ASyncBegunBeforeATruncationDoesNotCountAfterIt) {
   for (int i = 0; i < 40; ++i) Append(*log, {});
   auto sync = log->BeginSync();
   const absl::Status result = sync->Run();
-  ASSERT_TRUE(log->TruncateTo(Offset(20)).ok());
+  ASSERT_TRUE(TruncateNow(*log, Offset(20)).ok());
   for (int i = 0; i < 40; ++i) Append(*log, {}, LeaderEpoch(2));
   ASSERT_TRUE(log->FinishSync(*sync, result).ok());
   EXPECT_EQ(log->synced_offset(), Offset(0));
   EXPECT_TRUE(log->NeedsSync());
   ASSERT_TRUE(log->SyncNow().ok());
   EXPECT_EQ(log->synced_offset(), Offset(60));
-  ASSERT_TRUE(log->TruncateTo(Offset(50)).ok());
+  ASSERT_TRUE(TruncateNow(*log, Offset(50)).ok());
   EXPECT_EQ(log->synced_offset(), Offset(50));
   EXPECT_TRUE(log->NeedsSync()) << "the cut is synced before the next acknowledgement";
 }
@@ -353,7 +355,7 @@ TEST(PartitionLogTest, R28AResetOnAFullDiskIsFinishedLater) {
       for (int i = 0; i < 20; ++i) Append(*log, {});
       ASSERT_TRUE(log->SyncNow().ok());
       fs.SetAppendsLeft(appends);
-      const absl::Status reset = log->ResetTo(Offset(50), {});
+      const absl::Status reset = ResetNow(*log, Offset(50), {});
       fs.SetAppendsLeft(std::nullopt);
       if (reset.ok()) {
         EXPECT_GT(appends, 3);
@@ -371,7 +373,7 @@ TEST(PartitionLogTest, R28AResetOnAFullDiskIsFinishedLater) {
           continue;
         }
       } else {
-        ASSERT_TRUE(log->ResetTo(Offset(50), {}).ok());
+        ASSERT_TRUE(ResetNow(*log, Offset(50), {}).ok());
       }
       EXPECT_EQ(log->log_start(), Offset(50));
       EXPECT_EQ(log->log_end(), Offset(50));
@@ -393,9 +395,9 @@ TEST(PartitionLogTest, R28ATruncationOnAFullDiskKeepsItsLogEnd) {
         Append(*log, Produced(7, i), LeaderEpoch(i < 10 ? 1 : 2));
       }
       ASSERT_TRUE(log->SyncNow().ok());
-      ASSERT_TRUE(log->Checkpoint().ok());
+      ASSERT_TRUE(CheckpointNow(*log).ok());
       fs.SetAppendsLeft(appends);
-      const absl::Status cut = reset ? log->ResetTo(Offset(5), {}) : log->TruncateTo(Offset(5));
+      const absl::Status cut = reset ? ResetNow(*log, Offset(5), {}) : TruncateNow(*log, Offset(5));
       const Offset end = log->log_end();
       EXPECT_EQ(log->EndOfEpoch(LeaderEpoch(9)).end, end);
       EXPECT_LE(log->synced_offset(), end);
@@ -415,16 +417,40 @@ TEST(PartitionLogTest, R28ATruncationOnAFullDiskKeepsItsLogEnd) {
   }
 }
 
-TEST(PartitionLogTest, ACheckpointThatSyncsRequiresAnotherSync) {
+TEST(PartitionLogTest, ACheckpointWaitsForTheSyncOfItsBatchesWhileAppendsGoOn) {
   FaultFileSystem fs(28);
   auto log = Open(fs, SmallSegments());
   while (log->segment_count() < 2) Append(*log, {});
-  ASSERT_TRUE(log->Checkpoint().ok());
-  EXPECT_EQ(log->synced_offset(), log->log_end()) << "producers are stored behind their batches";
-  // Callers that acknowledge by synced_offset() read it when a sync ends.
-  ASSERT_TRUE(log->NeedsSync());
+  log->Checkpoint();
+  EXPECT_TRUE(log->AwaitsSegmentSync());
+  EXPECT_FALSE(log->BeginMaintenance());
   ASSERT_TRUE(log->SyncNow().ok());
-  EXPECT_FALSE(log->NeedsSync());
+  auto change = log->BeginMaintenance();
+  ASSERT_TRUE(change);
+  Append(*log, {.producer_id = 7});
+  ASSERT_TRUE(change->RunNow().ok());
+  DerivedState stored(fs, kDirectory);
+  ASSERT_TRUE(stored.Load(Offset(0), log->log_end()).ok());
+  EXPECT_EQ(stored.incomplete_from(), log->synced_offset());
+  EXPECT_TRUE(stored.producers().producers().empty());
+}
+
+TEST(PartitionLogTest, AReadThatFindsAWrongIndexRequestsOneRepair) {
+  SimFileSystem fs;
+  auto log = Open(fs, SmallSegments());
+  while (log->segment_count() < 2) Append(*log, {});
+  const std::string path = PathOf(Offset(0), ".index");
+  const std::string index = *ReadWholeFile(fs, path, 1 << 20);
+  const Offset last = log->newest_segment() - 1;
+  fs.FlipBits(path, index.size() - 1);
+  auto late = log->BeginRead(last, 1, log->log_end());
+  EXPECT_EQ(late->Read(1)->next_offset, last + 1);
+  EXPECT_EQ(log->Read(last, 1, log->log_end())->next_offset, last + 1);
+  ASSERT_TRUE(log->NeedsMaintenance());
+  ASSERT_TRUE(log->MaintainNow().ok());
+  EXPECT_EQ(*ReadWholeFile(fs, path, 1 << 20), index);
+  EXPECT_TRUE(log->FinishRead(*late));
+  EXPECT_FALSE(log->NeedsMaintenance());
 }
 
 TEST(PartitionLogTest, R29WithoutFreeDescriptorsNothingIsLost) {
@@ -495,18 +521,18 @@ TEST(PartitionLogTest, RetentionByTimeAndSizeNeverPassesTheHighWatermark) {
   auto log = Open(fs, config);
   for (int i = 0; i < 100; ++i) Append(*log, {});
   const WallTime later = WallTime::FromUnixMillis(kNowMs + 120'000);
-  EXPECT_FALSE(*log->ApplyRetention(kNow, log->log_end()));
-  EXPECT_TRUE(*log->ApplyRetention(later, Offset(50)));
+  EXPECT_FALSE(*ApplyRetentionNow(*log, kNow, log->log_end()));
+  EXPECT_TRUE(*ApplyRetentionNow(*log, later, Offset(50)));
   EXPECT_GT(log->log_start(), Offset(0));
   EXPECT_LE(log->log_start(), Offset(50));
-  EXPECT_TRUE(*log->ApplyRetention(later, log->log_end()));
+  EXPECT_TRUE(*ApplyRetentionNow(*log, later, log->log_end()));
   EXPECT_EQ(log->log_start(), Offset(100)) << "the newest segment goes, too";
   EXPECT_EQ(log->log_end(), Offset(100));
   config.retention_age.reset();
   config.retention_bytes = 3000;
   log->SetConfig(config);
   for (int i = 0; i < 100; ++i) Append(*log, {});
-  EXPECT_TRUE(*log->ApplyRetention(kNow, log->log_end()));
+  EXPECT_TRUE(*ApplyRetentionNow(*log, kNow, log->log_end()));
   EXPECT_GE(log->size_bytes(), 3000u);
   EXPECT_LT(log->size_bytes(), 5000u);
 }
@@ -518,7 +544,7 @@ TEST(PartitionLogTest, R30OldTimestampsDoNotStartASegmentForEachBatch) {
   old.timestamp_ms = kNowMs / 1000;
   for (int i = 0; i < 10; ++i) Append(*log, old);
   EXPECT_EQ(log->segment_count(), 1u);
-  ASSERT_TRUE(log->RollIfAged(WallTime::FromUnixMillis(kNowMs + 8LL * 24 * 3600 * 1000)).ok());
+  ASSERT_TRUE(RollIfAgedNow(*log, WallTime::FromUnixMillis(kNowMs + 8LL * 24 * 3600 * 1000)).ok());
   EXPECT_EQ(log->segment_count(), 2u);
 }
 
@@ -566,8 +592,10 @@ TEST(PartitionLogTest, OnlyTheNewestSegmentReservesDiskSpace) {
   for (int i = 1; i < 16; ++i) Append(**log, large);
   EXPECT_GT(beyond_its_end(second), 500'000);
   (*log)->ReleaseReservedIfIdle();
+  ASSERT_TRUE((*log)->MaintainNow().ok());
   EXPECT_GT(beyond_its_end(second), 500'000) << "records have come since it was made";
   (*log)->ReleaseReservedIfIdle();
+  ASSERT_TRUE((*log)->MaintainNow().ok());
   EXPECT_LT(beyond_its_end(second), 500'000);
   Append(**log, large);
   EXPECT_GT(beyond_its_end(second), 500'000);
@@ -594,7 +622,7 @@ TEST(PartitionLogTest, SyncsRunDuringAppendsTruncationsAndReads) {
     for (int i = 0; i < 20; ++i) Append(log, {}, LeaderEpoch(round));
     const bool cut = round % 3 == 0;
     if (cut) {
-      ASSERT_TRUE(log.TruncateTo(log.log_end() - 5).ok());
+      ASSERT_TRUE(TruncateNow(log, log.log_end() - 5).ok());
     }
     EXPECT_TRUE(log.Read(log.log_start(), 1 << 20, log.log_end()).ok());
     worker.join();

@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/log_damage.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/log_damage.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/error/error.h"
 #include "common/fs/sim_file_system.h"

@@ -5,12 +5,13 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/derived_state.h"
-#include "broker/log/known_damage.h"
-#include "broker/log/log_damage.h"
-#include "broker/log/log_loader.h"
+#include "broker/log/changes/log_loader.h"
+#include "broker/log/derived/derived_state.h"
 #include "broker/log/partition_log.h"
-#include "broker/log/segment.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/segments/segment.h"
+#include "broker/log/small_files/known_damage.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/filled_log.h"
 #include "broker/log/testing/log_testing.h"
@@ -381,7 +382,7 @@ TEST(RecoveryTest, R27AMissingFirstSegmentIsReported) {
       Filled filled(32);
       auto log = Open(filled.fs, filled.config, filled.end, true);
       if (trimmed) {
-        ASSERT_TRUE(log->RemoveBefore(filled.starts[30]).ok());
+        ASSERT_TRUE(RemoveBeforeNow(*log, filled.starts[30]).ok());
       }
       ASSERT_TRUE(log->Close().ok());
       const Offset start = log->log_start();
@@ -448,7 +449,7 @@ TEST(RecoveryTest, R23KnownDamageIsCheckedAgain) {
       if (read.ok()) at = read->next_offset;
     }
     ASSERT_TRUE(damage.has_value());
-    ASSERT_TRUE(log->RememberDamage(damage->first_missing).ok());
+    ASSERT_TRUE(RememberDamageNow(*log, damage->first_missing).ok());
     ASSERT_TRUE(log->Close().ok());
     for (int start = 0; start < 2; ++start) {
       log = Open(filled.fs, filled.config, filled.end, clean);
@@ -504,7 +505,7 @@ TEST(RecoveryTest, GivenUpSegmentsAreMovedNotDeleted) {
 TEST(RecoveryTest, R27AllSegmentsOfATrimmedLogMissing) {
   Filled filled(33);
   auto log = Open(filled.fs, filled.config, filled.end, true);
-  ASSERT_TRUE(log->RemoveBefore(filled.starts[30]).ok());
+  ASSERT_TRUE(RemoveBeforeNow(*log, filled.starts[30]).ok());
   const Offset start = log->log_start();
   log.reset();
   for (const std::string& path : filled.fs.Paths()) {
@@ -520,7 +521,7 @@ TEST(RecoveryTest, AResetStoresWhereTheLogStarts) {
   Filled filled(34);
   auto log = Open(filled.fs, filled.config, filled.end, true);
   for (const Offset to : {filled.end + 100, Offset(7), Offset(0)}) {
-    ASSERT_TRUE(log->ResetTo(to, {}).ok());
+    ASSERT_TRUE(ResetNow(*log, to, {}).ok());
     log = Open(filled.fs, filled.config, to);
     EXPECT_EQ(log->log_start(), to);
   }
@@ -539,9 +540,9 @@ TEST(RecoveryTest, R32AResetThatAPowerLossInterruptsKeepsItsProducers) {
     EXPECT_EQ(log->producers().producers(), producers);
   }
   auto log = Open(filled.fs, filled.config, to);
-  ASSERT_TRUE(log->ResetTo(to + 7, {}).ok());
+  ASSERT_TRUE(ResetNow(*log, to + 7, {}).ok());
   EXPECT_TRUE(log->producers().producers().empty());
-  ASSERT_TRUE(log->ResetTo(to + 8, producers).ok());
+  ASSERT_TRUE(ResetNow(*log, to + 8, producers).ok());
   EXPECT_EQ(log->producers().producers(), producers);
   log = Open(filled.fs, filled.config, to);
   EXPECT_EQ(log->producers().producers(), producers);

@@ -7,9 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/known_damage.h"
-#include "broker/log/log_damage.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/small_files/known_damage.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/filled_log.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/record/batch_header.h"
@@ -120,11 +121,13 @@ TEST(SameKernelRecoveryTest, TruncatedDamageIsForgotten) {
   Filled filled(28);
   const auto log = Open(filled.fs, filled.config, filled.starts[10]);
   for (const size_t batch : {size_t{20}, size_t{40}}) {
-    ASSERT_TRUE(log->RememberDamage(filled.starts[batch]).ok());
+    ASSERT_TRUE(RememberDamageNow(*log, filled.starts[batch]).ok());
   }
-  ASSERT_TRUE(log->TruncateTo(filled.starts[30]).ok());
+  ASSERT_TRUE(TruncateNow(*log, filled.starts[30]).ok());
+  ASSERT_TRUE(log->MaintainNow().ok());
   EXPECT_EQ(*ReadKnownDamage(filled.fs, kDirectory), std::vector{filled.starts[20]});
-  ASSERT_TRUE(log->ResetTo(Offset(5), {}).ok());
+  ASSERT_TRUE(ResetNow(*log, Offset(5), {}).ok());
+  ASSERT_TRUE(log->MaintainNow().ok());
   EXPECT_TRUE(ReadKnownDamage(filled.fs, kDirectory)->empty());
 }
 

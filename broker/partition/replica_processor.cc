@@ -33,6 +33,7 @@ void ReplicaProcessor::ProcessOne(Replica& replica) {
     outputs_.receiver.Offer(replica);
   }
   replica.ProcessPending();
+  outputs_.changes.Offer(replica);
   CheckDeadlinesBy(NextCheck(replica, executor_.clock().Now()));
   if (observer_) observer_(replica);
 }
@@ -71,7 +72,7 @@ void ReplicaProcessor::FinishSync(const PartitionId& id, uint64_t incarnation,
 
 MonotonicTime ReplicaProcessor::NextCheck(const Replica& replica, MonotonicTime now) {
   const MonotonicTime soon = now + kCheckInterval;
-  if (replica.NeedsSync()) return soon;
+  if (replica.NeedsSync() || replica.IsFileChangePostponed()) return soon;
   const replication::LeaderReplica* leader = replica.leader();
   return leader == nullptr ? MonotonicTime::Never() : std::max(soon, leader->NextDeadline());
 }
@@ -91,6 +92,7 @@ void ReplicaProcessor::CheckDeadlines() {
   MonotonicTime next = MonotonicTime::Never();
   partitions_.ForEachReplica([this, now, &next](Replica& replica) {
     if (replica.IsSyncDue()) pending_.Add(replica);
+    outputs_.changes.Offer(replica);
     replication::LeaderReplica* leader = replica.leader();
     if (leader != nullptr && leader->NextDeadline() <= now) {
       leader->Tick(now);

@@ -15,6 +15,7 @@
 #include "broker/partition/lifecycle/journal_keeper.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica_changes.h"
 #include "broker/partition/streams/replication_receiver.h"
 #include "broker/partition/streams/replication_sender.h"
 #include "common/executor/executor.h"
@@ -22,9 +23,9 @@
 
 namespace conclave::broker {
 
-// Carries out what changes of replicas require: starts syncs, sends records and acknowledgements to
-// other brokers, proposes ISR changes, and completes requests. Also wakes up replicas at their
-// deadlines.
+// Carries out what changes of replicas require: starts syncs and changes of files, sends records
+// and acknowledgements to other brokers, proposes ISR changes, and completes requests. Also wakes
+// up replicas at their deadlines.
 //
 // Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
 // the executor has stopped.
@@ -35,14 +36,16 @@ class ReplicaProcessor {
     ReplicationReceiver& receiver;
     IsrChanges& isr_changes;
     JournalKeeper& journal;
+    ReplicaChanges& changes;
   };
 
   ReplicaProcessor(PartitionStates& partitions, PendingReplicas& pending, RunState& run_state,
-                   SyncRunner& syncs, Outputs outputs, Executor& executor)
+                   SyncRunner& syncs, DiskWatch& disk, Outputs outputs, Executor& executor)
       : partitions_(partitions),
         pending_(pending),
         run_state_(run_state),
         syncs_(syncs),
+        disk_(disk),
         outputs_(outputs),
         executor_(executor) {}
 
@@ -54,15 +57,13 @@ class ReplicaProcessor {
   // `callback` is called whenever no sync is running any more.
   void SetOnIdle(std::function<void()> callback) { on_idle_ = std::move(callback); }
   bool HasRunningSyncs() const { return running_syncs_ > 0; }
-  // Shows whether the disk finishes the syncs.
-  DiskWatch& disk() { return disk_; }
 
  private:
   void ProcessOne(Replica& replica);
   void StartSync(Replica& replica);
   void FinishSync(const PartitionId& id, uint64_t incarnation, const log::LogSync& sync,
                   const absl::Status& result);
-  // Returns when to look at the replica again, because of a postponed sync or a leader's deadline.
+  // Returns when to look at the replica again, because of postponed work or a leader's deadline.
   static MonotonicTime NextCheck(const Replica& replica, MonotonicTime now);
   // Arranges that CheckDeadlines() runs at `when` or earlier.
   void CheckDeadlinesBy(MonotonicTime when);
@@ -72,9 +73,9 @@ class ReplicaProcessor {
   PendingReplicas& pending_;
   RunState& run_state_;
   SyncRunner& syncs_;
+  DiskWatch& disk_;
   const Outputs outputs_;
   Executor& executor_;
-  DiskWatch disk_;
   std::function<void(Replica&)> observer_;
   std::function<void()> on_idle_;
   size_t running_syncs_ = 0;

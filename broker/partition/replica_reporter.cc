@@ -19,7 +19,8 @@ void ReplicaReporter::Update() {
     }
   }
   for (const PartitionId& id : image_.PartitionsLedBy(kNoBroker)) {
-    if (const Replica* replica = partitions_.FindReplica(id)) {
+    const Replica* replica = partitions_.FindReplica(id);
+    if (replica != nullptr && !replica->is_truncating()) {
       report.ends[id] = {replica->log().last_epoch(), replica->log().log_end()};
     }
   }

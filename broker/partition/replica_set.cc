@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "broker/log/partition_file.h"
+#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/metadata_update.h"
 #include "broker/partition/replica/replica_visitor.h"
 #include "common/error/error.h"
@@ -33,18 +33,23 @@ ReplicaSet::ReplicaSet(Options options, Environment environment,
       run_state_(*directory_, environment_.on_fatal),
       pending_(environment_.executor,
                [this](const std::vector<PartitionId>& changed) { processor_.Process(changed); }),
+      reads_(environment_.readers, environment_.executor),
       sender_({.cluster_id = options_.cluster_id, .self = options_.self}, partitions_, pending_,
-              image_, environment_.executor),
+              image_, reads_, environment_.executor),
       receiver_(
           {.cluster_id = options_.cluster_id, .self = options_.self, .random = environment_.random},
           partitions_, pending_, [this](const PartitionId& id) { ReplaceDamagedLog(id); },
           environment_.transport, environment_.executor),
       isr_changes_(options_.self, partitions_, pending_, environment_.controllers,
                    environment_.executor),
-      journal_(directory_->journal(), partitions_, pending_, environment_.syncs,
+      file_work_(environment_.file_workers, environment_.executor),
+      changes_(partitions_, pending_, run_state_, file_work_, disk_, environment_.executor.clock()),
+      logs_(directory_, options_.file_delete_delay, run_state_, file_work_, environment_.executor,
+            environment_.background),
+      journal_(directory_->journal(), partitions_, pending_, logs_, environment_.syncs,
                environment_.executor),
-      processor_(partitions_, pending_, run_state_, environment_.syncs,
-                 {sender_, receiver_, isr_changes_, journal_}, environment_.executor),
+      processor_(partitions_, pending_, run_state_, environment_.syncs, disk_,
+                 {sender_, receiver_, isr_changes_, journal_, changes_}, environment_.executor),
       opener_({.self = options_.self,
                .replica_lag_time_max = options_.replica_lag_time_max,
                .free_bytes_min = options_.free_bytes_min,
@@ -56,20 +61,31 @@ ReplicaSet::ReplicaSet(Options options, Environment environment,
       creator_(directory_, environment_.fs,
                opener_.OptionsFor(PartitionId(), ReplicaOpener::Origin::kCreated), run_state_,
                environment_.syncs, environment_.executor, CreatorEvents()),
-      logs_(directory_, options_.file_delete_delay, run_state_, environment_.executor,
-            environment_.background),
       checkpointer_(directory_, partitions_, pending_, run_state_, environment_.executor,
                     environment_.background),
       remover_(options_.self, image_, partitions_, checkpointer_, logs_,
                [this](const PartitionId& id) { receiver_.End(id); }),
       repair_(options_.self, image_,
-              {*directory_, partitions_, opener_, remover_, logs_, checkpointer_, run_state_}),
+              {directory_, environment_.fs, file_work_, partitions_, opener_, remover_, logs_,
+               run_state_}),
       reporter_(options_.self, image_, partitions_, opener_.set_aside(), environment_.on_report),
-      compactor_(options_.compaction, partitions_, pending_, run_state_, opener_.space(),
+      compactor_(options_.compaction, partitions_, changes_, reads_, run_state_, opener_.space(),
                  environment_.executor, environment_.background),
       lease_(partitions_, pending_, environment_.executor, [this] { OnLeaseChanged(); }) {
   opener_.set_aside().SetOnChange([this] { reporter_.Update(); });
   processor_.SetOnIdle([this] { CloseWhenIdle(); });
+  file_work_.SetOnIdle([this] { CloseWhenIdle(); });
+  changes_.SetOnTruncated(
+      [this](const PartitionId& id, const absl::Status& result) { OnTruncated(id, result); });
+  logs_.SetOnMoved([this] {
+    creator_.Resume();
+    if (is_serving()) repair_.DeleteReplacedLogs();
+  });
+  repair_.SetOnOpened([this](const PartitionId& id) {
+    ApplyPartition(id);
+    reporter_.Update();
+    if (observer_) observer_(nullptr);
+  });
   checkpointer_.SetOnFinished([this] {
     creator_.Resume();
     CloseWhenIdle();
@@ -90,6 +106,16 @@ void ReplicaSet::ReplaceDamagedLog(const PartitionId& id) {
   repair_.RemoveDamagedLog(id);
   ApplyPartition(id);
   reporter_.Update();
+}
+
+void ReplicaSet::OnTruncated(const PartitionId& id, const absl::Status& result) {
+  receiver_.Truncated(*partitions_.FindReplica(id), result);
+  // The role may have changed meanwhile.
+  ApplyPartition(id);
+  const Replica* replica = partitions_.FindReplica(id);
+  if (replica != nullptr && replica->follower() != nullptr) return;
+  reporter_.Update();
+  if (observer_) observer_(nullptr);
 }
 
 void ReplicaSet::OnLeaseChanged() {
@@ -113,7 +139,7 @@ void ReplicaSet::Recover(std::function<void()> done, LogRecovery::OnJournalRead 
   if (!status.ok()) return run_state_.Fail(status);
   EverySecond();
   lease_.Start();
-  opener_.set_aside().Refresh();
+  RefreshSetAside();
   environment_.executor.PostAfter(options_.retention_check_interval, [this] { ApplyRetention(); });
   recovery_.Start(
       [this, done = std::move(done)] {
@@ -177,12 +203,16 @@ bool ReplicaSet::StartJournal() {
 void ReplicaSet::ApplyAll() {
   if (!has_roles_ && !StartJournal()) return;
   ApplyBrokers();
-  if (!std::exchange(has_roles_, true)) {
+  if (has_roles_) {
+    file_work_.Add(PartitionId(), FileWorkQueue::Lane::kRemovals,
+                   FileWorkQueue::Job{BootWriter(), [] {}});
+  } else {
     remover_.RemoveAllUnassigned();
     StorePartitions();
+    BootWriter()();
     compactor_.Start();
+    has_roles_ = true;
   }
-  WriteBoot();
   for (const PartitionId& id : std::set(image_.PartitionsOn(options_.self))) ApplyPartition(id);
   repair_.DeleteReplacedLogs();
   reporter_.Update();
@@ -192,12 +222,15 @@ void ReplicaSet::ApplyAll() {
 // Stores the id of the machine's current boot. If the broker starts again during this boot, it
 // treats torn writes as damage, because no power loss can have caused them. Do not store the id if
 // damage has prevented a log from being opened, because that log may still end with a torn write.
-void ReplicaSet::WriteBoot() {
-  if (partitions_.HasDamagedLogs() && !directory_->is_same_boot()) return;
-  if (absl::Status written = directory_->WriteBoot(*epoch_); !written.ok()) {
-    LOG(ERROR) << "cannot store the boot id. The next start may take damaged records for an "
-               << "unfinished write: " << Describe(written);
-  }
+Executor::Task ReplicaSet::BootWriter() const {
+  if (partitions_.HasDamagedLogs() && !directory_->is_same_boot()) return [] {};
+  return
+      [directory = directory_, epoch = *epoch_] {
+        const absl::Status written = directory->WriteBoot(epoch);
+        LOG_IF(ERROR, !written.ok())
+            << "cannot store the boot id. The next start may take damaged records for an "
+            << "unfinished write: " << Describe(written);
+      };
 }
 
 void ReplicaSet::StorePartitions() {
@@ -213,7 +246,6 @@ void ReplicaSet::StorePartitions() {
 void ReplicaSet::Apply(const MetadataDelta& delta) {
   if (!delta.brokers.empty()) ApplyBrokers();
   for (const auto& [topic, name] : delta.deleted_topics) DeletePartitionsOf(topic);
-  if (!delta.deleted_topics.empty()) logs_.SyncDeleted();
   for (const PartitionId& id : delta.partitions) ApplyPartition(id);
   for (const TopicId topic : delta.topic_configs) {
     const Topic* found = image_.FindTopic(topic);
@@ -260,7 +292,8 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
   }
   replica->SetConfig(ResolveTopicConfig(WithRequiredTopicConfigs(topic->name, topic->configs),
                                         partition->ReplicasForMinIsr()));
-  ApplyRole(*topic, *partition, *replica);
+  // OnTruncated() applies the role afterwards.
+  if (!replica->is_truncating()) ApplyRole(*topic, *partition, *replica);
 }
 
 void ReplicaSet::ApplyRole(const Topic& topic, const Partition& partition, Replica& replica) {
@@ -311,7 +344,8 @@ void ReplicaSet::BecomeFollower(const Partition& partition, Replica& replica) {
 LogCreator::Events ReplicaSet::CreatorEvents() {
   return {
       .identity_of = [this](const PartitionId& id) { return IdentityOfNewLog(id); },
-      .must_wait = [this](const PartitionId& id) { return checkpointer_.IsStale(id); },
+      .must_wait =
+          [this](const PartitionId& id) { return checkpointer_.IsStale(id) || logs_.IsMoving(); },
       .on_created = [this](const log::PartitionIdentity& identity,
                            LogCreator::OpenedLog log) { OnLogCreated(identity, std::move(log)); },
       .on_group_created =
@@ -364,22 +398,38 @@ void ReplicaSet::RetryFailedCreations() {
 // --- Regular work
 
 void ReplicaSet::EverySecond() {
-  processor_.disk().Tick(environment_.executor.clock().Now());
+  disk_.Tick(environment_.executor.clock().Now());
   sender_.Tick();
   receiver_.Tick();
   opener_.space().Refresh();
   opener_.write_failures().Expire(environment_.executor.clock().Now());
-  if (!opener_.set_aside().entries().empty()) opener_.set_aside().Refresh();
+  if (!opener_.set_aside().entries().empty()) RefreshSetAside();
   if (!opener_.space().Check().ok()) {
-    partitions_.ForEachReplica([](Replica& replica) { replica.log().ReleaseReserved(); });
+    partitions_.ForEachReplica([this](Replica& replica) {
+      replica.log().ReleaseReserved();
+      changes_.Offer(replica);
+    });
   }
   recovery_.LogProgress();
   if (run_state_.IsRunning() && has_roles_) {
     RetryFailedCreations();
     if (reporter_.HasDamage()) reporter_.Update();
-    checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
+    if (!logs_.IsMoving()) checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
   }
   environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
+}
+
+void ReplicaSet::RefreshSetAside() {
+  if (!run_state_.IsRunning() || std::exchange(is_refreshing_set_aside_, true)) return;
+  const auto refresh = std::make_shared<log::FileChange>(opener_.set_aside().BeginRefresh());
+  file_work_.Add(PartitionId(), FileWorkQueue::Lane::kBackground,
+                 FileWorkQueue::Job{[refresh] { refresh->Run(); },
+                                    [this, refresh] {
+                                      is_refreshing_set_aside_ = false;
+                                      const absl::Status listed = refresh->Finish();
+                                      LOG_IF(ERROR, !listed.ok()) << "cannot " << refresh->what()
+                                                                  << ": " << Describe(listed);
+                                    }});
 }
 
 void ReplicaSet::ApplyRetention() {
@@ -388,12 +438,7 @@ void ReplicaSet::ApplyRetention() {
       [this](Replica& replica) {
         // The settings of an unconfirmed leader may be outdated.
         if (!has_roles_ || replica.leader() == nullptr || !lease_.Holds(replica)) return true;
-        const ReplicaHandle handle(pending_, &replica);
-        const auto removed = replica.ApplyRetention();
-        if (!removed.ok()) {
-          LOG(ERROR) << replica.name()
-                     << ": cannot delete old segments: " << Describe(removed.status());
-        }
+        ReplicaHandle(pending_, &replica)->ApplyRetention();
         return true;
       },
       [this] {
@@ -418,7 +463,7 @@ void ReplicaSet::Close(std::function<void(const absl::Status&)> done) {
 
 void ReplicaSet::CloseWhenIdle() {
   if (!on_closed_ || processor_.HasRunningSyncs() || checkpointer_.IsRunning() ||
-      creator_.IsCreating()) {
+      creator_.IsCreating() || !file_work_.IsIdle()) {
     return;
   }
   auto closed = std::exchange(on_closed_, nullptr);

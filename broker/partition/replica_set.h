@@ -13,6 +13,8 @@
 
 #include "absl/status/status.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/disk_watch.h"
+#include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/replica_report.h"
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/disk/sync_runner.h"
@@ -28,9 +30,11 @@
 #include "broker/partition/lifecycle/log_remover.h"
 #include "broker/partition/lifecycle/partition_remover.h"
 #include "broker/partition/lifecycle/replica_opener.h"
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/partition/replica/replica_changes.h"
 #include "broker/partition/replica_processor.h"
 #include "broker/partition/replica_reporter.h"
 #include "broker/partition/streams/replication_receiver.h"
@@ -73,6 +77,10 @@ class ReplicaSet {
     Executor& background;
     FileSystem& fs;
     SyncRunner& syncs;
+    // The threads that read records from files; at least one.
+    std::vector<Executor*> readers;
+    // The threads that create, truncate and delete files.
+    FileWorkQueue::Workers file_workers;
     Random random;
     // Sends requests to the active controller, with responses on `executor`.
     FailoverCaller& controllers;
@@ -133,12 +141,17 @@ class ReplicaSet {
   LeadershipLease& lease() { return lease_; }
   const LeadershipLease& lease() const { return lease_; }
   TrafficByTopic& traffic() { return opener_.traffic(); }
+  ReadScheduler& reads() { return reads_; }
+  const ReadScheduler& reads() const { return reads_; }
   // See ReplicationReceiver::UnreachableLeaders().
   std::map<BrokerId, absl::Status> UnreachableLeaders() const {
     return receiver_.UnreachableLeaders();
   }
   // Shows whether the disk finishes its work. May be used on any thread.
-  DiskWatch& disk() { return processor_.disk(); }
+  DiskWatch& disk() { return disk_; }
+  // True from the time at which the partitions get their roles until the broker stops. During this
+  // time, the executor never waits for the disk.
+  bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
 
   // Stops cleanly: closes all logs and writes the clean-stop marker. Requests that arrive from now
   // on are refused, because no replica has a role any more.
@@ -150,6 +163,8 @@ class ReplicaSet {
 
   void ReplaceDamagedLog(const PartitionId& id);
   void OnLeaseChanged();
+  void OnTruncated(const PartitionId& id, const absl::Status& result);
+  void RefreshSetAside();
   LogCreator::Events CreatorEvents();
 
   // Called for a log that could not be opened because of too few file descriptors or too little
@@ -159,7 +174,8 @@ class ReplicaSet {
   // Replaces the journal of the previous process by the one of this process. Returns false if that
   // was impossible.
   bool StartJournal();
-  void WriteBoot();
+  // Returns the work that stores the boot id.
+  Executor::Task BootWriter() const;
   void StorePartitions();
 
   void ApplyAll();
@@ -189,15 +205,19 @@ class ReplicaSet {
   PartitionStates partitions_;
   PendingReplicas pending_;
   MetadataImage image_;
+  ReadScheduler reads_;
   ReplicationSender sender_;
   ReplicationReceiver receiver_;
   IsrChanges isr_changes_;
+  DiskWatch disk_;
+  FileWorkQueue file_work_;
+  ReplicaChanges changes_;
+  LogRemover logs_;
   JournalKeeper journal_;
   ReplicaProcessor processor_;
   ReplicaOpener opener_;
   LogRecovery recovery_;
   LogCreator creator_;
-  LogRemover logs_;
   Checkpointer checkpointer_;
   PartitionRemover remover_;
   DamageRepair repair_;
@@ -208,6 +228,7 @@ class ReplicaSet {
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.
   bool has_roles_ = false;
+  bool is_refreshing_set_aside_ = false;
   // Set while a clean stop waits for running work.
   std::function<void(const absl::Status&)> on_closed_;
 };

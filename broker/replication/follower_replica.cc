@@ -1,6 +1,7 @@
 #include "broker/replication/follower_replica.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
@@ -40,29 +41,25 @@ FollowerReplica::Next FollowerReplica::OnData(FetchSession session, LeaderEpoch 
   // The leader sends data only after it has found that both logs agree. From now on its high
   // watermark applies to this log.
   agreed_ = true;
-  if (absl::Status stored = log_.ExpectRemovedTombstones(data.tombstones_removed_below);
-      !stored.ok()) {
-    open_ = false;
-    return Stopped{stored};
-  }
-  if (!data.batches.empty()) {
-    if (absl::Status appended = log_.Append(data.batches); !appended.ok()) {
-      open_ = false;
-      // The disk may be full. Deleting what the leader has deleted can free the missing space.
-      const absl::Status removed = log_.RemoveBefore(std::min(data.log_start, high_watermark_));
-      return Stopped{removed.ok() ? appended : removed};
-    }
-    unacknowledged_bytes_ += data.batches.size();
-  }
+  absl::Status stored = log_.ExpectRemovedTombstones(data.tombstones_removed_below);
+  if (stored.ok() && !data.batches.empty()) stored = log_.Append(data.batches);
+  if (!stored.ok()) return OnAppendFailed(session, leader_epoch, data, stored);
+  unacknowledged_bytes_ += data.batches.size();
   high_watermark_ = std::max(high_watermark_, std::min(data.high_watermark, log_.position().end));
   round_ = std::max(round_, data.round);
   // Never delete records that are not known to be committed.
-  const Offset removable = std::min(data.log_start, high_watermark_);
-  if (absl::Status removed = log_.RemoveBefore(removable); !removed.ok()) {
-    open_ = false;
-    return Stopped{removed};
-  }
+  log_.RemoveBefore(std::min(data.log_start, high_watermark_));
   return Nothing{};
+}
+
+FollowerReplica::Next FollowerReplica::OnAppendFailed(FetchSession session,
+                                                      LeaderEpoch leader_epoch, const Data& data,
+                                                      const absl::Status& why) {
+  if (!IsCurrent(session, leader_epoch)) return Dropped{};
+  open_ = false;
+  // The disk may be full. Deleting what the leader has deleted can free the missing space.
+  log_.RemoveBefore(std::min(data.log_start, high_watermark_));
+  return Stopped{why};
 }
 
 FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpoch leader_epoch,
@@ -83,14 +80,10 @@ FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpo
                      log_start.value(), ", but records up to offset ", high_watermark_.value(),
                      " are known to be committed here. Nothing was deleted"))};
   }
-  if (absl::Status reset = log_.ResetTo(begin.first_batch, producers); !reset.ok()) {
-    high_watermark_ = std::min(high_watermark_, log_.position().end);
-    open_ = false;
-    return Stopped{reset};
-  }
-  // The leader deletes only committed records, so everything below its log start is committed.
-  high_watermark_ = begin.first_batch;
-  return Begin();
+  open_ = false;
+  is_resetting_ = true;
+  log_.BeginReset(begin.first_batch, producers);
+  return Truncating{};
 }
 
 FollowerReplica::Next FollowerReplica::OnDivergence(FetchSession session, LeaderEpoch leader_epoch,
@@ -108,14 +101,17 @@ FollowerReplica::Next FollowerReplica::OnDivergence(FetchSession session, Leader
                                           leader_end.end.value(), " of epoch ",
                                           leader_end.epoch.value(), ", but this log ends there"))};
   }
-  if (absl::Status truncated = log_.TruncateTo(cut); !truncated.ok()) {
-    open_ = false;
-    return Stopped{truncated};
-  }
+  open_ = false;
+  log_.BeginTruncation(cut);
+  return Truncating{};
+}
+
+void FollowerReplica::OnTruncated(const absl::Status& result) {
+  // The leader deletes only committed records, so everything below its log start is committed.
+  if (std::exchange(is_resetting_, false) && result.ok()) high_watermark_ = log_.position().end;
   // The log is truncated below the high watermark only if the leader lacks committed records, for
   // example after an unclean election. The next records at these offsets are not committed yet.
-  high_watermark_ = std::min({high_watermark_, cut, log_.position().end});
-  return Begin();
+  high_watermark_ = std::min(high_watermark_, log_.position().end);
 }
 
 FollowerReplica::Next FollowerReplica::OnRefused(FetchSession session, LeaderEpoch leader_epoch,

@@ -12,8 +12,7 @@
 
 namespace conclave::replication {
 
-// The log of a follower. Append() must not block longer than a write to the page cache takes. The
-// other methods that change the log may also sync it.
+// The log of a follower. No method may block longer than a write to the page cache takes.
 class FollowerLog {
  public:
   virtual ~FollowerLog() = default;
@@ -34,15 +33,19 @@ class FollowerLog {
   // acknowledges its log end offset at once.
   virtual bool counts_unsynced() const = 0;
 
+  // These two only begin their work. FollowerReplica::OnTruncated() must be called when it has
+  // ended.
+  //
   // Truncates the log to `end`. position().durable decreases, too, and increases again only after a
   // sync that began after the truncation.
-  virtual absl::Status TruncateTo(Offset end) = 0;
+  virtual void BeginTruncation(Offset end) = 0;
   // Deletes all records. The log then starts and ends at `offset`, durably. `producers` is the
   // leader's state of producers whose batches are before that offset.
-  virtual absl::Status ResetTo(Offset offset, const v1::RememberedProducers& producers) = 0;
-  // Moves the log start to `offset`, like the leader's. This happens at once, or as soon as the
-  // records below `offset` are durable.
-  virtual absl::Status RemoveBefore(Offset offset) = 0;
+  virtual void BeginReset(Offset offset, const v1::RememberedProducers& producers) = 0;
+
+  // Moves the log start to `offset`, like the leader's. This happens later, when the records below
+  // `offset` are durable.
+  virtual void RemoveBefore(Offset offset) = 0;
   // Stores durably that the next batches may lack tombstones below `offset`.
   virtual absl::Status ExpectRemovedTombstones(Offset offset) = 0;
   // Appends whole batches in the form in which the leader stores them. The first one must begin at
@@ -100,8 +103,16 @@ class FollowerReplica {
   // The follower needs a full copy, and the leader does not count on this log any more. The caller
   // must replace it with a new log and a new FollowerReplica.
   struct Replace {};
-  using Next = std::variant<Nothing, Dropped, Position, Stopped, Replace>;
+  // The session has ended, and the log is being truncated or reset. Call nothing before
+  // OnTruncated(), and then start another session with Begin().
+  struct Truncating {};
+  using Next = std::variant<Nothing, Dropped, Truncating, Stopped, Replace>;
+  // Returns true if messages of this session are not ignored.
+  bool IsCurrent(FetchSession session, LeaderEpoch leader_epoch) const;
   Next OnData(FetchSession session, LeaderEpoch leader_epoch, const Data& data);
+  // Call this instead of OnData() if the log could not be prepared for the batches.
+  Next OnAppendFailed(FetchSession session, LeaderEpoch leader_epoch, const Data& data,
+                      const absl::Status& why);
   Next OnDivergence(FetchSession session, LeaderEpoch leader_epoch, EpochEnd leader_end);
   // Describes the leader's log to a follower that must copy it from its beginning; see LeaderLog.
   struct BeginAt {
@@ -115,6 +126,8 @@ class FollowerReplica {
   Next OnBeginAt(FetchSession session, LeaderEpoch leader_epoch, const BeginAt& begin,
                  const v1::RememberedProducers& producers);
   Next OnRefused(FetchSession session, LeaderEpoch leader_epoch, const absl::Status& why);
+  // Reports the result of the truncation or the reset.
+  void OnTruncated(const absl::Status& result);
 
   struct Ack {
     FetchSession session;
@@ -136,13 +149,13 @@ class FollowerReplica {
   Offset high_watermark() const { return high_watermark_; }
 
  private:
-  bool IsCurrent(FetchSession session, LeaderEpoch leader_epoch) const;
   bool IsNews(const LogPosition& position) const;
 
   const LeaderEpoch leader_epoch_;
   FetchSession session_;
   bool open_ = false;  // True if the position was reported and the session has not stopped.
   bool agreed_ = false;
+  bool is_resetting_ = false;
   bool requested_full_copy_ = false;  // True if this session has asked for a full copy.
   Offset high_watermark_;
   FollowerLog& log_;

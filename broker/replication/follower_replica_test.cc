@@ -32,22 +32,17 @@ class FakeFollowerLog : public FollowerLog {
   Offset log_start() const override { return start; }
   bool needs_full_copy() const override { return damaged; }
   bool counts_unsynced() const override { return unsynced_counts; }
-  absl::Status TruncateTo(Offset end) override {
+  void BeginTruncation(Offset end) override {
     epochs.resize(static_cast<size_t>(end.value()));
     durable = std::min(durable, end.value());
-    return absl::OkStatus();
   }
-  absl::Status ResetTo(Offset offset, const v1::RememberedProducers& producers) override {
+  void BeginReset(Offset offset, const v1::RememberedProducers& producers) override {
     remembered = producers.producers_size();
     epochs = std::string(static_cast<size_t>(offset.value()), '0');
     durable = offset.value();
     start = offset;
-    return absl::OkStatus();
   }
-  absl::Status RemoveBefore(Offset offset) override {
-    start = std::max(start, offset);
-    return absl::OkStatus();
-  }
+  void RemoveBefore(Offset offset) override { start = std::max(start, offset); }
   absl::Status ExpectRemovedTombstones(Offset offset) override {
     removed_below = offset;
     return absl::OkStatus();
@@ -89,11 +84,12 @@ TEST_F(FollowerReplicaTest, DeletesCommittedRecordsOnlyIfItHasMissedTombstones) 
   EXPECT_EQ(log_.epochs, "333");
   begin.tombstones_removed_below = Offset(4);
   follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
+  follower.OnTruncated(absl::OkStatus());
   EXPECT_EQ(log_.epochs, "");
   EXPECT_EQ(follower.high_watermark(), Offset(0));
   FollowerReplica::Data data = Data("3", 9);
   data.tombstones_removed_below = Offset(4);
-  follower.OnData(follower.session(), LeaderEpoch(5), data);
+  follower.OnData(follower.Begin().session, LeaderEpoch(5), data);
   EXPECT_EQ(log_.removed_below, Offset(4));
 }
 
@@ -130,8 +126,11 @@ TEST_F(FollowerReplicaTest, R14_TruncatesToTheSmallerEndOfTheEpochAndAsksAgain) 
   FollowerReplica follower = Make("3333", 2);
   follower.Begin();
   auto next = follower.OnDivergence(FetchSession(8), LeaderEpoch(5), {LeaderEpoch(3), Offset(3)});
-  ASSERT_TRUE(std::holds_alternative<FollowerReplica::Position>(next));
-  EXPECT_EQ(std::get<FollowerReplica::Position>(next).session, FetchSession(9));
+  ASSERT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(next));
+  follower.OnData(FetchSession(8), LeaderEpoch(5), Data("5", 3));
+  EXPECT_FALSE(follower.TakeAck());
+  follower.OnTruncated(absl::OkStatus());
+  EXPECT_EQ(follower.Begin().session, FetchSession(9));
   EXPECT_EQ(log_.epochs, "333");
   EXPECT_EQ(follower.high_watermark(), Offset(2));
 }
@@ -144,6 +143,8 @@ TEST_F(FollowerReplicaTest, R16_TheHighWatermarkAdvancesOnlyAfterTheLogsAgree) {
   follower.OnData(FetchSession(7), LeaderEpoch(5), Data("", 4));
   EXPECT_EQ(follower.high_watermark(), Offset(2));
   follower.OnDivergence(FetchSession(8), LeaderEpoch(5), {LeaderEpoch(3), Offset(3)});
+  follower.OnTruncated(absl::OkStatus());
+  follower.Begin();
   EXPECT_EQ(log_.epochs, "33");
   EXPECT_EQ(follower.high_watermark(), Offset(2));
   follower.OnData(FetchSession(9), LeaderEpoch(5), Data("5", 4));
@@ -224,10 +225,9 @@ TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   v1::RememberedProducers producers;
   producers.add_producers()->set_id(7);
   const auto next = follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(9)}, producers);
-  const auto* position = std::get_if<FollowerReplica::Position>(&next);
-  ASSERT_NE(position, nullptr);
-  EXPECT_EQ(position->session, FetchSession(9));
-  EXPECT_EQ(position->log.end, Offset(9));
+  ASSERT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(next));
+  follower.OnTruncated(absl::OkStatus());
+  EXPECT_EQ(follower.Begin().log.end, Offset(9));
   EXPECT_EQ(follower.high_watermark(), Offset(9));
   EXPECT_EQ(log_.start, Offset(9));
   EXPECT_EQ(log_.remembered, 1);

@@ -144,6 +144,8 @@ ReplicaSet::Environment BrokerNode::ReplicaEnvironment() {
       .background = environment_.background,
       .fs = environment_.fs,
       .syncs = environment_.syncs,
+      .readers = environment_.readers,
+      .file_workers = environment_.file_workers,
       .random = environment_.random.Fork("replicas"),
       .controllers = partition_controllers_,
       .on_fatal = [this](const absl::Status& why) { executor_.Post([this, why] { Fail(why); }); },

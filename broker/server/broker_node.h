@@ -5,13 +5,16 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/controller_session.h"
+#include "broker/server/fetch/fetch_service.h"
 #include "broker/server/groups/group_service.h"
 #include "broker/server/metadata_confirmations.h"
 #include "broker/server/metadata_follower.h"
@@ -20,7 +23,6 @@
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/delete_records_service.h"
-#include "broker/server/services/fetch_service.h"
 #include "broker/server/services/produce_service.h"
 #include "broker/server/services/producer_ids.h"
 #include "broker/server/unreachable_brokers.h"
@@ -54,6 +56,10 @@ class BrokerNode {
     Executor& background;
     FileSystem& fs;
     SyncRunner& syncs;
+    // The threads that read records from files; at least one.
+    std::vector<Executor*> readers;
+    // The threads that create, truncate and delete the files of partitions.
+    FileWorkQueue::Workers file_workers;
     Random random;
     // Called on `executor`, at most once, when the process must end.
     std::function<void(const absl::Status&)> on_fatal;

@@ -1,11 +1,15 @@
 // The program conclave-broker: keeps partitions and serves clients.
 #include <glog/logging.h>
+#include <sched.h>
+#include <sys/resource.h>
 
+#include <deque>
 #include <future>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "broker/partition/disk/sync_pool.h"
 #include "broker/server/broker_node.h"
@@ -34,6 +38,15 @@ namespace {
 // Equals the default session timeout. If the broker stops without the controller's permission, the
 // controller fences it after this time anyway.
 constexpr Duration kShutdownTimeout = Duration::Seconds(6);
+
+// Lets other threads go first while the processors are busy. The thread still gets about a tenth of
+// the time that one of them gets. If the kernel refuses this, the thread keeps its priority.
+void LowerThreadPriority() {
+  const sched_param none = {};
+  const bool is_lowered = sched_setscheduler(0, SCHED_BATCH, &none) == 0 &&
+                          setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + 10) == 0;
+  PLOG_IF(WARNING, !is_lowered) << "cannot lower the priority of a thread that reads old records";
+}
 
 // Asks the controller to move all leaderships to other brokers, and waits until it has done so, but
 // not longer than kShutdownTimeout.
@@ -98,6 +111,17 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ThreadExecutor executor(clock, {.name = "broker", .takes_lent_threads = true});
   ThreadExecutor partitions(clock, {.name = "partitions", .takes_lent_threads = true});
   ThreadExecutor background(clock, {.name = "background"});
+  std::deque<ThreadExecutor> read_threads;
+  std::vector<Executor*> readers;
+  for (int i = 0; i < config.read_threads; ++i) {
+    readers.push_back(&read_threads.emplace_back(
+        clock, ThreadExecutor::Options{.name = "read-" + std::to_string(i)}));
+    // The first thread serves reads for which producers wait.
+    if (i > 0) readers.back()->Post(LowerThreadPriority);
+  }
+  ThreadExecutor append_files(clock, {.name = "files-append"});
+  ThreadExecutor removal_files(clock, {.name = "files-remove"});
+  ThreadExecutor other_files(clock, {.name = "files-other"});
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport;
   std::optional<SyncPool> syncs(std::in_place, config.sync_threads);
@@ -110,6 +134,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
                           .background = background,
                           .fs = fs,
                           .syncs = *syncs,
+                          .readers = readers,
+                          .file_workers = {&append_files, &removal_files, &other_files},
                           .random = Random(EntropySeed()),
                           .on_fatal = [](const absl::Status& why) { EndProcess(why); },
                           .on_serving = [&health](bool serving) { health->SetServing(serving); }});
@@ -136,6 +162,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   executor.Stop();
   partitions.Stop();
   background.Stop();
+  for (ThreadExecutor& reader : read_threads) reader.Stop();
+  for (ThreadExecutor* worker : {&append_files, &removal_files, &other_files}) worker->Stop();
   // Wait for the threads of the pool before the node is destroyed. If the broker stops during its
   // recovery, they are still opening logs and use memory of the node.
   syncs.reset();

@@ -50,6 +50,10 @@ const SettingsSchema& BrokerSettings() {
                          "Memory in bytes for the newest records of all partitions that this "
                          "broker leads. Followers and consumers that keep up read from it. 0: "
                          "they read everything from the files."),
+            IntegerSetting("log.read.threads", 4, 2, 64,
+                           "Number of threads that read records from files. One of them serves "
+                           "only in-sync followers and group coordinators. Increase it for disks "
+                           "that need many parallel reads."),
             IntegerSetting("log.sync.threads", 4, 1, 64,
                            "Number of threads that open logs at startup and sync them to disk. "
                            "With several threads, a slow sync does not delay the others."),
@@ -91,6 +95,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.tail_bytes = static_cast<size_t>(settings.Integer("log.tail.bytes"));
   config.free_bytes_min = static_cast<uint64_t>(settings.Integer("log.dir.free.bytes.min"));
   config.sync_threads = static_cast<int>(settings.Integer("log.sync.threads"));
+  config.read_threads = static_cast<int>(settings.Integer("log.read.threads"));
   config.compaction_check_interval = settings.Milliseconds("log.cleaner.backoff.ms");
   config.compaction_key_bytes =
       static_cast<size_t>(settings.Integer("log.cleaner.dedupe.buffer.size"));

@@ -40,6 +40,7 @@ struct BrokerConfig {
   // The memory, in bytes, in which the broker keeps the most recently appended records.
   size_t tail_bytes = size_t{32} << 20;
   int sync_threads = 4;
+  int read_threads = 4;
   // How often the broker looks for logs to compact.
   Duration compaction_check_interval = Duration::Seconds(15);
   // The memory, in bytes, for the keys of the log that is being compacted.

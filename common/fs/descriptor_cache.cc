@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <pthread.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -25,6 +26,15 @@ constexpr size_t kMaxUnsynced = 16;
 // The number of files that CloseOne() checks before a file is opened, while the limit is not
 // reached. Thousands of open files may all need a sync, so a complete search each time is too slow.
 constexpr size_t kQuickSearch = 32;
+
+constexpr uint64_t kLargeFileBytes = uint64_t{1} << 20;
+
+bool IsOpenButDeleted(ReopenableFile& file) {
+  if (!file.TryBeginUse()) return false;
+  const DescriptorLease lease(file);
+  struct stat info;
+  return fstat(lease.fd(), &info) == 0 && info.st_nlink == 0;
+}
 
 absl::Status ReopenError(const std::string& path, int error) {
   if (error != ENOENT && error != ENOTDIR) return IoError("open", path, error);
@@ -85,11 +95,15 @@ void DescriptorCache::AddLocked(std::shared_ptr<ReopenableFile> file) {
   positions_[open_.front().get()] = open_.begin();
 }
 
-void DescriptorCache::Remove(const ReopenableFile& file) {
+void DescriptorCache::Release(std::shared_ptr<ReopenableFile> file, uint64_t size) {
+  const bool is_slow_to_close = size >= kLargeFileBytes && IsOpenButDeleted(*file);
   const MutexLock lock(mutex_);
-  std::erase_if(unsynced_, [&](const auto& unsynced) { return unsynced.get() == &file; });
-  const auto found = positions_.find(&file);
+  std::erase(unsynced_, file);
+  const auto found = positions_.find(file.get());
   if (found != positions_.end()) RemoveLocked(found->second);
+  if (!is_slow_to_close) return;
+  deleted_.push_back(std::move(file));
+  WakeThread();
 }
 
 void DescriptorCache::RemoveLocked(Files::iterator position) {
@@ -145,6 +159,10 @@ void DescriptorCache::RequestSync(const std::shared_ptr<ReopenableFile>& file) {
   if (unsynced_.size() >= kMaxUnsynced) return;
   if (std::find(unsynced_.begin(), unsynced_.end(), file) != unsynced_.end()) return;
   unsynced_.push_back(file);
+  WakeThread();
+}
+
+void DescriptorCache::WakeThread() {
   if (!thread_.joinable()) thread_ = std::thread([this] { RunSyncs(); });
   sync_requested_.NotifyOne();
 }
@@ -152,10 +170,12 @@ void DescriptorCache::RequestSync(const std::shared_ptr<ReopenableFile>& file) {
 void DescriptorCache::RunSyncs() {
   pthread_setname_np(pthread_self(), "close files");
   for (;;) {
+    std::vector<std::shared_ptr<ReopenableFile>> deleted;  // Closed without the lock.
     {
       const MutexLock lock(mutex_);
-      while (!stopping_ && unsynced_.empty()) sync_requested_.Wait(mutex_);
+      while (!stopping_ && unsynced_.empty() && deleted_.empty()) sync_requested_.Wait(mutex_);
       if (stopping_) return;
+      deleted.swap(deleted_);
     }
     SyncAndCloseOne();
   }

@@ -2,6 +2,7 @@
 #define CONCLAVE_COMMON_FS_DESCRIPTOR_CACHE_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <limits>
 #include <list>
@@ -9,6 +10,7 @@
 #include <string>
 #include <thread>
 #include <unordered_map>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
@@ -41,9 +43,10 @@ class DescriptorCache {
   void MakeRoom();
   // Adds an open file. From now on, the cache may close its descriptor.
   void Add(std::shared_ptr<ReopenableFile> file);
-  // Must be called before the owner of the file releases it. Does nothing if the file was not
-  // added.
-  void Remove(const ReopenableFile& file);
+  // The owner of a file must release it with this call, even if the file was not added. If the file
+  // is large and has been deleted, the thread of the cache closes it, because the kernel then frees
+  // its blocks and may wait for the disk.
+  void Release(std::shared_ptr<ReopenableFile> file, uint64_t size);
 
   // Returns a lease of the file's descriptor. Opens the file if it is closed. Returns a
   // STORAGE_ERROR if the path does not exist any more or leads to another file, and
@@ -66,6 +69,7 @@ class DescriptorCache {
 
   void AddLocked(std::shared_ptr<ReopenableFile> file) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void RemoveLocked(Files::iterator position) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void WakeThread() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void RequestSync(const std::shared_ptr<ReopenableFile>& file)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
@@ -81,9 +85,11 @@ class DescriptorCache {
   std::unordered_map<const ReopenableFile*, Files::iterator> positions_ ABSL_GUARDED_BY(mutex_);
   // The files that must be synced so that they can be closed.
   std::deque<std::shared_ptr<ReopenableFile>> unsynced_ ABSL_GUARDED_BY(mutex_);
+  // The deleted files that the thread closes.
+  std::vector<std::shared_ptr<ReopenableFile>> deleted_ ABSL_GUARDED_BY(mutex_);
   CondVar sync_requested_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
-  // Runs RunSyncs(). Started when the first file needs a sync.
+  // Runs RunSyncs(). Started when it is first needed.
   std::thread thread_ ABSL_GUARDED_BY(mutex_);
 };
 

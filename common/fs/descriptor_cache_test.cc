@@ -140,8 +140,8 @@ TEST_F(DescriptorCacheTest, RemovedFilesMakeRoom) {
   const auto a = Add("a");
   const auto b = Add("b");
   const auto c = Add("c");
-  cache_->Remove(*b);
-  cache_->Remove(*b);
+  cache_->Release(b, 0);
+  cache_->Release(b, 0);
   Add("d");
   EXPECT_TRUE(IsOpen(a));
   EXPECT_TRUE(IsOpen(c));

@@ -21,8 +21,9 @@
 // STORAGE_ERROR. Paths are absolute or relative to the working directory, with "/" as separator.
 namespace conclave {
 
-// An open file. Most files are written only at their end. ReadAt(), Sync() and the three methods
-// for writeback may be called from any thread. Call all others from one thread at a time.
+// An open file. Most files are written only at their end. size(), LastWritten(), ReadAt(), Sync()
+// and the three methods for writeback may be called from any thread. Call all others from one
+// thread at a time.
 //
 // After the file was renamed or removed, only Sync() and the destructor are certain to work. Other
 // calls can return a STORAGE_ERROR.

@@ -47,7 +47,7 @@ class PosixFile : public File {
         file_(std::move(file)),
         sync_durations_(std::move(sync_durations)),
         size_(size) {}
-  ~PosixFile() override { descriptors_->Remove(*file_); }
+  ~PosixFile() override { descriptors_->Release(std::move(file_), size_); }
 
   const std::string& path() const override { return file_->path(); }
   uint64_t size() const override { return size_; }
@@ -252,7 +252,7 @@ class PosixFile : public File {
   }
 
   const std::shared_ptr<DescriptorCache> descriptors_;
-  const std::shared_ptr<ReopenableFile> file_;
+  std::shared_ptr<ReopenableFile> file_;
   const std::shared_ptr<DurationHistogram> sync_durations_;
   std::atomic<uint64_t> size_;
   // The position after the last synced byte. After a truncation, this may be greater than the size

@@ -50,6 +50,7 @@ class SimExecutor::Impl : public std::enable_shared_from_this<SimExecutor::Impl>
     ScheduleNext();
   }
   bool paused() const { return paused_; }
+  bool is_running() const { return running_; }
 
   bool RunNext() {
     if (stopped_ || queue_.empty()) return false;
@@ -125,6 +126,7 @@ void SimExecutor::Stop() { impl_->Stop(); }
 void SimExecutor::Pause() { impl_->SetPaused(true); }
 void SimExecutor::Resume() { impl_->SetPaused(false); }
 bool SimExecutor::paused() const { return impl_->paused(); }
+bool SimExecutor::is_running() const { return impl_->is_running(); }
 bool SimExecutor::RunNext() { return impl_->RunNext(); }
 size_t SimExecutor::waiting() const { return impl_->waiting(); }
 

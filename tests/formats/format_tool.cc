@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/dump.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/dump.h"
 #include "common/buffer/buffer.h"
 #include "common/fs/posix_file_system.h"
 #include "common/record/batch_builder.h"

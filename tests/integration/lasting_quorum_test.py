@@ -321,7 +321,8 @@ class RecoveryTest(QuorumTestCase):
             broker.start()
         self.assert_nothing_lost()
         for broker in self.cluster.brokers:
-            self.assertEqual(len(os.listdir(os.path.join(broker.dir, "stray"))), 1)
+            stray = os.path.join(broker.dir, "stray")
+            wait_until(lambda: len(os.listdir(stray)) == 1, f"{stray} contains one log")
 
 
 if __name__ == "__main__":

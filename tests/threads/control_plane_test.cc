@@ -123,6 +123,8 @@ class BrokerProcess {
         executor_(clock, {.name = "broker"}),
         partitions_(clock, {.name = "partitions"}),
         background_(clock, {.name = "background"}),
+        reader_(clock, {.name = "reader"}),
+        files_(clock, {.name = "files"}),
         syncs_(2) {
     BrokerConfig config;
     config.broker_id = BrokerId(id);
@@ -134,13 +136,21 @@ class BrokerProcess {
     config.replica_lag_time_max = Duration::Seconds(10);
     config.data_dir = "data";
     CHECK(fs_.CreateDirectory(config.data_dir).ok());
-    auto node = broker::BrokerNode::Create(
-        config,
-        Identity{NodeRole::kBroker, id, kCluster,
-                 DirectoryId::FromRandom(3, static_cast<uint64_t>(id))},
-        {*transport_, executor_, partitions_, background_, fs_, syncs_,
-         Random(static_cast<uint64_t>(id)), [](const absl::Status& why) { LOG(FATAL) << why; },
-         [](bool) {}});
+    auto node =
+        broker::BrokerNode::Create(config,
+                                   Identity{NodeRole::kBroker, id, kCluster,
+                                            DirectoryId::FromRandom(3, static_cast<uint64_t>(id))},
+                                   {*transport_,
+                                    executor_,
+                                    partitions_,
+                                    background_,
+                                    fs_,
+                                    syncs_,
+                                    {&reader_},
+                                    {&files_, &files_, &files_},
+                                    Random(static_cast<uint64_t>(id)),
+                                    [](const absl::Status& why) { LOG(FATAL) << why; },
+                                    [](bool) {}});
     CHECK(node.ok()) << node.status();
     node_ = *std::move(node);
     MethodTable methods;
@@ -155,6 +165,8 @@ class BrokerProcess {
     executor_.Stop();
     partitions_.Stop();
     background_.Stop();
+    reader_.Stop();
+    files_.Stop();
     network_.Kill(name_);
     server_.reset();
     node_.reset();
@@ -168,6 +180,8 @@ class BrokerProcess {
   ThreadExecutor executor_;
   ThreadExecutor partitions_;
   ThreadExecutor background_;
+  ThreadExecutor reader_;
+  ThreadExecutor files_;
   broker::SyncPool syncs_;
   std::unique_ptr<broker::BrokerNode> node_;
   std::unique_ptr<Server> server_;

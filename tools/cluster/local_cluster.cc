@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "broker/log/boot_file.h"
+#include "broker/log/small_files/boot_file.h"
 #include "common/clock/system_clock.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"

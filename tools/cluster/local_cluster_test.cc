@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <set>
 
-#include "broker/log/boot_file.h"
+#include "broker/log/small_files/boot_file.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
 #include "common/fs/posix_file_system.h"

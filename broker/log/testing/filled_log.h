@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/epoch_cache.h"
+#include "broker/log/derived/epoch_cache.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/log/segment.h"
+#include "broker/log/segments/segment.h"
 #include "common/record/batch_builder.h"
 #include "common/record/batch_check.h"
 #include "common/record/record_view.h"

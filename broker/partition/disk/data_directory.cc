@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "broker/log/boot_file.h"
-#include "broker/log/clean_stop.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/small_files/boot_file.h"
+#include "broker/log/small_files/clean_stop.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/identity/identity.h"
@@ -399,9 +399,15 @@ absl::Status DataDirectory::WriteHighWatermarks(
 }
 
 absl::Status DataDirectory::WriteBoot(BrokerEpoch epoch) const {
-  return conclave::log::WriteBoot(fs_, path_, epoch);
+  const MutexLock lock(boot_mutex_);
+  return has_forgotten_boot_ ? absl::OkStatus() : log::WriteBoot(fs_, path_, epoch);
 }
-void DataDirectory::ForgetBoot() const { conclave::log::ForgetBoot(fs_, path_); }
+
+void DataDirectory::ForgetBoot() const {
+  const MutexLock lock(boot_mutex_);
+  has_forgotten_boot_ = true;
+  log::ForgetBoot(fs_, path_);
+}
 
 absl::Status DataDirectory::RemoveCleanStop() const {
   return conclave::log::RemoveCleanStop(fs_, path_);

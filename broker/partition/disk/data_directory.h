@@ -8,12 +8,14 @@
 #include <string>
 #include <vector>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
-#include "broker/log/offset_checkpoint.h"
-#include "broker/log/partition_file.h"
+#include "broker/log/small_files/offset_checkpoint.h"
+#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/partition_list.h"
+#include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
@@ -149,7 +151,7 @@ class DataDirectory {
   // before anything is written to them.
   absl::Status WriteBoot(BrokerEpoch epoch) const;
   // Removes what WriteBoot() has stored. Call this before the process ends because of a disk error:
-  // the kernel may then show other bytes than the disk has.
+  // the kernel may then show other bytes than the disk has. Later calls of WriteBoot() do nothing.
   void ForgetBoot() const;
 
   const std::string& path() const { return path_; }
@@ -194,6 +196,9 @@ class DataDirectory {
   bool no_torn_writes_ = false;
   log::OffsetCheckpoint::Offsets recovery_points_;
   log::OffsetCheckpoint::Offsets high_watermarks_;
+  // Held while the boot id is written or removed.
+  mutable Mutex boot_mutex_;
+  mutable bool has_forgotten_boot_ ABSL_GUARDED_BY(boot_mutex_) = false;
 };
 
 }  // namespace conclave::broker

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "broker/log/sealed_json.h"
+#include "broker/log/small_files/sealed_json.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {

@@ -10,7 +10,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
-#include "broker/log/partition_file.h"
+#include "broker/log/small_files/partition_file.h"
 #include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"

@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_PARTITION_DISK_SET_ASIDE_STORE_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -10,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/log/changes/file_change.h"
 #include "broker/log/partition_log.h"
 #include "broker/partition/disk/replica_report.h"
 #include "common/fs/file_system.h"
@@ -23,29 +25,32 @@ namespace conclave::broker {
 // "<topic id>-<partition>.<first offset>.<end offset>.<last leader epoch>". The broker never
 // deletes these directories, and reports them until an operator has removed them.
 //
-// Not thread-safe. Calls may block on disk I/O. `fs` must outlive this object.
+// Not thread-safe. `fs` must outlive this object, and this object the changes that it returns.
 class SetAsideStore {
  public:
   // The maximum number of directories that entries() lists.
   static constexpr size_t kMaxEntries = 1000;
 
-  // `path` is created when it is first needed. One call of Copy() writes at most `step_bytes`.
+  // `path` is created when it is first needed. One copy writes about `step_bytes`.
   SetAsideStore(FileSystem& fs, std::string path, size_t step_bytes = size_t{16} << 20)
       : fs_(fs), path_(std::move(path)), step_bytes_(step_bytes) {}
 
   // `callback` is called when entries() has changed.
   void SetOnChange(std::function<void()> callback) { on_change_ = std::move(callback); }
 
-  // Copies the records of `log` from offset `first` to its end. Returns OK if all of them are
-  // durable here. Returns NOT_READY if there are more than `step_bytes`; the next call with the
-  // same arguments continues. Also returns the errors of the disk and of PartitionLog::Read().
-  absl::Status Copy(const PartitionId& id, const log::PartitionLog& log, Offset first);
+  // Copies the records of `log` from offset `first` to its end. The change returns OK if all of
+  // them are durable here. It returns NOT_READY if there are more than `step_bytes`; the next call
+  // with the same arguments continues. It also returns the errors of the disk and of
+  // PartitionLog::Read().
+  log::FileChange BeginCopy(const PartitionId& id, const log::PartitionLog& log, Offset first);
 
-  // Reads which directories exist. Call this at the start, and regularly while there are entries.
-  void Refresh();
+  // Reads which directories exist. Do this at the start, and regularly while there are entries.
+  log::FileChange BeginRefresh();
   const std::vector<ReplicaReport::SetAside>& entries() const { return entries_; }
 
  private:
+  void SetEntries(std::vector<ReplicaReport::SetAside> entries);
+
   FileSystem& fs_;
   const std::string path_;
   const size_t step_bytes_;
@@ -53,6 +58,8 @@ class SetAsideStore {
   // The next offset of each unfinished copy, by its directory.
   std::map<std::string, Offset> unfinished_;
   std::vector<ReplicaReport::SetAside> entries_;
+  // The number of finished copies. A list that was read before the last one is outdated.
+  uint64_t copies_ = 0;
 };
 
 }  // namespace conclave::broker

@@ -26,11 +26,12 @@ class SetAsideStoreTest : public testing::Test {
 
 TEST_F(SetAsideStoreTest, CopiesInStepsAndTheNextProcessFindsTheRecords) {
   for (int step = 0; step < 2; ++step) {
-    EXPECT_EQ(ErrorCodeOf(store_.Copy(replica_.id(), replica_.log(), Offset(2))), v1::NOT_READY);
+    EXPECT_EQ(ErrorCodeOf(store_.BeginCopy(replica_.id(), replica_.log(), Offset(2)).RunNow()),
+              v1::NOT_READY);
   }
-  ASSERT_TRUE(store_.Copy(replica_.id(), replica_.log(), Offset(2)).ok());
+  ASSERT_TRUE(store_.BeginCopy(replica_.id(), replica_.log(), Offset(2)).RunNow().ok());
   SetAsideStore next(*world_.fs, "data/set-aside");
-  next.Refresh();
+  ASSERT_TRUE(next.BeginRefresh().RunNow().ok());
   ASSERT_EQ(next.entries().size(), 1u);
   const ReplicaReport::SetAside& entry = next.entries().front();
   EXPECT_EQ(entry, (ReplicaReport::SetAside{replica_.id(), Offset(2), Offset(5), entry.directory}));
@@ -47,6 +48,8 @@ TEST_F(SetAsideStoreTest, AFollowerKeepsCommittedRecordsUntilItCanSetThemAside) 
   const auto diverge = [&] {
     const auto session = replica_.follower()->Begin().session;
     replica_.follower()->OnDivergence(session, LeaderEpoch(2), {LeaderEpoch(1), Offset(3)});
+    world_.pending.Add(replica_);
+    world_.RunFor(Duration::Milliseconds(1));
     return replica_.log().log_end();
   };
   world_.fs->FailAppendsTo(".new");

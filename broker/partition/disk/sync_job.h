@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/log/log_sync.h"
+#include "broker/log/changes/log_sync.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "common/executor/executor.h"
 

@@ -3,7 +3,7 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
-#include "broker/log/log_sync.h"
+#include "broker/log/changes/log_sync.h"
 #include "common/executor/executor.h"
 
 namespace conclave::broker {

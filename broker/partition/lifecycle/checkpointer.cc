@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "broker/partition/replica/replica_visitor.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {
@@ -12,7 +11,7 @@ namespace conclave::broker {
 void Checkpointer::Tick(bool is_urgent) {
   ++seconds_;
   if (is_urgent || seconds_ % kHighWatermarkSeconds == 0) StoreHighWatermarks();
-  if (is_urgent || seconds_ % kRecoveryPointSeconds == 0) PrepareRecoveryPoints();
+  if (is_urgent || seconds_ % kRecoveryPointSeconds == 0) StoreRecoveryPoints();
 }
 
 void Checkpointer::Finished() {
@@ -73,43 +72,22 @@ Offset Checkpointer::StoredHighWatermarkOf(const PartitionId& id) const {
 
 // --- Recovery points
 
-void Checkpointer::PrepareRecoveryPoints() {
-  if (std::exchange(storing_recovery_points_, true)) return;
-  const auto all_are_ready = std::make_shared<bool>(true);
-  VisitReplicas(
-      partitions_, run_state_, executor_,
-      [this, all_are_ready](Replica& replica) {
-        return *all_are_ready = PrepareRecoveryPoint(replica);
-      },
-      [this, all_are_ready] {
-        if (*all_are_ready && run_state_.IsRunning()) return StoreRecoveryPoints();
-        storing_recovery_points_ = false;
-        Finished();
-      });
-}
-
-bool Checkpointer::PrepareRecoveryPoint(Replica& replica) {
-  const ReplicaHandle handle(pending_, &replica);
-  replica.log().ReleaseReservedIfIdle();
-  if (absl::Status status = replica.log().RollIfAged(executor_.clock().WallNow()); !status.ok()) {
-    LOG(ERROR) << replica.name() << ": cannot start a new segment: " << Describe(status);
-  }
-  const absl::Status status = replica.log().Checkpoint();
-  if (status.ok()) return true;
-  if (!replica.log().failure().ok()) {
-    run_state_.Fail(status);
-  } else {
-    LOG(ERROR) << replica.name()
-               << ": cannot write a checkpoint; the last one stays valid: " << Describe(status);
-  }
-  return false;
+void Checkpointer::RequestMaintenance(Replica& replica) {
+  log::PartitionLog& log = replica.log();
+  log.ReleaseReservedIfIdle();
+  log.RollIfAged(executor_.clock().WallNow());
+  log.Checkpoint();
+  if (log.NeedsMaintenance() || log.AwaitsSegmentSync()) pending_.Add(replica);
 }
 
 void Checkpointer::StoreRecoveryPoints() {
+  if (std::exchange(storing_recovery_points_, true)) return;
   Offsets offsets = OffsetsOfDamagedLogs(&DataDirectory::RecoveryPointOf);
   Offsets unused;
-  partitions_.ForEachReplica(
-      [&offsets, &unused](const Replica& replica) { Add(replica, unused, offsets); });
+  partitions_.ForEachReplica([this, &offsets, &unused](Replica& replica) {
+    RequestMaintenance(replica);
+    Add(replica, unused, offsets);
+  });
   background_.Post([this, offsets = std::move(offsets)]() mutable {
     absl::Status written = directory_->WriteRecoveryPoints(offsets);
     executor_.Post([this, offsets = std::move(offsets), written = std::move(written)] {
@@ -128,15 +106,14 @@ void Checkpointer::RecoveryPointsStored(const Offsets& offsets) {
   if (!run_state_.IsRunning()) return;
   for (const auto& [key, offset] : offsets) {
     const PartitionId id{key.topic_id, key.partition};
-    const ReplicaHandle replica(pending_, partitions_.FindReplica(id));
+    Replica* replica = partitions_.FindReplica(id);
+    if (replica == nullptr || !replica->log().truncation_announced()) continue;
     // If the stored high watermark is beyond the durable records, it was stored before a truncation
     // of the log. The next start then needs the marker file of the truncation, so do not remove it
     // yet.
-    if (!replica || StoredHighWatermarkOf(id) > replica->log().recoverable_offset()) continue;
-    if (absl::Status status = replica->log().RecoveryPointStored(offset); !status.ok()) {
-      LOG(ERROR) << replica->name()
-                 << ": cannot remove the record of old truncations: " << Describe(status);
-    }
+    if (StoredHighWatermarkOf(id) > replica->log().recoverable_offset()) continue;
+    replica->log().RecoveryPointStored(offset);
+    pending_.Add(*replica);
   }
   ForgetStale(&Stale::in_recovery_points, offsets);
 }

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "broker/log/offset_checkpoint.h"
+#include "broker/log/small_files/offset_checkpoint.h"
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/replica/partition_states.h"
@@ -78,9 +78,8 @@ class Checkpointer {
   // A damaged log keeps its stored offsets, so that the next start finds the damage again.
   Offsets OffsetsOfDamagedLogs(Offset (DataDirectory::*stored)(const PartitionId&) const) const;
   void StoreHighWatermarks();
-  void PrepareRecoveryPoints();
-  // Prepares the log so that its recovery point can be stored. Returns false if that has failed.
-  bool PrepareRecoveryPoint(Replica& replica);
+  // Requests the maintenance that logs without new records need, too.
+  void RequestMaintenance(Replica& replica);
   void StoreRecoveryPoints();
   void RecoveryPointsStored(const Offsets& offsets);
   Offset StoredHighWatermarkOf(const PartitionId& id) const;

@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/compaction/compaction_pass.h"
 #include "broker/compaction/compaction_plan.h"
-#include "broker/log/log_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 
@@ -67,7 +67,14 @@ struct Compactor::Job {
   PartitionId id;
   uint64_t incarnation = 0;
   MonotonicTime started_at;
+  // nullptr until a pass is due.
   std::unique_ptr<compaction::CompactionPass> pass;
+  bool may_roll = true;
+  // True if the last call of Advance() has returned a change.
+  bool has_changed_files = false;
+  // True while the job deletes its temporary files, which is its last step.
+  bool is_ending = false;
+  absl::Status error;
   // The statistics of the pass before its last step.
   compaction::CompactionPass::Statistics counted;
 };
@@ -98,73 +105,108 @@ void Compactor::CheckNextLog() {
   if (queue_.empty()) return has_compacted_ ? QueueLogs() : Start();
   Replica* replica = FindCompacted(queue_.front());
   queue_.pop_front();
-  if (replica != nullptr) {
-    auto job = BeginJob(*replica);
-    if (!job.ok()) {
-      ReportFailure(*replica, job.status());
-    } else if (*job == nullptr) {
-      failures_.erase(replica->id());
-    } else {
-      return RunStep(*std::move(job));
-    }
-  }
-  executor_.Post([this] { CheckNextLog(); });
+  if (replica == nullptr) return executor_.Post([this] { CheckNextLog(); });
+  const auto job = std::make_shared<Job>();
+  job->id = replica->id();
+  job->incarnation = replica->incarnation();
+  ScheduleAdvance(job, *replica);
 }
 
-absl::StatusOr<std::unique_ptr<Compactor::Job>> Compactor::BeginJob(Replica& replica) {
-  // A partition without a leader is not compacted. After a recovery of the quorum, its settings may
-  // be outdated until the brokers of all its replicas have joined (docs/decisions/0038).
-  if (replica.leader() == nullptr && replica.follower() == nullptr) return nullptr;
+void Compactor::ScheduleAdvance(const JobPtr& job, const Replica& replica) {
+  changes_.Run(
+      replica, FileWorkQueue::Lane::kBackground,
+      [this, job](Replica& compacted) {
+        auto change = Advance(*job, compacted);
+        job->has_changed_files = change.ok() && change->has_value();
+        return change;
+      },
+      [this, job](Replica* compacted, const absl::Status& result) {
+        Continue(job, compacted, result);
+      });
+}
+
+absl::StatusOr<std::optional<log::FileChange>> Compactor::Advance(Job& job, Replica& replica) {
   log::PartitionLog& log = replica.log();
   const WallTime now = executor_.clock().WallNow();
-  // To end the newest segment early, the log gets the time at which that segment is old enough.
-  const Duration ahead = MustRollForSpace(space_, log, now) ? log.config().segment_age : Duration();
-  const WallTime roll_time = WallTime::FromUnixMillis(now.unix_millis() + ahead.milliseconds());
-  RETURN_IF_ERROR(log.RollIfAged(roll_time));
+  job.is_ending = job.is_ending || (job.pass != nullptr && !replica.config().compaction);
+  if (job.is_ending) return log.BeginReplacementDiscard();
+  if (job.pass == nullptr) {
+    // A partition without a leader is not compacted. After a recovery of the quorum, its settings
+    // may be outdated until the brokers of all its replicas have joined (docs/decisions/0038).
+    const bool has_role = replica.leader() != nullptr || replica.follower() != nullptr;
+    if (!has_role || replica.is_truncating() || log.IsInterrupted() || !replica.config().compaction)
+      return std::nullopt;
+    // To end the newest segment early, the log gets the time at which that segment is old enough.
+    const Duration ahead =
+        MustRollForSpace(space_, log, now) ? log.config().segment_age : Duration();
+    const WallTime roll_time = WallTime::FromUnixMillis(now.unix_millis() + ahead.milliseconds());
+    if (std::exchange(job.may_roll, false) && log.RollIfAged(roll_time))
+      return log.BeginForAppends();
+    Plan(job, replica);
+    if (job.pass == nullptr) return std::nullopt;
+  }
+  ASSIGN_OR_RETURN(auto change, job.pass->Advance(log, now));
+  if (!change && job.pass->is_writing()) {
+    RETURN_IF_ERROR(CheckSpace(space_, job.pass->replacement_bytes()));
+  }
+  return change;
+}
+
+void Compactor::Plan(Job& job, Replica& replica) {
+  const log::PartitionLog& log = replica.log();
+  const WallTime now = executor_.clock().WallNow();
   // Records that only the journal has durably cannot be compacted before the next check.
   if (log.synced_offset() < log.newest_segment()) replica.RequestSegmentSync();
-  if (replica.NeedsSync()) pending_.Add(replica);
-
   const Offset committed = replica.high_watermark();
   replication::LeaderReplica* leader = replica.leader();
   auto plan =
       compaction::PlanCompaction(log.ClosedSegments(committed, now), log.compaction(),
                                  ConfigFor(space_, *replica.config().compaction),
                                  leader != nullptr ? leader->TombstoneLimit() : committed, now);
-  if (!plan) return nullptr;
+  if (!plan) return;
   if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;
-  ASSIGN_OR_RETURN(
-      auto pass, compaction::CompactionPass::Begin(log, *plan, committed, options_.key_bytes, now));
   if (leader != nullptr) leader->TombstonesRemoved(plan->tombstones_end);
-  return std::make_unique<Job>(
-      Job{replica.id(), replica.incarnation(), Now(), std::move(pass), {}});
+  job.started_at = Now();
+  job.pass =
+      std::make_unique<compaction::CompactionPass>(log, *plan, committed, options_.key_bytes);
 }
 
-void Compactor::RunStep(std::unique_ptr<Job> job) {
+void Compactor::Continue(const JobPtr& job, Replica* replica, const absl::Status& result) {
+  job->error.Update(result);
+  const bool has_no_pass = job->pass == nullptr && (!job->has_changed_files || !result.ok());
+  if (replica == nullptr || job->is_ending || has_no_pass) return EndJob(job, replica);
+  job->is_ending = !result.ok() || (job->pass != nullptr && job->pass->has_ended());
+  if (job->is_ending || job->has_changed_files) return ScheduleAdvance(job, *replica);
+  RunStep(job);
+}
+
+void Compactor::RunStep(const JobPtr& job) {
   // With a low limit, a step reads the bytes of a tenth of a second.
   const uint64_t rate = options_.bytes_per_second;
   const uint64_t bytes = rate == 0 ? kMaxStepBytes : std::min(rate / 10 + 1, kMaxStepBytes);
   next_step_at_ = std::max(next_step_at_, Now());
-  background_.PostAt(next_step_at_, [this, bytes, job = std::move(job)]() mutable {
+  background_.PostAt(next_step_at_, [this, bytes, job] {
     job->pass->Work(bytes);
-    executor_.Post([this, job = std::move(job)]() mutable { FinishStep(std::move(job)); });
+    executor_.Post([this, job] {
+      CountStep(*job);
+      const Replica* replica = partitions_.FindReplica(job->id);
+      if (replica == nullptr || replica->incarnation() != job->incarnation)
+        return EndJob(job, nullptr);
+      ScheduleAdvance(job, *replica);
+    });
   });
 }
 
-void Compactor::FinishStep(std::unique_ptr<Job> job) {
-  // The next start deletes the temporary files.
-  if (!run_state_.IsRunning()) return;
-  CountStep(*job);
-  const ReplicaHandle replica(pending_, partitions_.FindReplica(job->id));
-  if (replica && replica->incarnation() == job->incarnation) {
-    const auto continues = Advance(*job, *replica);
-    if (continues.ok() && *continues) return RunStep(std::move(job));
-    absl::Status status = continues.status();
-    status.Update(replica->log().DiscardReplacement());
-    if (!status.ok()) ReportFailure(*replica, status);
+// If the broker stops, its next start deletes the temporary files.
+void Compactor::EndJob(const JobPtr& job, const Replica* replica) {
+  if (replica != nullptr && !job->error.ok()) {
+    ReportFailure(*replica, job->error);
+  } else if (replica != nullptr) {
+    failures_.erase(job->id);
+    if (job->pass != nullptr && job->pass->has_ended()) ReportPass(*job, *replica);
   }
-  // It takes long to close large files that were deleted, so destroy the job on the other thread.
-  background_.Post([job = std::move(job)] {});
+  // It takes long to free the memory for the keys, so do that on the other thread.
+  if (job->pass != nullptr) background_.Post([pass = std::move(job->pass)] {});
   executor_.Post([this] { CheckNextLog(); });
 }
 
@@ -180,19 +222,10 @@ void Compactor::CountStep(Job& job) {
   next_step_at_ = next_step_at_ + Duration::Microseconds(static_cast<int64_t>(microseconds));
 }
 
-absl::StatusOr<bool> Compactor::Advance(Job& job, Replica& replica) {
-  if (!replica.config().compaction) return false;
-  compaction::CompactionPass& pass = *job.pass;
-  const auto continues = pass.Advance(replica.log(), executor_.clock().WallNow());
-  if (!continues.ok()) return continues;
-  if (*continues) {
-    if (!pass.is_writing()) return true;
-    RETURN_IF_ERROR(CheckSpace(space_, pass.replacement_bytes()));
-    return true;
-  }
+void Compactor::ReportPass(const Job& job, const Replica& replica) {
+  const compaction::CompactionPass& pass = *job.pass;
   ++totals_.passes;
   has_compacted_ = true;
-  failures_.erase(job.id);
   LOG(INFO) << replica.name() << ": compacted up to offset " << pass.filter().keys_end() << " in "
             << (Now() - job.started_at).milliseconds()
             << " ms. Records removed: " << pass.statistics().removed_records
@@ -201,15 +234,21 @@ absl::StatusOr<bool> Compactor::Advance(Job& job, Replica& replica) {
             << ", written: " << pass.statistics().written_bytes
             << ", keys in memory: " << pass.filter().keys().size() << " ("
             << pass.filter().keys().bytes() << " bytes)";
-  return false;
 }
 
-void Compactor::ReportFailure(Replica& replica, const absl::Status& error) {
-  if (!replica.log().failure().ok()) return run_state_.Fail(replica.log().failure());
-  if (const auto damage = log::DamageOf(error)) {
-    // If the replica cannot read these records either, it reports the damage and is repaired.
-    replica.Read(damage->first_missing, 1, replica.log().log_end()).IgnoreError();
+void Compactor::CheckForDamage(const PartitionId& id, Offset offset) {
+  if (const Replica* replica = partitions_.FindReplica(id)) {
+    BatchSource& source =
+        damage_checks_.try_emplace(id, reads_, [this, id, offset] { CheckForDamage(id, offset); })
+            .first->second;
+    const auto read = source.Read(*replica, {"compaction"}, offset, 1, replica->log().log_end());
+    if (read.ok() && !*read) return;
   }
+  damage_checks_.erase(id);
+}
+
+void Compactor::ReportFailure(const Replica& replica, const absl::Status& error) {
+  if (const auto damage = log::DamageOf(error)) CheckForDamage(replica.id(), damage->first_missing);
   Failure& failure = failures_.try_emplace(replica.id(), Failure{{}, Now(), {}}).first->second;
   const Duration failing_for = Now() - failure.since;
   const Duration pause = std::max(options_.check_interval, std::min(failing_for, kMaxRetryPause));

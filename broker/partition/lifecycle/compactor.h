@@ -6,14 +6,18 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/log/changes/file_change.h"
 #include "broker/partition/disk/free_space.h"
 #include "broker/partition/disk/run_state.h"
+#include "broker/partition/reads/batch_source.h"
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
-#include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/partition/replica/replica_changes.h"
 #include "common/executor/executor.h"
 #include "common/metadata/partition.h"
 #include "common/types/time.h"
@@ -48,11 +52,13 @@ class Compactor {
     uint64_t written_bytes = 0;
   };
 
-  Compactor(const Options& options, PartitionStates& partitions, PendingReplicas& pending,
-            RunState& run_state, FreeSpace& space, Executor& executor, Executor& background)
+  Compactor(const Options& options, PartitionStates& partitions, ReplicaChanges& changes,
+            ReadScheduler& reads, RunState& run_state, FreeSpace& space, Executor& executor,
+            Executor& background)
       : options_(options),
         partitions_(partitions),
-        pending_(pending),
+        changes_(changes),
+        reads_(reads),
         run_state_(run_state),
         space_(space),
         executor_(executor),
@@ -66,27 +72,36 @@ class Compactor {
   const Totals& totals() const { return totals_; }
 
  private:
-  // A running pass and its replica.
+  // The check and the pass of one replica.
   struct Job;
+  using JobPtr = std::shared_ptr<Job>;
 
   MonotonicTime Now() const { return executor_.clock().Now(); }
   // Returns nullptr if the log is not open here, or if its topic is not compacted.
   Replica* FindCompacted(const PartitionId& id);
   void QueueLogs();
   void CheckNextLog();
-  // Returns nullptr if no pass is due.
-  absl::StatusOr<std::unique_ptr<Job>> BeginJob(Replica& replica);
-  void RunStep(std::unique_ptr<Job> job);
-  void FinishStep(std::unique_ptr<Job> job);
+  // Calls Advance() when no other change of the log is running, runs its change, and then calls
+  // Continue().
+  void ScheduleAdvance(const JobPtr& job, const Replica& replica);
+  absl::StatusOr<std::optional<log::FileChange>> Advance(Job& job, Replica& replica);
+  // Sets the pass of the job if one is due.
+  void Plan(Job& job, Replica& replica);
+  void Continue(const JobPtr& job, Replica* replica, const absl::Status& result);
+  void RunStep(const JobPtr& job);
   // Counts the I/O of the last step, and sets the time of the next one.
   void CountStep(Job& job);
-  // Returns false if the pass has ended.
-  absl::StatusOr<bool> Advance(Job& job, Replica& replica);
-  void ReportFailure(Replica& replica, const absl::Status& error);
+  void EndJob(const JobPtr& job, const Replica* replica);
+  void ReportPass(const Job& job, const Replica& replica);
+  void ReportFailure(const Replica& replica, const absl::Status& error);
+  // Reads the records at `offset`. If the replica cannot read them, it reports the damage and is
+  // repaired.
+  void CheckForDamage(const PartitionId& id, Offset offset);
 
   const Options options_;
   PartitionStates& partitions_;
-  PendingReplicas& pending_;
+  ReplicaChanges& changes_;
+  ReadScheduler& reads_;
   RunState& run_state_;
   FreeSpace& space_;
   Executor& executor_;
@@ -97,6 +112,7 @@ class Compactor {
   bool has_compacted_ = false;
   MonotonicTime next_step_at_;
   std::map<PartitionId, Failure> failures_;
+  std::map<PartitionId, BatchSource> damage_checks_;
   Totals totals_;
 };
 

@@ -33,8 +33,8 @@ class CompactorTest : public testing::Test {
   }
   void Start(uint64_t bytes_per_second = 0) {
     compactor_.emplace(Compactor::Options{Duration::Seconds(1), 1024, bytes_per_second},
-                       world_.partitions, world_.pending, world_.run_state, world_.opener.space(),
-                       world_.executor, world_.background);
+                       world_.partitions, world_.changes, world_.reads, world_.run_state,
+                       world_.opener.space(), world_.executor, world_.background);
     compactor_->Start();
   }
 
@@ -110,8 +110,8 @@ TEST_F(CompactorTest, FreesAFullDiskAlthoughTheLogHasOnlyOneSegment) {
   FreeSpace space(*world_.fs, "data", kReserve);
   space.Refresh();
   ASSERT_FALSE(space.Check().ok());
-  Compactor compactor({Duration::Seconds(1), 1024, 1'000'000}, world_.partitions, world_.pending,
-                      world_.run_state, space, world_.executor, world_.background);
+  Compactor compactor({Duration::Seconds(1), 1024, 1'000'000}, world_.partitions, world_.changes,
+                      world_.reads, world_.run_state, space, world_.executor, world_.background);
   compactor.Start();
   world_.RunFor(Duration::Seconds(30));
   space.Refresh();

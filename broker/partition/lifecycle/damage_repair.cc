@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "broker/log/log_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {
@@ -17,7 +17,7 @@ bool DamageRepair::IsCountedOn(const Partition& partition) const {
 // Marks partitions with a missing log as damaged, even if their topics were deleted while the
 // broker was stopped. PartitionRemover::RemoveAllUnassigned() removes them later.
 void DamageRepair::FindMissingLogs() {
-  for (const DataDirectory::Missing& missing : parts_.directory.missing()) {
+  for (const DataDirectory::Missing& missing : parts_.directory->missing()) {
     const PartitionId id{missing.identity.topic_id, missing.identity.partition};
     if (parts_.partitions.FindReplica(id) != nullptr ||
         parts_.partitions.FindDamagedLog(id) != nullptr) {
@@ -25,7 +25,7 @@ void DamageRepair::FindMissingLogs() {
     }
     parts_.partitions.SetDamaged({missing.identity, "", missing.why, std::nullopt});
   }
-  for (const auto& [key, high_watermark] : parts_.directory.high_watermarks()) {
+  for (const auto& [key, high_watermark] : parts_.directory->high_watermarks()) {
     const PartitionId id{key.topic_id, key.partition};
     if (high_watermark == Offset(0) || parts_.partitions.FindReplica(id) != nullptr ||
         parts_.partitions.FindDamagedLog(id) != nullptr) {
@@ -34,13 +34,17 @@ void DamageRepair::FindMissingLogs() {
     parts_.partitions.SetDamaged(
         {{"", id.topic, id.index},
          "",
-         absl::StrCat("its directory is missing in ", parts_.directory.path(),
+         absl::StrCat("its directory is missing in ", parts_.directory->path(),
                       ", although it had committed records up to offset ", high_watermark.value()),
          std::nullopt});
   }
 }
 
 void DamageRepair::Repair(const PartitionId& id, const Partition& partition) {
+  if (const auto opening = opening_.find(id); opening != opening_.end()) {
+    opening->second = true;
+    return;
+  }
   if (partition.leader == kNoBroker) return;
   const DamagedLog damaged = *parts_.partitions.FindDamagedLog(id);
   const std::string name = log::PartitionDirectoryName(image_.FindTopic(id.topic)->name, id.index);
@@ -66,27 +70,47 @@ void DamageRepair::Repair(const PartitionId& id, const Partition& partition) {
 }
 
 void DamageRepair::AcceptLoss(const PartitionId& id) {
-  for (;;) {
-    DamagedLog accepted = *parts_.partitions.FindDamagedLog(id);
-    accepted.identity.topic = image_.FindTopic(id.topic)->name;
-    const absl::Status opened = parts_.opener.OpenAndAdd(accepted.directory, accepted.identity,
-                                                         ReplicaOpener::Origin::kLossAccepted);
-    if (!opened.ok()) {
-      // There are too few file descriptors or too little space. The next change of the partition's
-      // metadata starts another attempt.
-      LOG(ERROR) << accepted.directory
-                 << ": cannot open what is left of the log: " << Describe(opened);
-      return;
-    }
-    const DamagedLog* next = parts_.partitions.FindDamagedLog(id);
-    if (next == nullptr) return;
-    // This attempt has found damage, too. Try again only if it begins at an earlier offset than
-    // before, so that this loop ends.
-    const bool is_earlier =
-        next->damage &&
-        (!accepted.damage || next->damage->first_missing < accepted.damage->first_missing);
-    if (!is_earlier) return;
+  opening_.try_emplace(id, false);
+  parts_.queue.Add(id, FileWorkQueue::Lane::kBackground,
+                   FileWorkQueue::Begin([this, id] { return BeginOpening(id); }));
+}
+
+std::optional<FileWorkQueue::Job> DamageRepair::BeginOpening(const PartitionId& id) {
+  const DamagedLog* damaged = parts_.partitions.FindDamagedLog(id);
+  if (damaged == nullptr || !parts_.run_state.IsRunning()) {
+    opening_.erase(id);
+    return std::nullopt;
   }
+  DamagedLog accepted = *damaged;
+  accepted.identity.topic = image_.FindTopic(id.topic)->name;
+  const auto opened = std::make_shared<ReplicaOpener::OpenedLog>();
+  return FileWorkQueue::Job{
+      [data = parts_.directory, fs = &parts_.fs, directory = accepted.directory, opened,
+       open = parts_.opener.OptionsFor(id, ReplicaOpener::Origin::kLossAccepted)]() mutable {
+        open.quarantine_directory = data->PathForLostSegments(open.id);
+        *opened = log::PartitionLog::Open(*fs, directory, std::move(open));
+      },
+      [this, accepted, opened] { OnOpened(accepted, std::move(*opened)); }};
+}
+
+void DamageRepair::OnOpened(const DamagedLog& accepted, ReplicaOpener::OpenedLog log) {
+  const PartitionId id{accepted.identity.topic_id, accepted.identity.partition};
+  const bool has_metadata_changed = opening_.extract(id).mapped();
+  // The partition may have been removed meanwhile.
+  if (!parts_.run_state.IsRunning() || parts_.partitions.FindDamagedLog(id) == nullptr) return;
+  const absl::Status added = parts_.opener.Add(
+      accepted.directory, accepted.identity, std::move(log), ReplicaOpener::Origin::kLossAccepted);
+  // There are too few file descriptors or too little space. The next change of the partition's
+  // metadata starts another attempt.
+  LOG_IF(ERROR, !added.ok()) << accepted.directory
+                             << ": cannot open what is left of the log: " << Describe(added);
+  const DamagedLog* next = parts_.partitions.FindDamagedLog(id);
+  // If this attempt has found damage, too, try again only if it begins at an earlier offset than
+  // before, so that the attempts end.
+  const bool is_earlier =
+      added.ok() && next != nullptr && next->damage &&
+      (!accepted.damage || next->damage->first_missing < accepted.damage->first_missing);
+  if (next == nullptr || is_earlier || has_metadata_changed) on_opened_(id);
 }
 
 // If the partition has a note, its leader may lack records, for example after an unclean election.

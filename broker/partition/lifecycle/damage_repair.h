@@ -2,15 +2,21 @@
 #define CONCLAVE_BROKER_PARTITION_LIFECYCLE_DAMAGE_REPAIR_H_
 
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/run_state.h"
-#include "broker/partition/lifecycle/checkpointer.h"
 #include "broker/partition/lifecycle/log_remover.h"
 #include "broker/partition/lifecycle/partition_remover.h"
 #include "broker/partition/lifecycle/replica_opener.h"
 #include "broker/partition/replica/partition_states.h"
+#include "common/fs/file_system.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
 
@@ -27,25 +33,31 @@ namespace conclave::broker {
 class DamageRepair {
  public:
   struct Parts {
-    const DataDirectory& directory;
+    std::shared_ptr<const DataDirectory> directory;
+    FileSystem& fs;
+    FileWorkQueue& queue;
     PartitionStates& partitions;
     ReplicaOpener& opener;
     PartitionRemover& remover;
     LogRemover& logs;
-    Checkpointer& checkpointer;
     RunState& run_state;
   };
 
   DamageRepair(BrokerId self, const MetadataImage& image, Parts parts)
-      : self_(self), image_(image), parts_(parts) {}
+      : self_(self), image_(image), parts_(std::move(parts)) {}
+
+  // `callback` is called when the state of a partition has changed some time after Repair().
+  void SetOnOpened(std::function<void(const PartitionId&)> callback) {
+    on_opened_ = std::move(callback);
+  }
 
   // Marks partitions as damaged that had a log here, but have no directory any more. Call this when
   // all logs have been opened.
   void FindMissingLogs();
 
-  // Removes the damaged log of a follower, or opens what is left of a leader's log. Does nothing
-  // while the partition has no leader, or while the controller may still elect this replica. If the
-  // partition has no log afterwards, the caller creates a new one.
+  // Removes the damaged log of a follower, or begins to open what is left of a leader's log. Does
+  // nothing while the partition has no leader, or while the controller may still elect this
+  // replica. If the partition has no log afterwards, the caller creates a new one.
   void Repair(const PartitionId& id, const Partition& partition);
 
   // Returns true if a follower with an open, damaged log must copy the leader's whole log.
@@ -68,6 +80,8 @@ class DamageRepair {
   DataDirectory::Quarantine FolderForReplaced(const Partition& partition) const;
   // Opens what is left of a damaged log, although records are missing.
   void AcceptLoss(const PartitionId& id);
+  std::optional<FileWorkQueue::Job> BeginOpening(const PartitionId& id);
+  void OnOpened(const DamagedLog& accepted, ReplicaOpener::OpenedLog log);
   // Logs and counts that the replica `name` is copied from `leader` because of `damage`.
   void ReportRepair(const std::string& name, BrokerId leader, const std::string& damage);
 
@@ -75,6 +89,9 @@ class DamageRepair {
   const MetadataImage& image_;
   const Parts parts_;
   uint64_t repairs_ = 0;
+  // The logs that AcceptLoss() is opening, and whether Repair() was called for them meanwhile.
+  std::map<PartitionId, bool> opening_;
+  std::function<void(const PartitionId&)> on_opened_;
 };
 
 }  // namespace conclave::broker

@@ -59,10 +59,14 @@ class DamageRepairTest : public testing::Test {
     return disk;
   }
 
+  void Repair(const Partition& partition) {
+    repair_.SetOnOpened([](const PartitionId&) {});
+    repair_.Repair(PartitionWorld::Id(0), partition);
+    world_.RunFor(Duration::Milliseconds(1));
+  }
+
   void OpenDamagedLog() {
-    const absl::Status opened = world_.opener.OpenAndAdd("data/t-0", PartitionWorld::Identity(0),
-                                                         ReplicaOpener::Origin::kEarlierProcess);
-    ASSERT_TRUE(opened.ok()) << opened;
+    world_.Open(0, ReplicaOpener::Origin::kEarlierProcess);
     ASSERT_NE(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
   }
 
@@ -71,21 +75,21 @@ class DamageRepairTest : public testing::Test {
   int last_epoch_ = 0;
   Checkpointer checkpointer_{world_.directory, world_.partitions, world_.pending,
                              world_.run_state, world_.executor,   world_.background};
-  LogRemover logs_{world_.directory, Duration::Seconds(60), world_.run_state, world_.executor,
-                   world_.background};
+  LogRemover logs_{world_.directory, Duration::Seconds(60), world_.run_state,
+                   world_.file_work, world_.executor,       world_.background};
   PartitionRemover remover_{kSelf,         image_, world_.partitions,
                             checkpointer_, logs_,  [](const PartitionId&) {}};
   DamageRepair repair_{kSelf,
                        image_,
-                       {*world_.directory, world_.partitions, world_.opener, remover_, logs_,
-                        checkpointer_, world_.run_state}};
+                       {world_.directory, *world_.fs, world_.file_work, world_.partitions,
+                        world_.opener, remover_, logs_, world_.run_state}};
 };
 
 TEST_F(DamageRepairTest, KeepsTheLogWhileTheControllerCountsOnIt) {
   OpenDamagedLog();
-  repair_.Repair(PartitionWorld::Id(0), State(2, {1, 2}));
+  Repair(State(2, {1, 2}));
   EXPECT_NE(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
-  repair_.Repair(PartitionWorld::Id(0), State(kNoBroker.value(), {2}));
+  Repair(State(kNoBroker.value(), {2}));
   EXPECT_NE(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr)
       << "there is no leader to copy from";
   EXPECT_EQ(repair_.repairs(), 0u);
@@ -95,14 +99,14 @@ TEST_F(DamageRepairTest, NeverDeletesTheLogWhenTheLeaderMayLackRecords) {
   OpenDamagedLog();
   Partition partition = State(2, {2});
   partition.note = "unclean election of broker 2";
-  repair_.Repair(PartitionWorld::Id(0), partition);
+  Repair(partition);
   EXPECT_EQ(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
   EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kStray)->size(), 1u);
 }
 
 TEST_F(DamageRepairTest, RemovesTheLogWhenTheLeaderHasAllRecords) {
   OpenDamagedLog();
-  repair_.Repair(PartitionWorld::Id(0), State(2, {2}));
+  Repair(State(2, {2}));
   EXPECT_EQ(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
   EXPECT_TRUE(checkpointer_.IsStale(PartitionWorld::Id(0)));
   EXPECT_EQ(repair_.repairs(), 1u);
@@ -111,7 +115,7 @@ TEST_F(DamageRepairTest, RemovesTheLogWhenTheLeaderHasAllRecords) {
 
 TEST_F(DamageRepairTest, KeepsTheDamagedLogUntilThisReplicaIsInSyncAgain) {
   OpenDamagedLog();
-  repair_.Repair(PartitionWorld::Id(0), State(2, {2}));
+  Repair(State(2, {2}));
   Apply(BatchOf().Change(PartitionWorld::Id(0).topic, 0, State(2, {2})));
   repair_.DeleteReplacedLogs();
   world_.RunFor(Duration::Seconds(1));
@@ -125,12 +129,23 @@ TEST_F(DamageRepairTest, KeepsTheDamagedLogUntilThisReplicaIsInSyncAgain) {
 
 TEST_F(DamageRepairTest, OpensWhatIsLeftIfAnOperatorHasElectedThisReplica) {
   OpenDamagedLog();
-  repair_.Repair(PartitionWorld::Id(0), State(1, {1}));
+  Repair(State(1, {1}));
   EXPECT_TRUE(world_.fatal.ok()) << world_.fatal;
   EXPECT_EQ(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
   const Replica* replica = world_.partitions.FindReplica(PartitionWorld::Id(0));
   ASSERT_NE(replica, nullptr);
   EXPECT_LT(replica->log().log_end(), Offset(3)) << "the records after the damage are lost";
+}
+
+TEST_F(DamageRepairTest, ALogMayBeRemovedWhileItIsOpened) {
+  OpenDamagedLog();
+  world_.files.Pause();
+  Repair(State(1, {1}));
+  remover_.Remove(PartitionWorld::Id(0), DataDirectory::Quarantine::kDeleted);
+  world_.files.Resume();
+  world_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(world_.partitions.FindReplica(PartitionWorld::Id(0)), nullptr);
+  EXPECT_FALSE(*world_.fs->Exists("data/t-0"));
 }
 
 TEST_F(DamageRepairTest, FindsADirectoryThatIsMissing) {
@@ -139,7 +154,7 @@ TEST_F(DamageRepairTest, FindsADirectoryThatIsMissing) {
   ASSERT_NE(missing, nullptr);
   EXPECT_EQ(missing->directory, "");
   EXPECT_NE(missing->what.find("up to offset 3"), std::string::npos) << missing->what;
-  repair_.Repair(PartitionWorld::Id(0), State(2, {2}));
+  Repair(State(2, {2}));
   EXPECT_EQ(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
 }
 

@@ -32,6 +32,9 @@ void JournalKeeper::RequestSyncs() {
     if (replica) {
       replica->RequestSegmentSync();
       syncing_.insert(*next);
+    } else if (logs_.IsMoving()) {
+      // The log may still need these records.
+      return;
     } else {
       // This broker does not have the partition any more.
       journal_->SegmentsSynced(*next, Offset(std::numeric_limits<int64_t>::max()));

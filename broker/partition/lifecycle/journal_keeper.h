@@ -8,6 +8,7 @@
 
 #include "broker/journal/journal.h"
 #include "broker/partition/disk/sync_runner.h"
+#include "broker/partition/lifecycle/log_remover.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "common/executor/executor.h"
@@ -26,10 +27,12 @@ class JournalKeeper {
   static constexpr size_t kMaxSyncs = 2;
 
   JournalKeeper(std::shared_ptr<journal::Journal> journal, PartitionStates& partitions,
-                PendingReplicas& pending, SyncRunner& workers, Executor& executor)
+                PendingReplicas& pending, const LogRemover& logs, SyncRunner& workers,
+                Executor& executor)
       : journal_(std::move(journal)),
         partitions_(partitions),
         pending_(pending),
+        logs_(logs),
         workers_(workers),
         executor_(executor) {}
 
@@ -43,6 +46,7 @@ class JournalKeeper {
   const std::shared_ptr<journal::Journal> journal_;
   PartitionStates& partitions_;
   PendingReplicas& pending_;
+  const LogRemover& logs_;
   SyncRunner& workers_;
   Executor& executor_;
   // The logs whose segments are being synced.

@@ -11,8 +11,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/log/partition_file.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/disk/sync_runner.h"

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/partition/testing/partition_world.h"
 
 namespace conclave::broker {
@@ -66,7 +67,7 @@ TEST_F(LogRecoveryTest, ATruncationBelowTheStoredHighWatermarkIsNoDamage) {
   first.Start([] {});
   earlier.RunFor(Duration::Seconds(1));
   ASSERT_TRUE(
-      earlier.partitions.FindReplica(PartitionWorld::Id(0))->log().TruncateTo(Offset(1)).ok());
+      TruncateNow(earlier.partitions.FindReplica(PartitionWorld::Id(0))->log(), Offset(1)).ok());
   PartitionWorld next(earlier.TakeDiskAfterCrash());
   LogRecovery second(*next.directory, *next.fs, next.opener, next.run_state, next.workers,
                      next.executor, [](const DataDirectory::Found&) { return false; });

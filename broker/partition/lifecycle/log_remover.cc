@@ -18,22 +18,42 @@ absl::Status LogRemover::FindQuarantinedLogs() {
 }
 
 void LogRemover::MoveAway(const PartitionId& id, const std::string& directory, Folder folder,
-                          bool delete_now) {
-  const auto moved = directory_->MoveToQuarantine(directory, id, folder);
-  if (!moved.ok()) return run_state_.Fail(moved.status());
-  const std::string name = moved->substr(ParentPath(*moved).size() + 1);
+                          bool delete_now, log::FileChange::Work prepare) {
+  ++moving_;
+  const auto moved = std::make_shared<absl::StatusOr<std::string>>();
+  queue_.Add(
+      id, FileWorkQueue::Lane::kRemovals,
+      FileWorkQueue::Job{[data = directory_, id, directory, folder, moved,
+                          prepare = std::move(prepare)]() mutable {
+                           const absl::Status prepared = prepare ? prepare() : absl::OkStatus();
+                           LOG_IF(ERROR, !prepared.ok())
+                               << directory << ": the newest records of the log that is moved "
+                               << "away may not be on disk: " << Describe(prepared);
+                           *moved = data->MoveToQuarantine(directory, id, folder);
+                         },
+                         [this, id, directory, folder, delete_now, moved] {
+                           if (!moved->ok()) return run_state_.Fail(moved->status());
+                           has_unsynced_moves_ = has_unsynced_moves_ || folder == Folder::kDeleted;
+                           Moved(id, directory, **moved, folder, delete_now);
+                           FinishMove();
+                         }});
+}
+
+void LogRemover::Moved(const PartitionId& id, const std::string& from, const std::string& to,
+                       Folder folder, bool delete_now) {
+  const std::string name = to.substr(ParentPath(to).size() + 1);
   switch (folder) {
     case Folder::kDeleted:
     case Folder::kNotCreated:
       return DeleteAfter(delete_now ? Duration() : deletion_delay_, folder, name);
     case Folder::kDamaged:
       damaged_.emplace(id, name);
-      LOG(WARNING) << "moved " << directory << " to " << *moved
+      LOG(WARNING) << "moved " << from << " to " << to
                    << ". The broker deletes it when it has copied all records from the leader";
       return;
     case Folder::kStray:
       LOG(WARNING)
-          << "moved " << directory << " to " << *moved
+          << "moved " << from << " to " << to
           << ", because it may contain records that the cluster does not have: the "
              "metadata does not know its topic or is older than its records, or the log is "
              "damaged and the leader may lack some of its records. Delete it if you do not "
@@ -42,16 +62,23 @@ void LogRemover::MoveAway(const PartitionId& id, const std::string& directory, F
   }
 }
 
-void LogRemover::SyncDeleted() {
-  background_.Post([this, directory = directory_] {
-    const absl::Status synced = directory->SyncQuarantine(Folder::kDeleted);
-    if (synced.ok()) return;
-    executor_.Post([this, synced] {
-      if (ErrorCodeOf(synced) != v1::OUT_OF_RESOURCES) return run_state_.Fail(synced);
-      LOG(ERROR) << "logs of deleted topics may be back after a power failure: "
-                 << Describe(synced);
-    });
-  });
+void LogRemover::FinishMove() {
+  if (moving_ > 1 || !std::exchange(has_unsynced_moves_, false)) {
+    if (--moving_ == 0 && on_moved_) on_moved_();
+    return;
+  }
+  const auto synced = std::make_shared<absl::Status>();
+  queue_.Add(PartitionId(), FileWorkQueue::Lane::kRemovals,
+             FileWorkQueue::Job{
+                 [data = directory_, synced] { *synced = data->SyncQuarantine(Folder::kDeleted); },
+                 [this, synced] {
+                   if (!synced->ok() && ErrorCodeOf(*synced) != v1::OUT_OF_RESOURCES)
+                     return run_state_.Fail(*synced);
+                   LOG_IF(ERROR, !synced->ok())
+                       << "logs of deleted topics may be back after a power failure: "
+                       << Describe(*synced);
+                   FinishMove();
+                 }});
 }
 
 void LogRemover::DeleteReplacedLogs(const std::function<bool(const PartitionId&)>& is_replaced) {

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_REMOVER_H_
 #define CONCLAVE_BROKER_PARTITION_LIFECYCLE_LOG_REMOVER_H_
 
+#include <cstddef>
 #include <deque>
 #include <functional>
 #include <map>
@@ -9,7 +10,9 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "broker/log/changes/file_change.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/run_state.h"
 #include "common/executor/executor.h"
 #include "common/types/time.h"
@@ -26,25 +29,30 @@ class LogRemover {
   // Logs of deleted topics and moved partitions stay on disk for `deletion_delay`, so that an
   // operator can save them. `background` runs tasks that block on disk I/O for a long time.
   LogRemover(std::shared_ptr<DataDirectory> directory, Duration deletion_delay, RunState& run_state,
-             Executor& executor, Executor& background)
+             FileWorkQueue& queue, Executor& executor, Executor& background)
       : directory_(std::move(directory)),
         deletion_delay_(deletion_delay),
         run_state_(run_state),
+        queue_(queue),
         executor_(executor),
         background_(background) {}
 
   // Finds the logs that earlier processes have moved away. Call this once, at start.
   absl::Status FindQuarantinedLogs();
 
-  // Moves the log of a partition away.
+  // Moves the log of a partition away, after its running job in the queue. `prepare` may be
+  // nullptr; see PartitionLog::PrepareRemoval().
   //   kDeleted, kNotCreated: it is deleted after the delay, or at once if `delete_now` is true.
   //   kDamaged: it is deleted by DeleteReplacedLogs().
   //   kStray: it is never deleted.
   void MoveAway(const PartitionId& id, const std::string& directory,
-                DataDirectory::Quarantine folder, bool delete_now = false);
-  // Makes all earlier moves to kDeleted durable. Otherwise the logs could be back after a power
-  // failure.
-  void SyncDeleted();
+                DataDirectory::Quarantine folder, bool delete_now = false,
+                log::FileChange::Work prepare = nullptr);
+  // Returns true while a move is not durable. A crash may then leave the log in its place. So the
+  // checkpoints and the journal must keep what they know about it, and no new log may be created.
+  bool IsMoving() const { return moving_ > 0; }
+  // `callback` is called when IsMoving() has become false.
+  void SetOnMoved(std::function<void()> callback) { on_moved_ = std::move(callback); }
 
   // Deletes a damaged log if `is_replaced` returns true: this broker has a complete new copy of it,
   // or has no replica of the partition any more.
@@ -55,6 +63,10 @@ class LogRemover {
  private:
   using Folder = DataDirectory::Quarantine;
 
+  void Moved(const PartitionId& id, const std::string& from, const std::string& to, Folder folder,
+             bool delete_now);
+  // After the last move, syncs the folder of deleted logs once for all of them.
+  void FinishMove();
   void DeleteAfter(Duration delay, Folder folder, const std::string& name);
   // Deletes one log after the other, so that other background tasks, such as checkpoints, can run
   // in between. After a restart the broker deletes the rest.
@@ -63,12 +75,16 @@ class LogRemover {
   const std::shared_ptr<DataDirectory> directory_;
   const Duration deletion_delay_;
   RunState& run_state_;
+  FileWorkQueue& queue_;
   Executor& executor_;
   Executor& background_;
   // The directory names of the damaged logs in quarantine, by partition.
   std::multimap<PartitionId, std::string> damaged_;
   std::deque<std::pair<Folder, std::string>> due_;
   bool deleting_ = false;
+  size_t moving_ = 0;
+  bool has_unsynced_moves_ = false;
+  std::function<void()> on_moved_;
 };
 
 }  // namespace conclave::broker

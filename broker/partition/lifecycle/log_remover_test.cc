@@ -23,13 +23,16 @@ class LogRemoverTest : public testing::Test {
     world_.partitions.Erase(PartitionWorld::Id(partition));
     remover_.MoveAway(PartitionWorld::Id(partition), "data/t-" + std::to_string(partition), folder,
                       delete_now);
+    EXPECT_TRUE(remover_.IsMoving());
+    world_.RunFor(Duration::Milliseconds(1));
+    EXPECT_FALSE(remover_.IsMoving());
     EXPECT_FALSE(*world_.fs->Exists("data/t-" + std::to_string(partition)));
   }
   size_t CountIn(const std::string& folder) { return world_.fs->List("data/" + folder)->size(); }
 
   PartitionWorld world_;
-  LogRemover remover_{world_.directory, kDelay, world_.run_state, world_.executor,
-                      world_.background};
+  LogRemover remover_{world_.directory, kDelay,          world_.run_state,
+                      world_.file_work, world_.executor, world_.background};
 };
 
 TEST_F(LogRemoverTest, DeletesTheLogOfADeletedTopicAfterTheDelay) {
@@ -67,7 +70,8 @@ TEST_F(LogRemoverTest, DeletesADamagedLogOnlyAfterItWasReplaced) {
 TEST_F(LogRemoverTest, TheNextProcessContinues) {
   MoveAway(0, Folder::kDeleted);
   MoveAway(1, Folder::kDamaged);
-  LogRemover next(world_.directory, kDelay, world_.run_state, world_.executor, world_.background);
+  LogRemover next(world_.directory, kDelay, world_.run_state, world_.file_work, world_.executor,
+                  world_.background);
   ASSERT_TRUE(next.FindQuarantinedLogs().ok());
   next.DeleteReplacedLogs([](const PartitionId&) { return true; });
   world_.RunFor(kDelay + Duration::Seconds(1));

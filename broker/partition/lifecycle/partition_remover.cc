@@ -1,10 +1,7 @@
 #include "broker/partition/lifecycle/partition_remover.h"
 
-#include <glog/logging.h>
-
 #include <string>
-
-#include "common/error/error.h"
+#include <utility>
 
 namespace conclave::broker {
 
@@ -13,17 +10,12 @@ using Folder = DataDirectory::Quarantine;
 void PartitionRemover::Remove(const PartitionId& id, Folder folder) {
   std::string directory;
   bool delete_now = false;
+  log::FileChange::Work prepare;
   if (Replica* replica = partitions_.FindReplica(id)) {
     stop_following_(id);
     replica->EndRole();
     replica->ProcessPending();
-    replica->log().ReleaseReserved();
-    if (folder == Folder::kStray) {
-      const absl::Status synced = replica->log().SyncBeforeRemoval();
-      LOG_IF(ERROR, !synced.ok()) << replica->name()
-                                  << ": the newest records of the log that is moved "
-                                  << "to stray/ may not be on disk: " << Describe(synced);
-    }
+    prepare = replica->log().PrepareRemoval(/*must_sync=*/folder == Folder::kStray);
     directory = replica->log().directory();
     // If a reassignment was still copying this replica, nobody needs the incomplete copy, and its
     // disk space may be needed at once.
@@ -35,23 +27,17 @@ void PartitionRemover::Remove(const PartitionId& id, Folder folder) {
   }
   partitions_.Erase(id);
   checkpointer_.MarkStale(id);
-  if (!directory.empty()) logs_.MoveAway(id, directory, folder, delete_now);
+  if (!directory.empty()) logs_.MoveAway(id, directory, folder, delete_now, std::move(prepare));
 }
 
 void PartitionRemover::RemoveUnassigned(const PartitionId& id) {
-  if (!HasLog(id)) return;
-  Remove(id, FolderForUnassigned(id));
-  logs_.SyncDeleted();
+  if (HasLog(id)) Remove(id, FolderForUnassigned(id));
 }
 
 void PartitionRemover::RemoveAllUnassigned() {
-  bool has_removed = false;
   for (const PartitionId& id : partitions_.Ids()) {
-    if (IsAssigned(id) || !HasLog(id)) continue;
-    Remove(id, FolderAtStart(id));
-    has_removed = true;
+    if (!IsAssigned(id) && HasLog(id)) Remove(id, FolderAtStart(id));
   }
-  if (has_removed) logs_.SyncDeleted();
 }
 
 // If the partition was moved to other brokers, they have all its records. If the metadata does not

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "broker/log/log_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {
@@ -29,7 +29,6 @@ log::PartitionLog::OpenOptions ReplicaOpener::OptionsFor(const PartitionId& id, 
     case Origin::kLossAccepted: {
       open.recovery_point = directory_->RecoveryPointOf(id);
       open.committed = directory_->StoredHighWatermarkOf(id);
-      open.quarantine_directory = directory_->PathForLostSegments(id);
       const DamagedLog* damaged = partitions_.FindDamagedLog(id);
       if (damaged != nullptr && damaged->damage) {
         open.recovery_point = std::min(open.recovery_point, damaged->damage->first_missing);
@@ -39,13 +38,6 @@ log::PartitionLog::OpenOptions ReplicaOpener::OptionsFor(const PartitionId& id, 
     }
   }
   return open;
-}
-
-absl::Status ReplicaOpener::OpenAndAdd(const std::string& directory,
-                                       const log::PartitionIdentity& identity, Origin origin) {
-  const PartitionId id{identity.topic_id, identity.partition};
-  return Add(directory, identity, log::PartitionLog::Open(fs_, directory, OptionsFor(id, origin)),
-             origin);
 }
 
 absl::Status ReplicaOpener::Add(const std::string& directory,
@@ -93,6 +85,9 @@ void ReplicaOpener::AddReplica(const log::PartitionIdentity& identity,
   options.on_damage = [this](const Replica& replica) {
     partitions_.DamageFound(replica.id());
     if (on_damage_) on_damage_(replica.id());
+  };
+  options.on_maintenance = [this](const PartitionId& id) {
+    pending_.Add(*partitions_.FindReplica(id));
   };
   pending_.Add(partitions_.SetReplica(std::make_unique<Replica>(
       identity, std::move(log), high_watermark, std::move(options), clock_)));

@@ -10,8 +10,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/log/partition_file.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/free_space.h"
 #include "broker/partition/disk/set_aside_store.h"
@@ -50,7 +50,6 @@ class ReplicaOpener {
                 PartitionStates& partitions, PendingReplicas& pending, const Clock& clock)
       : options_(options),
         directory_(std::move(directory)),
-        fs_(fs),
         partitions_(partitions),
         pending_(pending),
         clock_(clock),
@@ -64,16 +63,14 @@ class ReplicaOpener {
   }
 
   // Returns the options for PartitionLog::Open(). Opening a log can take minutes, so call
-  // PartitionLog::Open() on a worker. Then call Add() on the executor of the partitions.
+  // PartitionLog::Open() on a worker. Then call Add() on the executor of the partitions. For
+  // kLossAccepted, the worker must set the quarantine directory.
   log::PartitionLog::OpenOptions OptionsFor(const PartitionId& id, Origin origin);
   // Adds the partition to the PartitionStates: as a replica, or as a damaged log if `log` is an
   // error or lacks committed records at its end. Two errors are returned instead, and add nothing:
   // OUT_OF_RESOURCES, which is temporary, and any error in the creation of a new log.
   absl::Status Add(const std::string& directory, const log::PartitionIdentity& identity,
                    OpenedLog log, Origin origin);
-  // Opens and adds a log on this thread.
-  absl::Status OpenAndAdd(const std::string& directory, const log::PartitionIdentity& identity,
-                          Origin origin);
 
   FreeSpace& space() { return space_; }
   const FreeSpace& space() const { return space_; }
@@ -89,7 +86,6 @@ class ReplicaOpener {
 
   const Options options_;
   const std::shared_ptr<DataDirectory> directory_;
-  FileSystem& fs_;
   PartitionStates& partitions_;
   PendingReplicas& pending_;
   const Clock& clock_;

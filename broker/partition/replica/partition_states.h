@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/log/log_damage.h"
-#include "broker/log/partition_file.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/replica.h"
 #include "common/metadata/partition.h"

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_PARTITION_REPLICA_REMEMBERED_PRODUCERS_H_
 #define CONCLAVE_BROKER_PARTITION_REPLICA_REMEMBERED_PRODUCERS_H_
 
-#include "broker/log/producer_state.h"
+#include "broker/log/derived/producer_state.h"
 #include "conclave/v1/replication.pb.h"
 
 namespace conclave::broker {

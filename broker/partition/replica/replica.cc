@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "broker/log/log_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "broker/partition/replica/remembered_producers.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -70,6 +70,7 @@ replication::FlushPolicy Replica::WantedFlushPolicy() const {
 
 void Replica::Lead(const replication::PartitionState& state, int min_isr,
                    const std::map<BrokerId, LeaderReplica::BrokerInfo>& brokers) {
+  CHECK(!is_truncating()) << name_;
   const MonotonicTime now = clock_.Now();
   if (leader_ != nullptr && leader_->leader_epoch() == state.leader_epoch) {
     leader_->MetadataChanged(state, min_isr, now);
@@ -93,6 +94,7 @@ void Replica::Lead(const replication::PartitionState& state, int min_isr,
 }
 
 void Replica::Follow(BrokerId leader, LeaderEpoch epoch) {
+  CHECK(!is_truncating()) << name_;
   if (follower_ != nullptr && following_ == leader && follower_->leader_epoch() == epoch) return;
   EndRole();
   replication::FollowerLog& log = *this;
@@ -113,6 +115,8 @@ void Replica::EndRole() {
   }
   wanted_log_start_ = Offset();
   if (follower_ != nullptr) {
+    if (truncation_ && !truncation_->is_running()) truncation_.reset();
+    FailWaitingAppends(MakeError(v1::NOT_LEADER_OR_FOLLOWER, name_ + " has another leader now"));
     last_session_ = follower_->session();
     follower_.reset();
     following_ = kNoBroker;
@@ -128,6 +132,7 @@ void Replica::EndWaitingRequests(const std::string& why) {
                 named + ". The records were not committed yet: they may be kept or lost. An "
                         "idempotent producer may send them again"));
   CompleteCommits();
+  FailWaitingAppends(MakeError(v1::NOT_LEADER_OR_FOLLOWER, named));
   callbacks_.FailLeadershipChecks(MakeError(v1::NOT_LEADER_OR_FOLLOWER, named));
   callbacks_.FailRemovals(MakeError(v1::NETWORK_EXCEPTION,
                                     named + ". Not all in-sync replicas have deleted the records "
@@ -137,17 +142,11 @@ void Replica::EndWaitingRequests(const std::string& why) {
 
 // --- Reading
 
-absl::StatusOr<log::LogRead> Replica::Read(Offset from, size_t max_bytes, Offset limit) const {
-  auto read = log_->Read(from, max_bytes, limit);
-  if (!read.ok()) NoteDamage(read.status());
-  return read;
-}
-
-absl::StatusOr<std::optional<log::TimestampedOffset>> Replica::FindTimestamp(int64_t timestamp_ms,
-                                                                             Offset limit) const {
-  auto found = log_->FindTimestamp(timestamp_ms, limit);
-  if (!found.ok()) NoteDamage(found.status());
-  return found;
+bool Replica::FinishRead(const log::LogReader& reader, const absl::Status& result) const {
+  if (!log_->FinishRead(reader)) return false;
+  if (!result.ok()) NoteDamage(result);
+  if (log_->NeedsMaintenance()) options_.on_maintenance(id());
+  return true;
 }
 
 std::optional<std::string> Replica::damage(bool with_advice) const {
@@ -164,20 +163,41 @@ void Replica::NoteDamage(const absl::Status& status) const {
   if (!damage || this->damage()) return;
   damage_ = damage;
   LOG(ERROR) << name_ << ": " << Describe(status);
-  if (absl::Status stored = log_->RememberDamage(damage->first_missing); !stored.ok()) {
-    LOG(ERROR) << name_ << ": cannot store that records are damaged, so the next start of this "
-               << "broker will not check them: " << Describe(stored);
-  }
+  log_->RememberDamage(damage->first_missing);
   options_.on_damage(*this);
 }
 
 // --- Requests to the leader
 
+bool Replica::PrepareLeaderAppend(const BatchHeader& header, size_t bytes) {
+  append_time_ = clock_.WallNow();
+  return log_->PrepareLeaderAppend(header, bytes, *append_time_);
+}
+
+WallTime Replica::TakeAppendTime() {
+  return append_time_ ? *std::exchange(append_time_, std::nullopt) : clock_.WallNow();
+}
+
+bool Replica::CanAppend(const BatchHeader& header, size_t bytes) {
+  return waiting_appends_.empty() && PrepareLeaderAppend(header, bytes);
+}
+
+void Replica::AppendLater(const BatchHeader& header, size_t bytes, Callback append) {
+  waiting_appends_.Add(
+      bytes, [this, header, bytes] { return PrepareLeaderAppend(header, bytes); },
+      std::move(append));
+}
+
+void Replica::FailWaitingAppends(const absl::Status& why) {
+  for (Callback& append : waiting_appends_.TakeAll())
+    callbacks_.AddCompleted(std::move(append), why);
+}
+
 absl::StatusOr<log::AppendResult> Replica::Append(const Buffer& batch, const BatchHeader& header) {
   CHECK(leader_ != nullptr);
   options_.space->AboutToWrite(batch.size());
   if (const absl::Status& space = options_.space->Check(); !space.ok()) return space;
-  auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), clock_.WallNow());
+  auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), TakeAppendTime());
   if (!appended.ok() || !appended->duplicate) AfterAppend(appended.status());
   if (appended.ok() && !appended->duplicate) {
     leader_->Appended(log_->log_end(), clock_.Now());
@@ -218,18 +238,13 @@ void Replica::ConfirmLeadership(Callback done) {
 RemovalId Replica::RemoveRecords(Offset before, Callback done) {
   CHECK(leader_ != nullptr);
   CHECK_LE(before, high_watermark());
-  const RemovalId removal = callbacks_.AddRemoval(before, std::move(done));
-  const Offset previous = wanted_log_start_;
-  if (absl::Status moved = RemoveBefore(before); !moved.ok()) {
-    wanted_log_start_ = previous;
-    callbacks_.FailRemoval(removal, std::move(moved));
-  }
-  return removal;
+  RemoveBefore(before);
+  return callbacks_.AddRemoval(before, std::move(done));
 }
 
-absl::StatusOr<bool> Replica::ApplyRetention() {
+void Replica::ApplyRetention() {
   CHECK(leader_ != nullptr);
-  return log_->ApplyRetention(clock_.WallNow(), high_watermark());
+  RemoveBefore(log_->RetentionStart(clock_.WallNow(), high_watermark()));
 }
 
 void Replica::CompleteCommits() {
@@ -267,19 +282,99 @@ void Replica::ProcessPending() {
   if (std::exchange(has_changed_, false)) watchers_.Notify(id());
 }
 
+// --- Records from the leader
+
+std::optional<size_t> Replica::PrepareFollowerAppend(const FollowerReplica::Data& data) {
+  append_time_ = clock_.WallNow();
+  return log_->PrepareFollowerAppend(data.batches, data.tombstones_removed_below, *append_time_);
+}
+
+void Replica::AfterFileChange(Callback retry) {
+  waiting_appends_.Add(
+      0, [] { return true; }, std::move(retry));
+}
+
+// --- Changes of the files
+
+bool Replica::NeedsFileChange(FileWorkQueue::Lane lane) const {
+  using Lane = FileWorkQueue::Lane;
+  if (truncation_) return lane == Lane::kRemovals && !truncation_->is_running();
+  if (lane == Lane::kAppends) return !waiting_appends_.empty();
+  if (!log_->NeedsMaintenance() || IsFileChangePostponed()) return false;
+  return (lane == Lane::kRemovals) == (log_->IsLogStartDue() || log_->IsInterrupted());
+}
+
+bool Replica::IsFileChangePostponed() const {
+  return log_->NeedsMaintenance() && clock_.Now() < next_maintenance_at_;
+}
+
+std::optional<log::FileChange> Replica::BeginFileChange(FileWorkQueue::Lane lane) {
+  if (truncation_) return truncation_->BeginStep(id(), *log_, *options_.set_aside);
+  return lane == FileWorkQueue::Lane::kAppends ? log_->BeginForAppends() : log_->BeginMaintenance();
+}
+
+void Replica::FileChangeFinished(log::FileChange::Kind kind, const char* what,
+                                 const absl::Status& result) {
+  if (truncation_ && truncation_->is_running()) {
+    TruncationStepFinished(result);
+  } else if (!result.ok()) {
+    MaintenanceFailed(kind, what, result);
+  } else if (kind == log::FileChange::Kind::kLogStart) {
+    LOG(INFO) << name_ << ": the log start offset moved to " << log_->log_start();
+  }
+  if (kind == log::FileChange::Kind::kTruncation) {
+    // If the log is already durable, no sync follows that could report this.
+    if (result.ok() && !truncation_ && !log_->NeedsSync()) sync_schedule_.TruncationIsDurable();
+    has_changed_ = true;
+  }
+  MoveLogStart();
+}
+
+void Replica::TruncationStepFinished(const absl::Status& result) {
+  if (!truncation_->FinishStep(result) && follower_ != nullptr) return;
+  truncation_.reset();
+  // A damaged log is replaced as a whole.
+  NoteDamage(result);
+  high_watermark_ = std::min(high_watermark_, log_->log_end());
+  if (follower_ != nullptr) follower_->OnTruncated(result);
+  has_changed_ = true;
+}
+
+void Replica::MaintenanceFailed(log::FileChange::Kind kind, const char* what,
+                                const absl::Status& why) {
+  using Kind = log::FileChange::Kind;
+  const MonotonicTime now = clock_.Now();
+  // Appends may repeat a change many times a second. That must not postpone the deletions that free
+  // the space for it.
+  if (kind != Kind::kForAppends || waiting_appends_.empty())
+    next_maintenance_at_ = now + SyncSchedule::kRetryDelay;
+  if (now >= next_error_log_at_) {
+    next_error_log_at_ = now + SyncSchedule::kRetryDelay;
+    LOG(ERROR) << name_ << ": cannot " << what << ": " << Describe(why);
+  }
+  if (kind == Kind::kLogStart && leader_ != nullptr) {
+    wanted_log_start_ = log_->log_start();
+    callbacks_.FailRemovals(why);
+  }
+  if (kind != Kind::kForAppends && kind != Kind::kTruncation) return;
+  if (log_->IsInterrupted()) ReportWrite(WriteFailures::Operation::kSync, why);
+  if (!waiting_appends_.empty()) AfterAppend(why);
+  FailWaitingAppends(why);
+}
+
 // --- Syncs
 
 bool Replica::NeedsSync() const {
   // A failed truncation may leave nothing to sync. The replica must still wait for a sync, because
   // its records do not count as durable until then.
   const bool needed = log_->NeedsSync() || !sync_schedule_.IsTruncationDurable();
-  if (!needed || log_->SyncInFlight()) return false;
+  if (!needed || log_->SyncInFlight() || is_truncating() || log_->IsInterrupted()) return false;
   const bool is_in_journal = log_->synced_offset() < log_->log_end() && !HasUnsafeRecords();
-  return !is_in_journal || is_segment_sync_requested_ || MustSyncSegments();
+  return !is_in_journal || IsSegmentSyncWanted() || MustSyncSegments();
 }
 
 bool Replica::IsSyncDue() const {
-  const bool is_urgent = IsSyncUrgent() || IsCatchingUp() || is_segment_sync_requested_;
+  const bool is_urgent = IsSyncUrgent() || IsCatchingUp() || IsSegmentSyncWanted();
   return NeedsSync() && sync_schedule_.IsDue(is_urgent, config_.flush_age, clock_.Now());
 }
 
@@ -302,7 +397,7 @@ absl::StatusOr<log::LogSync> Replica::BeginSync() {
   // If the journal has requested this sync, new records of the log wait for it. So the request is
   // no reason for a low priority.
   sync->set_low_priority(!is_urgent);
-  sync->set_may_use_journal(is_urgent && !is_segment_sync_requested_ && !MustSyncSegments());
+  sync->set_may_use_journal(is_urgent && !IsSegmentSyncWanted() && !MustSyncSegments());
   return sync;
 }
 
@@ -321,10 +416,7 @@ absl::Status Replica::FinishSync(const log::LogSync& sync, const absl::Status& r
   }
   sync_schedule_.Finished();
   ReportWrite(WriteFailures::Operation::kSync, finished);
-  if (const absl::Status moved = MoveLogStart(); !moved.ok()) {
-    LOG(ERROR) << name_ << ": cannot delete records; the log start offset is still "
-               << log_->log_start() << ": " << Describe(moved);
-  }
+  MoveLogStart();
   if (leader_ != nullptr) leader_->Durable(position().durable, clock_.Now());
   return absl::OkStatus();
 }
@@ -342,19 +434,7 @@ replication::LogPosition Replica::position() const {
   return {log_->log_end(), durable};
 }
 
-absl::Status Replica::SetAsideIfNeeded(Offset end) {
-  const Offset first = std::max(end, log_->log_start());
-  if (first >= log_->log_end() || (!was_not_compared_ && first >= high_watermark())) {
-    return absl::OkStatus();
-  }
-  absl::Status copied = options_.set_aside->Copy(id(), *log_, first);
-  // A damaged log is replaced as a whole.
-  NoteDamage(copied);
-  return copied;
-}
-
-absl::Status Replica::TruncateTo(Offset end) {
-  RETURN_IF_ERROR(SetAsideIfNeeded(end));
+void Replica::BeginTruncation(Offset end) {
   LOG(INFO) << name_ << ": truncates the log from offset " << log_->log_end() << " to " << end
             << ", because the leader has other records there";
   if (end < high_watermark()) {
@@ -364,42 +444,31 @@ absl::Status Replica::TruncateTo(Offset end) {
   }
   if (end < log_->log_end()) sync_schedule_.Truncated();
   wanted_log_start_ = std::min(wanted_log_start_, end);
-  return AfterTruncation(log_->TruncateTo(end));
+  const Offset first = std::max(end, log_->log_start());
+  const bool may_be_acknowledged =
+      first < log_->log_end() && (was_not_compared_ || first < high_watermark());
+  truncation_ =
+      PendingTruncation::Cut(end, may_be_acknowledged ? std::optional(first) : std::nullopt);
 }
 
-// If the log is already durable after a truncation or a reset, no sync follows that could report
-// this. So this function does it.
-absl::Status Replica::AfterTruncation(absl::Status truncated) {
-  if (truncated.ok() && !log_->NeedsSync()) sync_schedule_.TruncationIsDurable();
-  return truncated;
-}
-
-absl::Status Replica::ResetTo(Offset offset, const v1::RememberedProducers& producers) {
+void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers) {
   LOG(WARNING)
       << name_ << ": deletes its log, which ends at offset " << log_->log_end()
       << ", and copies the leader's log, which starts at offset " << offset
       << ". Retention or compaction has removed records there that this replica has missed";
   damage_.reset();
   sync_schedule_.Truncated();
-  return AfterTruncation(log_->ResetTo(offset, ProducersFromProto(producers)));
+  truncation_ = PendingTruncation::Reset(offset, ProducersFromProto(producers));
 }
 
-absl::Status Replica::RemoveBefore(Offset offset) {
+void Replica::RemoveBefore(Offset offset) {
   wanted_log_start_ = std::max(wanted_log_start_, offset);
-  return MoveLogStart();
+  MoveLogStart();
 }
 
-absl::Status Replica::MoveLogStart() {
-  const Offset before = log_->log_start();
-  // If the log already starts at `wanted_log_start_`, RemoveBefore() deletes segments that could
-  // not be deleted during a sync.
-  if (wanted_log_start_ == Offset() || wanted_log_start_ < before) return absl::OkStatus();
-  RETURN_IF_ERROR(log_->RemoveBefore(wanted_log_start_));
-  if (log_->log_start() != before) {
-    LOG(INFO) << name_ << ": the log start offset moved from " << before << " to "
-              << log_->log_start();
-  }
-  return absl::OkStatus();
+// If the log already starts there, this deletes segments that a disk error has left.
+void Replica::MoveLogStart() {
+  if (wanted_log_start_ > Offset() && !is_truncating()) log_->RemoveBefore(wanted_log_start_);
 }
 
 absl::Status Replica::Append(const Buffer& batches) {
@@ -408,7 +477,7 @@ absl::Status Replica::Append(const Buffer& batches) {
       is_being_added_ ? options_.space->CheckForNewReplica() : options_.space->Check();
   if (!space.ok()) return space;
   ASSIGN_OR_RETURN(const auto checked, CheckBatchRun(batches));
-  absl::Status appended = log_->AppendAsFollower(batches, checked, clock_.WallNow());
+  absl::Status appended = log_->AppendAsFollower(batches, checked, TakeAppendTime());
   AfterAppend(appended);
   return appended;
 }

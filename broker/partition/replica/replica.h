@@ -1,6 +1,8 @@
 #ifndef CONCLAVE_BROKER_PARTITION_REPLICA_REPLICA_H_
 #define CONCLAVE_BROKER_PARTITION_REPLICA_REPLICA_H_
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -11,17 +13,21 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/log/log_damage.h"
-#include "broker/log/log_sync.h"
-#include "broker/log/partition_file.h"
+#include "broker/log/changes/file_change.h"
+#include "broker/log/changes/log_sync.h"
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/log_damage.h"
+#include "broker/log/small_files/partition_file.h"
+#include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/free_space.h"
 #include "broker/partition/disk/set_aside_store.h"
 #include "broker/partition/disk/write_failures.h"
+#include "broker/partition/replica/pending_truncation.h"
 #include "broker/partition/replica/replica_callbacks.h"
 #include "broker/partition/replica/replica_watchers.h"
 #include "broker/partition/replica/sync_schedule.h"
 #include "broker/partition/replica/topic_traffic.h"
+#include "broker/partition/replica/waiting_appends.h"
 #include "broker/replication/follower_replica.h"
 #include "broker/replication/leader_replica.h"
 #include "common/clock/clock.h"
@@ -52,6 +58,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
     std::shared_ptr<TopicTraffic> traffic = std::make_shared<TopicTraffic>();
     // Called during a read that finds the first damaged records.
     std::function<void(const Replica&)> on_damage;
+    // Called during a read after which the log needs maintenance. Must add the replica to the
+    // pending ones.
+    std::function<void(const PartitionId&)> on_maintenance;
   };
 
   // `high_watermark` comes from the checkpoint; it is limited to the offsets of the log. `clock`
@@ -85,10 +94,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
 
   // --- Reading ---
 
-  // Like the methods of PartitionLog. They also remember damage that they find.
-  absl::StatusOr<log::LogRead> Read(Offset from, size_t max_bytes, Offset limit) const;
-  absl::StatusOr<std::optional<log::TimestampedOffset>> FindTimestamp(int64_t timestamp_ms,
-                                                                      Offset limit) const;
+  // Like PartitionLog::FinishRead(), and remembers damage that `result` reports. BatchSource and
+  // FileRead call this.
+  bool FinishRead(const log::LogReader& reader, const absl::Status& result) const;
   // Describes the damaged records of the log to an operator; nullopt if none are known. Damage
   // disappears when the damaged records have been deleted or truncated. `with_advice` adds how to
   // repair the log by hand.
@@ -114,6 +122,10 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // The broker that this follower replicates from; kNoBroker if it is not a follower.
   BrokerId following() const { return following_; }
 
+  // True from a follower's decision to truncate or reset its log until that has ended. Meanwhile
+  // the log still shows its old end. The replica must not report it, and must not get another role.
+  bool is_truncating() const { return truncation_.has_value(); }
+
   // Lead() and Follow() end the previous role if the leader or the leader epoch is different;
   // EndRole() always ends it. Requests that wait in the previous role get an error. If the replica
   // already is the leader in this epoch, Lead() applies the new state.
@@ -133,6 +145,13 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // The callbacks run in ProcessPending(), once each, unless they are cancelled.
   using Callback = ReplicaCallbacks::Callback;
 
+  // Returns true if Append() may be called for this batch now. Returns false if the log must change
+  // its files first, or if earlier appends wait for that.
+  bool CanAppend(const BatchHeader& header, size_t bytes);
+  // Call this if CanAppend() has returned false. Calls `append` with OK when it may call Append(),
+  // or with the reason why the batch cannot be appended.
+  void AppendLater(const BatchHeader& header, size_t bytes, Callback append);
+  size_t waiting_bytes() const { return waiting_appends_.bytes(); }
   // Appends a batch. It must have passed CheckProduced(), which returned `header`. Returns
   // OUT_OF_RESOURCES if the disk has too little free space.
   absl::StatusOr<log::AppendResult> Append(const Buffer& batch, const BatchHeader& header);
@@ -156,10 +175,35 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   RemovalId RemoveRecords(Offset before, Callback done);
   void CancelWait(RemovalId removal) { callbacks_.Cancel(removal); }
 
-  // Deletes committed records that the topic's retention settings do not keep. Returns true if
-  // something was deleted. Only a leader calls this; followers delete what their leader has
-  // deleted.
-  absl::StatusOr<bool> ApplyRetention();
+  // Begins to delete committed records that the topic's retention settings do not keep. Only a
+  // leader calls this; followers delete what their leader has deleted.
+  void ApplyRetention();
+
+  // --- Records from the leader ---
+
+  // Returns how many bytes of the batches the follower may append now. If that is nullopt, the log
+  // must change its files first; use AfterFileChange().
+  std::optional<size_t> PrepareFollowerAppend(const replication::FollowerReplica::Data& data);
+  // Calls `retry` after the next change of the files, with an error if appends needed that change.
+  void AfterFileChange(Callback retry);
+
+  // --- Changes of the files; for ReplicaChanges ---
+
+  // Returns true if the replica needs a change of its files now, which belongs to this lane.
+  bool NeedsFileChange(FileWorkQueue::Lane lane) const;
+  // Returns true if the replica needs a change later, because the last one has failed.
+  bool IsFileChangePostponed() const;
+  // The replica must be in each lane only once. MarkQueued() returns false if it was marked
+  // already.
+  bool MarkQueued(FileWorkQueue::Lane lane) {
+    return !std::exchange(is_queued_[static_cast<size_t>(lane)], true);
+  }
+  void ClearQueued(FileWorkQueue::Lane lane) { is_queued_[static_cast<size_t>(lane)] = false; }
+  std::optional<log::FileChange> BeginFileChange(FileWorkQueue::Lane lane);
+  // Reports the result of a change from BeginFileChange().
+  void FileChangeFinished(log::FileChange::Kind kind, const char* what, const absl::Status& result);
+  // Call this after any change of the files, whoever has begun it.
+  void ResumeAppends() { waiting_appends_.RunReady(); }
 
   // --- Syncs (broker/log/README.md) ---
 
@@ -196,15 +240,24 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   LeaderEpoch last_epoch() const override { return log_->last_epoch(); }
   Offset log_start() const override { return log_->log_start(); }
   Offset first_batch() const override { return log_->first_batch(); }
-  absl::Status TruncateTo(Offset end) override;
-  absl::Status ResetTo(Offset offset, const v1::RememberedProducers& producers) override;
-  absl::Status RemoveBefore(Offset offset) override;
+  void BeginTruncation(Offset end) override;
+  void BeginReset(Offset offset, const v1::RememberedProducers& producers) override;
+  void RemoveBefore(Offset offset) override;
   absl::Status ExpectRemovedTombstones(Offset offset) override {
     return log_->ExpectRemovedTombstones(offset);
   }
   absl::Status Append(const Buffer& batches) override;
 
-  absl::Status AfterTruncation(absl::Status truncated);
+  bool PrepareLeaderAppend(const BatchHeader& header, size_t bytes);
+  WallTime TakeAppendTime();
+  void FailWaitingAppends(const absl::Status& why);
+  void TruncationStepFinished(const absl::Status& result);
+  void MaintenanceFailed(log::FileChange::Kind kind, const char* what, const absl::Status& why);
+  // Returns true if the journal, the compactor or the log's maintenance waits for a sync of the
+  // segments.
+  bool IsSegmentSyncWanted() const {
+    return is_segment_sync_requested_ || log_->AwaitsSegmentSync();
+  }
   // Returns true if the next sync must not be delayed: requests, a truncation or a deletion of
   // records may wait for it.
   bool IsSyncUrgent() const;
@@ -217,8 +270,6 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void SyncFailed(const absl::Status& why);
   void AfterAppend(const absl::Status& result);
   void ReportWrite(WriteFailures::Operation operation, const absl::Status& result);
-  // Copies the records that a truncation to `end` would remove, if they may have been acknowledged.
-  absl::Status SetAsideIfNeeded(Offset end);
   void CompleteCommits();
   // Completes the commits, leadership checks and deletions of records that have succeeded or failed
   // by now.
@@ -226,7 +277,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   replication::FlushPolicy WantedFlushPolicy() const;
   void NoteDamage(const absl::Status& status) const;
   // Moves the log start towards `wanted_log_start_`, as far as the records below it are durable.
-  absl::Status MoveLogStart();
+  void MoveLogStart();
 
   const log::PartitionIdentity identity_;
   const std::string name_;
@@ -251,6 +302,16 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool is_segment_sync_requested_ = false;
   // The log start that the leader has reported, or that a deletion of records has requested.
   Offset wanted_log_start_;
+
+  std::optional<PendingTruncation> truncation_;
+  WaitingAppends waiting_appends_;
+  // The time with which the next append was prepared. The log decides by it when to start a
+  // segment.
+  std::optional<WallTime> append_time_;
+  // After a failure, maintenance waits until this time, unless appends need it.
+  MonotonicTime next_maintenance_at_;
+  MonotonicTime next_error_log_at_;
+  std::array<bool, FileWorkQueue::kLanes> is_queued_ = {};
 
   ReplicaCallbacks callbacks_;
   mutable ReplicaWatchers watchers_;

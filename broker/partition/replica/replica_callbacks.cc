@@ -33,13 +33,6 @@ void ReplicaCallbacks::CompleteRemovals(Offset log_start) {
   }
 }
 
-void ReplicaCallbacks::FailRemoval(RemovalId id, absl::Status status) {
-  const auto found = removals_.find(id);
-  if (found == removals_.end()) return;
-  completed_.emplace_back(std::move(found->second.callback), std::move(status));
-  removals_.erase(found);
-}
-
 void ReplicaCallbacks::FailRemovals(const absl::Status& status) {
   for (auto& [id, removal] : std::exchange(removals_, {})) {
     completed_.emplace_back(std::move(removal.callback), status);

@@ -56,10 +56,13 @@ class ReplicaCallbacks {
   }
   void Cancel(RemovalId id) { removals_.erase(id); }
   void CompleteRemovals(Offset log_start);
-  void FailRemoval(RemovalId id, absl::Status status);
   void FailRemovals(const absl::Status& status);
   bool HasRemovals() const { return !removals_.empty(); }
 
+  // Adds a callback whose result is already known.
+  void AddCompleted(Callback callback, absl::Status status) {
+    completed_.emplace_back(std::move(callback), std::move(status));
+  }
   void RunCompleted();
 
  private:

@@ -54,11 +54,10 @@ TEST_F(ReplicaCallbacksTest, CompletesLeadershipChecksUpToTheConfirmedOne) {
 
 TEST_F(ReplicaCallbacksTest, CompletesRemovalsThatTheLogStartHasReached) {
   callbacks_.AddRemoval(Offset(10), Note("to 10"));
-  const RemovalId second = callbacks_.AddRemoval(Offset(5), Note("to 5"));
+  callbacks_.AddRemoval(Offset(5), Note("to 5"));
   const RemovalId third = callbacks_.AddRemoval(Offset(7), Note("to 7"));
   callbacks_.Cancel(third);
   callbacks_.CompleteRemovals(Offset(7));
-  callbacks_.FailRemoval(second, absl::AbortedError("too late"));
   callbacks_.RunCompleted();
   EXPECT_EQ(calls_, (Calls{"to 5 ok"}));
   callbacks_.FailRemovals(absl::AbortedError("resigned"));

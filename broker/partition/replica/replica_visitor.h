@@ -10,8 +10,8 @@
 
 namespace conclave::broker {
 
-// Visits all replicas, each in its own task of the executor. Use it for work that may block on disk
-// I/O: there may be thousands of replicas, and other tasks can run between two visits. Calls
+// Visits all replicas, each in its own task of the executor. Use it for work that takes time:
+// there may be thousands of replicas, and other tasks can run between two visits. Calls
 // `visit` for each replica with an id greater than `after`, until it returns false or the broker
 // stops. Then calls `done`. The referenced objects must exist until then.
 inline void VisitReplicas(PartitionStates& partitions, const RunState& run_state,

@@ -12,8 +12,7 @@ namespace conclave::broker {
 // durable. Not thread-safe.
 class SyncSchedule {
  public:
-  // After a sync could not start or finish because of a temporary error, the next one waits for
-  // this long.
+  // After a temporary error, the next sync or the next maintenance of the log waits for this long.
   static constexpr Duration kRetryDelay = Duration::Seconds(1);
 
   // Reports a truncation. After a crash, the removed records could be back. Therefore nothing in

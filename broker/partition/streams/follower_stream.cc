@@ -58,9 +58,14 @@ FollowerStream::FollowerStream(const Context& context, Events events,
       events_(std::move(events)),
       stream_(std::move(stream)),
       last_received_(Now()),
-      catch_up_(context.options.catch_up_bytes) {}
+      catch_up_(context.options.catch_up_bytes),
+      in_sync_reads_(context.reads, {stream_->context().peer, /*is_urgent=*/true},
+                     [this](const PartitionId& id) { OnReadReady(id); }),
+      catch_up_reads_(context.reads, {stream_->context().peer, /*is_urgent=*/false},
+                      [this](const PartitionId& id) { OnReadReady(id); }) {}
 
 FollowerStream::~FollowerStream() {
+  if (flush_timer_) context_.executor.Cancel(*flush_timer_);
   if (high_watermark_timer_) context_.executor.Cancel(*high_watermark_timer_);
 }
 
@@ -177,6 +182,7 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
   if (std::holds_alternative<LeaderReplica::Agreed>(answer)) {
     sessions_[id] = {FetchSession(position.session()), Offset()};
     catch_up_.Forget(id);
+    ForgetReads(id);
     return scheduler_.Start(id);
   }
   EndSession(id);
@@ -223,10 +229,12 @@ void FollowerStream::EndSession(const PartitionId& id) {
   sessions_.Erase(id);
   scheduler_.Stop(id);
   catch_up_.Forget(id);
+  ForgetReads(id);
 }
 
 void FollowerStream::EndSessions() {
   for (const PartitionId& id : sessions_.Ids()) {
+    ForgetReads(id);
     const ReplicaHandle replica(context_.pending, context_.partitions.FindReplica(id));
     if (!replica || replica->leader() == nullptr) continue;
     replica->leader()->StreamClosed(*follower_, epoch_, sessions_[id].session);
@@ -281,35 +289,24 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   Replica* replica = context_.partitions.FindReplica(id);
   LeaderReplica* leader = replica == nullptr ? nullptr : replica->leader();
   SessionState* session = sessions_.Find(id);
-  if (leader == nullptr || session == nullptr) return 0;
-  const auto feed = leader->FeedOf(*follower_);
-  if (!feed || feed->session != session->session) return 0;
+  const auto feed = leader == nullptr ? std::nullopt : leader->FeedOf(*follower_);
+  if (!feed || session == nullptr || feed->session != session->session) {
+    ForgetReads(id);
+    return 0;
+  }
   const SendPosition current = PositionOf(*replica);
   const News news = NewsSince(SentTo(*feed, session->sent_log_start), current);
   if (news == News::kHighWatermark) scheduler_.OfferHighWatermark(id);
+  if (news != News::kRecords) ForgetReads(id);
   if (news == News::kNone || news == News::kHighWatermark) return 0;
 
   log::LogRead read{Buffer(), feed->next};
-  const bool is_catching_up = !leader->InIsr(*follower_);
-  if (news == News::kRecords && is_catching_up) {
-    if (!catch_up_.HasRoom() || catch_up_left_ == 0) {
-      catch_up_.Wait(id);
-      return 0;
-    }
-    max_bytes = std::min(max_bytes, catch_up_left_);
-  }
   if (news == News::kRecords) {
-    // The log may start in the middle of a batch. The follower gets that whole batch.
-    const bool is_first_batch =
-        feed->next < current.log_start && feed->next == replica->log().first_batch();
-    auto found =
-        replica->Read(is_first_batch ? current.log_start : feed->next, max_bytes, current.end);
-    if (!found.ok()) {
-      AddReadError(id, *feed, *replica, found.status(), message);
-      return 0;
-    }
+    auto found = ReadRecords(*replica, feed->next, max_bytes);
+    if (!found.ok()) AddReadError(id, *feed, *replica, found.status(), message);
+    if (!found.ok() || !*found) return 0;
     // Compaction may have merged batches that the follower has with some that it lacks.
-    read = {CutEmptyBatch(std::move(found->batches), feed->next), found->next_offset};
+    read = {CutEmptyBatch(std::move((*found)->batches), feed->next), (*found)->next_offset};
   }
   v1::LeaderPartition& partition = AddPartitionTo(message);
   SetPartition(id, *leader, feed->session, partition);
@@ -318,7 +315,7 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   SetRemovedOffsets(*replica, partition);
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
-  if (is_catching_up && bytes > 0) {
+  if (bytes > 0 && !leader->InIsr(*follower_)) {
     catch_up_.Sent(id, read.next_offset, bytes);
     catch_up_left_ -= std::min(catch_up_left_, bytes);
   }
@@ -327,6 +324,39 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
                current.leadership_check);
   if (read.next_offset < current.end) scheduler_.Offer(id);
   return bytes;
+}
+
+absl::StatusOr<std::optional<log::LogRead>> FollowerStream::ReadRecords(const Replica& replica,
+                                                                        Offset next,
+                                                                        size_t max_bytes) {
+  const log::PartitionLog& log = replica.log();
+  // The log may start in the middle of a batch. The follower gets that whole batch.
+  const Offset from = next < log.log_start() && next == log.first_batch() ? log.log_start() : next;
+  const Offset end = replica.leader()->log_end();
+  if (replica.leader()->InIsr(*follower_)) {
+    catch_up_reads_.Forget(replica.id());
+    return in_sync_reads_.Read(replica, from, max_bytes, end);
+  }
+  in_sync_reads_.Forget(replica.id());
+  if (!catch_up_.HasRoom() || catch_up_left_ == 0) {
+    catch_up_.Wait(replica.id());
+    return std::nullopt;
+  }
+  return catch_up_reads_.Read(replica, from, std::min(max_bytes, catch_up_left_), end);
+}
+
+void FollowerStream::OnReadReady(const PartitionId& id) {
+  Offer(id);
+  if (flush_timer_) return;
+  flush_timer_ = context_.executor.PostAt(Now(), [this] {
+    flush_timer_.reset();
+    Flush();
+  });
+}
+
+void FollowerStream::ForgetReads(const PartitionId& id) {
+  in_sync_reads_.Forget(id);
+  catch_up_reads_.Forget(id);
 }
 
 void FollowerStream::AddHighWatermark(const PartitionId& id, LeaderMessage& message) {

@@ -9,10 +9,12 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/streams/catch_up_window.h"
+#include "broker/partition/streams/follower_reads.h"
 #include "broker/partition/streams/send_scheduler.h"
 #include "broker/replication/leader_replica.h"
 #include "common/executor/executor.h"
@@ -54,6 +56,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
     PartitionStates& partitions;
     PendingReplicas& pending;
     const MetadataImage& image;
+    ReadScheduler& reads;
     Executor& executor;
   };
   struct Events {
@@ -111,6 +114,12 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   // wait, or if the replica is outside the ISR and the catch-up limit is reached. Returns the size
   // of the records.
   size_t AddPartition(const PartitionId& id, size_t max_bytes, LeaderMessage& message);
+  // Returns the next records for the follower; nullopt if the partition must wait for a read or for
+  // the catch-up limit.
+  absl::StatusOr<std::optional<log::LogRead>> ReadRecords(const Replica& replica, Offset next,
+                                                          size_t max_bytes);
+  void OnReadReady(const PartitionId& id);
+  void ForgetReads(const PartitionId& id);
   void AddHighWatermark(const PartitionId& id, LeaderMessage& message);
   void AddReadError(const PartitionId& id, const replication::LeaderReplica::Feed& feed,
                     Replica& replica, const absl::Status& why, LeaderMessage& message);
@@ -128,6 +137,10 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   PartitionTable<SessionState> sessions_;
   SendScheduler scheduler_;
   CatchUpWindow catch_up_;
+  FollowerReads in_sync_reads_;
+  FollowerReads catch_up_reads_;
+  // Calls Flush() after reads have finished.
+  std::optional<TimerId> flush_timer_;
   // The rest of `Options::catch_up_message_bytes` for the current message.
   size_t catch_up_left_ = 0;
   std::vector<v1::LeaderPartition> answers_;

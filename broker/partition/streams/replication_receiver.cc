@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/partition/replica/partition_table.h"
+#include "broker/partition/streams/follower_appends.h"
 #include "broker/partition/streams/replication_sender.h"
 #include "common/buffer/buffer.h"
 #include "common/error/error.h"
@@ -39,6 +40,9 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   LeaderStream(ReplicationReceiver& owner, BrokerId leader)
       : owner_(owner),
         leader_(leader),
+        appends_([this](Replica& replica, const FollowerReplica::Next& next) {
+          Continue(replica, next);
+        }),
         stream_(replication_methods::kReplicate, {.silence_limit = ReplicationSender::kPeerTimeout},
                 owner.transport_, owner.executor_,
                 owner.options_.random.Fork(absl::StrCat("leader ", leader.value())), *this) {}
@@ -55,6 +59,12 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   void End(const PartitionId& id) {
     followed_.Erase(id);
     refused_.erase(id);
+    appends_.Forget(id);
+  }
+
+  void Truncated(const Replica& replica, const absl::Status& result) {
+    if (!followed_.Contains(replica.id())) return;
+    result.ok() ? Begin(replica.id()) : RetryLater(replica.id(), replica, result);
   }
 
   void QueueAck(const PartitionId& id) {
@@ -189,12 +199,9 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   void AddPosition(const PartitionId& id, v1::FollowerMessage& message) {
     Replica* replica = nullptr;
     FollowerReplica* follower = Find(id, &replica);
-    if (follower == nullptr) return;
-    AddPosition(id, follower->Begin(), message);
-  }
-
-  static void AddPosition(const PartitionId& id, const FollowerReplica::Position& at,
-                          v1::FollowerMessage& message) {
+    // Truncated() follows.
+    if (follower == nullptr || replica->is_truncating()) return;
+    const FollowerReplica::Position at = follower->Begin();
     v1::FollowerPosition* position = message.add_positions();
     position->set_topic_id(id.topic.ToBytes());
     position->set_partition(id.index.value());
@@ -231,43 +238,39 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     Replica* replica = nullptr;
     FollowerReplica* follower = Find(id, &replica);
     if (follower == nullptr) return;
-    const FollowerReplica::Next next = Apply(partition, std::move(batches), *follower);
     owner_.pending_.Add(*replica);
+    const FetchSession session(partition.session());
+    const LeaderEpoch epoch(partition.leader_epoch());
+    const Offset log_start(partition.log_start_offset());
+    const Offset tombstones_removed_below(partition.tombstones_removed_below());
+    if (partition.has_error()) {
+      Continue(*replica, follower->OnRefused(session, epoch, StatusFromError(partition.error())));
+    } else if (partition.has_divergence()) {
+      const replication::EpochEnd end{LeaderEpoch(partition.divergence().leader_epoch()),
+                                      Offset(partition.divergence().end_offset())};
+      Continue(*replica, follower->OnDivergence(session, epoch, end));
+    } else if (partition.has_begin_at()) {
+      const FollowerReplica::BeginAt begin{Offset(partition.begin_at()), log_start,
+                                           tombstones_removed_below};
+      Continue(*replica, follower->OnBeginAt(session, epoch, begin, partition.producers()));
+    } else {
+      appends_.Deliver(*replica,
+                       {session,
+                        epoch,
+                        {std::move(batches), Offset(partition.high_watermark()), log_start,
+                         replication::Round(partition.round()), tombstones_removed_below}});
+    }
+  }
+
+  void Continue(const Replica& replica, const FollowerReplica::Next& next) {
+    const PartitionId id = replica.id();
     if (std::holds_alternative<FollowerReplica::Nothing>(next)) {
       refused_.erase(id);
     } else if (std::holds_alternative<FollowerReplica::Replace>(next)) {
       owner_.replace_log_(id);  // This may destroy the replica.
-    } else if (const auto* position = std::get_if<FollowerReplica::Position>(&next)) {
-      v1::FollowerMessage message;
-      AddPosition(id, *position, message);
-      Send(message);
     } else if (const auto* stopped = std::get_if<FollowerReplica::Stopped>(&next)) {
-      RetryLater(id, *replica, stopped->why);
+      RetryLater(id, replica, stopped->why);
     }
-  }
-
-  static FollowerReplica::Next Apply(const v1::LeaderPartition& partition, Buffer batches,
-                                     FollowerReplica& follower) {
-    const FetchSession session(partition.session());
-    const LeaderEpoch epoch(partition.leader_epoch());
-    if (partition.has_error()) {
-      return follower.OnRefused(session, epoch, StatusFromError(partition.error()));
-    }
-    if (partition.has_divergence()) {
-      return follower.OnDivergence(session, epoch,
-                                   {LeaderEpoch(partition.divergence().leader_epoch()),
-                                    Offset(partition.divergence().end_offset())});
-    }
-    const Offset log_start(partition.log_start_offset());
-    const Offset tombstones_removed_below(partition.tombstones_removed_below());
-    if (partition.has_begin_at()) {
-      return follower.OnBeginAt(session, epoch,
-                                {Offset(partition.begin_at()), log_start, tombstones_removed_below},
-                                partition.producers());
-    }
-    return follower.OnData(session, epoch,
-                           {std::move(batches), Offset(partition.high_watermark()), log_start,
-                            replication::Round(partition.round()), tombstones_removed_below});
   }
 
   // Sends the position again after a growing pause. The leader's metadata may be older than that of
@@ -286,6 +289,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
 
   ReplicationReceiver& owner_;
   const BrokerId leader_;
+  FollowerAppends appends_;
   Stream stream_;
   absl::Status failure_;
   MonotonicTime last_sent_;
@@ -346,6 +350,11 @@ void ReplicationReceiver::End(const PartitionId& id) {
   if (it == followed_.end()) return;
   StreamTo(it->second).End(id);
   followed_.erase(it);
+}
+
+void ReplicationReceiver::Truncated(const Replica& replica, const absl::Status& result) {
+  const auto stream = streams_.find(replica.following());
+  if (stream != streams_.end()) stream->second->Truncated(replica, result);
 }
 
 void ReplicationReceiver::Offer(const Replica& replica) {

@@ -56,6 +56,9 @@ class ReplicationReceiver {
   // Stops replicating the partition from its leader.
   void End(const PartitionId& id);
 
+  // Starts a new fetch session after the truncation of a follower has ended with `result`.
+  void Truncated(const Replica& replica, const absl::Status& result);
+
   // Marks a replica whose log may have grown, so that its new position is acknowledged.
   void Offer(const Replica& replica);
   void Flush();

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
@@ -37,7 +38,7 @@ class ReplicationSender {
   static constexpr Duration kKeepaliveInterval = Duration::Seconds(1);
 
   ReplicationSender(const Options& options, PartitionStates& partitions, PendingReplicas& pending,
-                    const MetadataImage& image, Executor& executor);
+                    const MetadataImage& image, ReadScheduler& reads, Executor& executor);
 
   void Accept(std::unique_ptr<Stream> stream);
 

@@ -10,10 +10,14 @@
 
 #include "broker/log/testing/log_testing.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/disk_watch.h"
+#include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/lifecycle/replica_opener.h"
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica_changes.h"
 #include "broker/partition/testing/executor_syncs.h"
 #include "common/config/topic_config.h"
 #include "common/fs/sim_file_system.h"
@@ -29,7 +33,8 @@ namespace conclave::broker {
 class PartitionWorld {
  public:
   // `fs` has the files of an earlier process; nullptr starts with an empty data directory.
-  explicit PartitionWorld(std::unique_ptr<SimFileSystem> files = nullptr)
+  // `tail_bytes` of the newest batches stay in memory.
+  explicit PartitionWorld(std::unique_ptr<SimFileSystem> files = nullptr, size_t tail_bytes = 0)
       : fs(files != nullptr ? std::move(files) : NewDisk()),
         directory(OpenDirectory(*fs)),
         run_state(*directory, [this](const absl::Status& why) { fatal = why; }),
@@ -37,11 +42,15 @@ class PartitionWorld {
                 [this](const std::vector<PartitionId>& ids) {
                   for (const PartitionId& id : ids) {
                     Replica* replica = partitions.FindReplica(id);
-                    if (replica != nullptr && replica->ClearPending()) replica->ProcessPending();
+                    if (replica == nullptr || !replica->ClearPending()) continue;
+                    replica->ProcessPending();
+                    changes.Offer(*replica);
                   }
                 }),
-        opener({.self = BrokerId(1), .replica_lag_time_max = Duration::Seconds(10)}, directory, *fs,
-               partitions, pending, clock) {}
+        opener({.self = BrokerId(1),
+                .replica_lag_time_max = Duration::Seconds(10),
+                .tail_bytes = tail_bytes},
+               directory, *fs, partitions, pending, clock) {}
   ~PartitionWorld() { partitions.TakeReplicas(); }
 
   static PartitionId Id(int32_t partition) {
@@ -56,29 +65,36 @@ class PartitionWorld {
     const log::PartitionIdentity identity = Identity(partition);
     const auto created = directory->Create({&identity, 1});
     EXPECT_TRUE(created.ok()) << created.status();
-    const absl::Status opened =
-        opener.OpenAndAdd(created->front(), identity, ReplicaOpener::Origin::kCreated);
-    EXPECT_TRUE(opened.ok()) << opened;
+    Open(partition, ReplicaOpener::Origin::kCreated);
     return *partitions.FindReplica(Id(partition));
+  }
+  void Open(int32_t partition, ReplicaOpener::Origin origin) {
+    const std::string path = "data/t-" + std::to_string(partition);
+    auto log = log::PartitionLog::Open(*fs, path, opener.OptionsFor(Id(partition), origin));
+    const absl::Status added = opener.Add(path, Identity(partition), std::move(log), origin);
+    EXPECT_TRUE(added.ok()) << added;
   }
 
   // Makes the replica the only one of its partition, appends `records` batches of one record, and
   // syncs them. They are committed then.
-  void AppendCommitted(Replica& replica, int records) {
+  void AppendCommitted(Replica& replica, int records, const log_testing::BatchSpec& spec = {}) {
     replication::PartitionState state;
     state.leader_epoch = LeaderEpoch(1);
     state.replicas = state.isr = {BrokerId(1)};
     replica.SetConfig(ResolveTopicConfig({}, 1));
     replica.Lead(state, 1, {});
     for (int i = 0; i < records; ++i) {
-      const Buffer batch = log_testing::MakeBatch({});
+      const Buffer batch = log_testing::MakeBatch(spec);
       EXPECT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
     }
+    Sync(replica);
+    ASSERT_EQ(replica.high_watermark(), replica.log().log_end());
+  }
+  void Sync(Replica& replica) {
     auto sync = replica.BeginSync();
     ASSERT_TRUE(sync.ok()) << sync.status();
     const absl::Status result = sync->Run();
     ASSERT_TRUE(replica.FinishSync(*sync, result).ok());
-    ASSERT_EQ(replica.high_watermark(), replica.log().log_end());
   }
 
   void RunFor(Duration duration) { scheduler.RunFor(duration); }
@@ -96,6 +112,12 @@ class PartitionWorld {
   SimExecutor background{scheduler, clock};
   SimExecutor disk{scheduler, clock};
   ExecutorSyncs workers{disk};
+  SimExecutor reader{scheduler, clock};
+  ReadScheduler reads{{&reader}, executor};
+  // Runs all lanes of `file_work`.
+  SimExecutor files{scheduler, clock};
+  FileWorkQueue file_work{{&files, &files, &files}, executor};
+  DiskWatch disk_watch;
   std::unique_ptr<SimFileSystem> fs;
   std::shared_ptr<DataDirectory> directory;
   // The error after which the process would have ended.
@@ -104,6 +126,7 @@ class PartitionWorld {
   PartitionStates partitions;
   PendingReplicas pending;
   ReplicaOpener opener;
+  ReplicaChanges changes{partitions, pending, run_state, file_work, disk_watch, clock};
 
  private:
   static std::unique_ptr<SimFileSystem> NewDisk() {

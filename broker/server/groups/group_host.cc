@@ -94,10 +94,11 @@ void GroupHost::RunActions() {
        actions = coordinator_.TakeActions()) {
     bool failed = false;
     for (group::Action& action : actions) {
-      if (const auto* append = std::get_if<group::Append>(&action)) {
+      if (auto* append = std::get_if<group::Append>(&action)) {
         // After a failed append, the coordinator undoes the later appends of this list, too, so
         // skip them.
-        if (!failed) failed = !Append(*append);
+        if (!failed) unappended_.push_back(std::move(*append));
+        failed = failed || !AppendBatches();
       } else if (const auto* send = std::get_if<group::Send>(&action)) {
         outputs_.send(send->stream, send->message);
       } else if (const auto* end = std::get_if<group::EndStream>(&action)) {
@@ -114,18 +115,46 @@ void GroupHost::RunActions() {
   ArmTimer();
 }
 
-bool GroupHost::Append(const group::Append& append) {
-  const absl::Status appended = TryAppend(append);
-  if (!appended.ok()) coordinator_.AppendFailed(append.ticket, appended, Now());
-  return appended.ok();
+bool GroupHost::AppendBatches() {
+  while (!unappended_.empty() && !waits_for_log_) {
+    const absl::StatusOr<bool> appended = TryAppend(unappended_.front());
+    if (!appended.ok()) {
+      FailAppends(appended.status());
+      return false;
+    }
+    if (*appended) unappended_.pop_front();
+    waits_for_log_ = !*appended;
+  }
+  return true;
 }
 
-absl::Status GroupHost::TryAppend(const group::Append& append) {
+void GroupHost::OnLogReady(const absl::Status& status) {
+  waits_for_log_ = false;
+  if (status.ok()) {
+    AppendBatches();
+  } else {
+    FailAppends(ErrorCodeOf(status) == v1::NOT_LEADER_OR_FOLLOWER ? NotCoordinator() : status);
+  }
+  RunActions();
+}
+
+void GroupHost::FailAppends(const absl::Status& why) {
+  coordinator_.AppendFailed(std::exchange(unappended_, {}).front().ticket, why, Now());
+}
+
+absl::StatusOr<bool> GroupHost::TryAppend(const group::Append& append) {
   const ReplicaHandle replica = LeaderForUpdate();
   if (!replica) return NotCoordinator();
   RETURN_IF_ERROR(replica->leader()->CheckAppendToAll());
   ASSIGN_OR_RETURN(const auto batch, BatchOf(append));
   ASSIGN_OR_RETURN(const auto header, CheckBatch(batch));
+  if (!replica->CanAppend(header, batch.size())) {
+    replica->AppendLater(header, batch.size(),
+                         [weak = weak_from_this()](const absl::Status& status) {
+                           if (const auto self = weak.lock()) self->OnLogReady(status);
+                         });
+    return false;
+  }
   ASSIGN_OR_RETURN(const auto appended, replica->Append(batch, header));
   replica->AwaitCommit(appended.next_offset, [weak = weak_from_this()](const absl::Status& status) {
     const auto self = weak.lock();
@@ -133,7 +162,7 @@ absl::Status GroupHost::TryAppend(const group::Append& append) {
     self->Coordinator()->OutcomeUnknown(status);
   });
   coordinator_.Appended(append.ticket, appended.next_offset);
-  return absl::OkStatus();
+  return true;
 }
 
 absl::StatusOr<Buffer> GroupHost::BatchOf(const group::Append& append) const {

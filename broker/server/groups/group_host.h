@@ -2,12 +2,14 @@
 #define CONCLAVE_BROKER_SERVER_GROUPS_GROUP_HOST_H_
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "broker/group/actions.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/partition/replica/replica.h"
@@ -75,9 +77,13 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
   ReplicaHandle LeaderForUpdate();
 
   void RunActions();
-  // Appends the records of a batch. If that fails, notifies the coordinator and returns false.
-  bool Append(const group::Append& append);
-  absl::Status TryAppend(const group::Append& append);
+  // Appends the batches of `unappended_` as far as the log takes them now. If that fails, notifies
+  // the coordinator and returns false.
+  bool AppendBatches();
+  // Returns false if the batch must wait for the log.
+  absl::StatusOr<bool> TryAppend(const group::Append& append);
+  void OnLogReady(const absl::Status& status);
+  void FailAppends(const absl::Status& why);
   absl::StatusOr<Buffer> BatchOf(const group::Append& append) const;
   void ConfirmLeadership(group::ReadRound round);
   void ArmTimer();
@@ -93,6 +99,9 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
   bool loaded_ = false;
   uint64_t watch_ = 0;
   group::GroupCoordinator coordinator_;
+  // The batches that wait while the log starts a new segment, the oldest first.
+  std::deque<group::Append> unappended_;
+  bool waits_for_log_ = false;
   std::optional<TimerId> timer_;
   MonotonicTime timer_at_ = MonotonicTime::Never();
 };

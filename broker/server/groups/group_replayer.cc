@@ -23,13 +23,15 @@ constexpr Duration kRetryDelay = Duration::Seconds(1);
 }  // namespace
 
 GroupReplayer::GroupReplayer(const Replica& replica, const PartitionStates& partitions,
-                             Executor& executor, std::function<void()> on_progress)
+                             ReadScheduler& reads, Executor& executor,
+                             std::function<void()> on_progress)
     : id_(replica.id()),
       incarnation_(replica.incarnation()),
       partitions_(partitions),
       executor_(executor),
       on_progress_(std::move(on_progress)),
-      watch_(replica.Watch(this)) {}
+      watch_(replica.Watch(this)),
+      source_(reads, [this] { ScheduleStep(Duration()); }) {}
 
 GroupReplayer::~GroupReplayer() {
   if (const Replica* replica = FindReplica()) replica->Unwatch(watch_);
@@ -44,14 +46,18 @@ void GroupReplayer::Update() {
   const Replica* replica = FindReplica();
   if (replica == nullptr) return;
   RestartUnlessMatching(*replica);
-  if (position_ >= replica->high_watermark() || std::exchange(is_step_scheduled_, true)) return;
+  if (position_ < replica->high_watermark()) ScheduleStep(failure_.ok() ? Duration() : kRetryDelay);
+}
+
+void GroupReplayer::ScheduleStep(Duration delay) {
+  if (std::exchange(is_step_scheduled_, true)) return;
   const auto step = [weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->Step();
   };
-  if (failure_.ok()) {
+  if (delay == Duration()) {
     executor_.Post(step);
   } else {
-    executor_.PostAfter(kRetryDelay, step);
+    executor_.PostAfter(delay, step);
   }
 }
 
@@ -81,10 +87,14 @@ void GroupReplayer::RestartUnlessMatching(const Replica& replica) {
 void GroupReplayer::Step() {
   is_step_scheduled_ = false;
   const Replica* replica = FindReplica();
-  if (replica == nullptr) return;
+  // The replica notifies its watchers after the truncation.
+  if (replica == nullptr || replica->log().is_truncating()) return;
   RestartUnlessMatching(*replica);
   const Offset before = position_;
-  absl::Status replayed = ReplayNext(*replica);
+  const auto read = source_.Read(*replica, {"groups", /*is_urgent=*/true}, position_, kStepBytes,
+                                 replica->high_watermark());
+  if (read.ok() && !*read) return;
+  absl::Status replayed = read.ok() ? Replay((*read)->batches) : read.status();
   if (!replayed.ok()) {
     replayed = MakeError(ErrorCodeOf(replayed),
                          absl::StrCat("this broker cannot coordinate the groups of ",
@@ -97,11 +107,10 @@ void GroupReplayer::Step() {
   on_progress_();
 }
 
-absl::Status GroupReplayer::ReplayNext(const Replica& replica) {
-  ASSIGN_OR_RETURN(const auto read, replica.Read(position_, kStepBytes, replica.high_watermark()));
-  ASSIGN_OR_RETURN(const auto run, CheckBatchRun(read.batches));
+absl::Status GroupReplayer::Replay(const Buffer& batches) {
+  ASSIGN_OR_RETURN(const auto run, CheckBatchRun(batches));
   for (const auto& [at, header] : run) {
-    const Buffer batch = read.batches.Sub(at, static_cast<size_t>(header.size_bytes()));
+    const Buffer batch = batches.Sub(at, static_cast<size_t>(header.size_bytes()));
     RETURN_IF_ERROR(ReplayBatch(batch));
     position_ = header.next_offset();
   }

@@ -7,6 +7,8 @@
 
 #include "absl/status/status.h"
 #include "broker/group/image.h"
+#include "broker/partition/reads/batch_source.h"
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/replica.h"
 #include "common/buffer/buffer.h"
@@ -21,10 +23,10 @@ namespace conclave::broker {
 // Not thread-safe; use it on the executor of the partitions, and own it with a std::shared_ptr.
 class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_this<GroupReplayer> {
  public:
-  // `on_progress` is called after each step of the replay, also after a failed one. `partitions`
-  // and `executor` must outlive this object; `replica` need not.
-  GroupReplayer(const Replica& replica, const PartitionStates& partitions, Executor& executor,
-                std::function<void()> on_progress);
+  // `on_progress` is called after each step of the replay, also after a failed one. The other
+  // references must outlive this object; `replica` need not.
+  GroupReplayer(const Replica& replica, const PartitionStates& partitions, ReadScheduler& reads,
+                Executor& executor, std::function<void()> on_progress);
   ~GroupReplayer() override;
 
   // Discards the image if it does not match the log any more, and schedules the replay of new
@@ -47,8 +49,9 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
 
   bool MatchesLog(const Replica& replica) const;
   void RestartUnlessMatching(const Replica& replica);
+  void ScheduleStep(Duration delay);
   void Step();
-  absl::Status ReplayNext(const Replica& replica);
+  absl::Status Replay(const Buffer& batches);
   absl::Status ReplayBatch(const Buffer& batch);
 
   const PartitionId id_;
@@ -57,6 +60,7 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
   Executor& executor_;
   const std::function<void()> on_progress_;
   const uint64_t watch_;
+  BatchSource source_;
 
   group::GroupImage image_;
   Offset position_;

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "broker/group/records.h"
+#include "broker/log/testing/blocking_changes.h"
 #include "broker/partition/testing/partition_world.h"
 #include "common/record/batch_builder.h"
 
@@ -53,7 +54,7 @@ class GroupReplayerTest : public testing::Test {
   Replica& replica_ = world_.Create(0);
   int steps_ = 0;
   std::shared_ptr<GroupReplayer> replayer_ = std::make_shared<GroupReplayer>(
-      replica_, world_.partitions, world_.executor, [this] { ++steps_; });
+      replica_, world_.partitions, world_.reads, world_.executor, [this] { ++steps_; });
 };
 
 TEST_F(GroupReplayerTest, AFollowerAppliesOnlyCommittedRecords) {
@@ -86,7 +87,9 @@ TEST_F(GroupReplayerTest, StartsAgainAfterCommittedRecordsWereTruncated) {
   Receive(CommitOf("b"), 2);
   ASSERT_EQ(Groups(), "ab");
   replica_.follower()->OnDivergence(replica_.follower()->session(), kEpoch, {kEpoch, Offset(1)});
-  replica_.ProcessPending();
+  world_.pending.Add(replica_);
+  world_.RunFor(Duration::Seconds(1));
+  replica_.follower()->Begin();
   Receive(CommitOf("c"), 2);
   EXPECT_EQ(Groups(), "ac");
 }
@@ -94,7 +97,7 @@ TEST_F(GroupReplayerTest, StartsAgainAfterCommittedRecordsWereTruncated) {
 TEST_F(GroupReplayerTest, StartsAgainAfterTheLogWasReset) {
   Receive(CommitOf("a"), 1);
   ASSERT_EQ(Groups(), "a");
-  ASSERT_TRUE(replica_.log().ResetTo(Offset(1), {}).ok());
+  ASSERT_TRUE(ResetNow(replica_.log(), Offset(1), {}).ok());
   Receive(CommitOf("b"), 2);
   EXPECT_EQ(Groups(), "b");
 }
@@ -117,7 +120,7 @@ TEST_F(GroupReplayerTest, StartsAgainAfterACompactionBelowTheRemovedTombstonesOf
   ASSERT_EQ(Groups(), "a");
   log::CompactionState state = replica_.log().compaction();
   state.end = state.clean_end = Offset(1);
-  ASSERT_TRUE(replica_.log().StoreCompaction(state).ok());
+  ASSERT_TRUE(replica_.log().BeginCompactionStore(state).RunNow().ok());
   replayer_->Update();
   EXPECT_EQ(replayer_->position(), Offset(0));
 }

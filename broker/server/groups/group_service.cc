@@ -171,8 +171,9 @@ void GroupService::UpdateReplayers() {
     if (replica == nullptr) continue;
     std::shared_ptr<GroupReplayer>& replayer = replayers_[partition];
     if (replayer == nullptr) {
-      replayer = std::make_shared<GroupReplayer>(*replica, replicas_.partitions(), executor_,
-                                                 [this, partition] { LoadHost(partition); });
+      replayer =
+          std::make_shared<GroupReplayer>(*replica, replicas_.partitions(), replicas_.reads(),
+                                          executor_, [this, partition] { LoadHost(partition); });
     }
     replayer->Update();
   }

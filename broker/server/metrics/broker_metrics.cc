@@ -60,6 +60,14 @@ constexpr Metric kReceivedRecords{"conclave_received_records_total", MetricType:
                                   "The number of records that producers have sent, by topic."};
 constexpr Metric kSentBytes{"conclave_sent_bytes_total", MetricType::kCounter,
                             "The bytes of the batches that consumers have received, by topic."};
+constexpr Metric kFileReads{
+    "conclave_file_reads_total", MetricType::kCounter,
+    "The number of finished reads from the files of logs, for consumers, followers, coordinators "
+    "and searches by time. Reads from the page cache count, too."};
+constexpr Metric kWaitingReads{
+    "conclave_waiting_file_reads", MetricType::kGauge,
+    "The number of reads from files that wait for a free thread (log.read.threads). Running reads "
+    "are not counted, so a few slow consumers may leave it at 0."};
 
 constexpr Metric kCompactions{
     "conclave_compactions_total", MetricType::kCounter,
@@ -94,6 +102,8 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
                                             &kReceivedBytes,
                                             &kReceivedRecords,
                                             &kSentBytes,
+                                            &kFileReads,
+                                            &kWaitingReads,
                                             &kUncommitted,
                                             &kReplicationLag,
                                             &kCompactions,
@@ -194,6 +204,8 @@ void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& execu
   samples.Add(kUnconfirmed, static_cast<double>(replicas.lease().unconfirmed().size()));
   samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
+  samples.Add(kFileReads, static_cast<double>(replicas.reads().finished()));
+  samples.Add(kWaitingReads, static_cast<double>(replicas.reads().waiting()));
   samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
   AddCompaction(replicas, executor.clock().Now(), samples);
   const auto sums = std::make_shared<PartitionSums>();

@@ -4,7 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "broker/log/segment.h"
+#include "broker/log/segments/segment.h"
+#include "broker/partition/testing/blocking_read.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
@@ -340,7 +341,7 @@ void Cluster::ReadRotten() {
     const broker::Replica* replica = plane_.BrokerAt(rotten.node).replicas().Find(rotten.id);
     if (replica == nullptr) return false;
     const Offset start = replica->log().log_start();
-    return replica->Read(start, 1, replica->log().log_end()).ok();
+    return broker::ReadNow(*replica, start, 1, replica->log().log_end()).ok();
   });
 }
 

@@ -7,7 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/log/segment.h"
+#include "broker/log/segments/segment.h"
+#include "broker/partition/testing/blocking_read.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
@@ -228,7 +229,7 @@ TEST_P(DamageScenario, ADamagedFollowerIsRebuiltOnlyAfterItsLeaderKnowsOfTheDama
   const broker::Replica* replica = plane().BrokerAt(damaged).replicas().Find(cluster_.IdOf("t", 0));
   const Offset end = replica->log().log_end();
   for (Offset at; at < end && !replica->damage();) {
-    const auto read = replica->Read(at, 1, end);
+    const auto read = broker::ReadNow(*replica, at, 1, end);
     if (read.ok()) at = read->next_offset;
   }
   ASSERT_TRUE(replica->damage());

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/log/partition_file.h"
+#include "broker/log/small_files/partition_file.h"
 #include "common/error/error.h"
 #include "common/metadata/offsets_topic.h"
 #include "common/record/batch_check.h"
@@ -56,6 +56,8 @@ std::string DataInvariants::CheckAll() {
 }
 
 std::string DataInvariants::CheckReplica(int node, const broker::Replica& replica) {
+  // The log cannot be read now. The replica is checked when its truncation has ended.
+  if (replica.log().is_truncating()) return "";
   Seen& seen = seen_[static_cast<size_t>(node)][replica.id()];
   std::string broken = Compare(node, replica, seen);
   if (broken.empty()) broken = CheckCompacted(node, replica, seen);

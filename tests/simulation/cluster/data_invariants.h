@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/log/compaction_state.h"
+#include "broker/log/small_files/compaction_state.h"
 #include "broker/partition/replica/replica.h"
 #include "common/buffer/buffer.h"
 #include "common/metadata/partition.h"

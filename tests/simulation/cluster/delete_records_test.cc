@@ -121,7 +121,8 @@ TEST_P(DeleteRecords, DeletedRecordsStayDeletedAfterPowerLossesAndElections) {
   EXPECT_EQ(deleted.log_start_offset(), 25);
   // The records must be deleted at the moment of the answer, not later.
   ExpectStartEverywhere(Offset(25));
-  EXPECT_LT(LogOf(cluster_.LeaderOf("t", 0)).segment_count(), segments);
+  EXPECT_TRUE(cluster_.RunUntil(
+      kTimeout, [&] { return LogOf(cluster_.LeaderOf("t", 0)).segment_count() < segments; }));
   for (int node = 0; node < plane().nodes(); ++node) plane().Crash(node);
   for (int node = 0; node < plane().nodes(); ++node) plane().Start(node);
   WaitUntilWhole();

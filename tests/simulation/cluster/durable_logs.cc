@@ -1,6 +1,6 @@
 #include "tests/simulation/cluster/durable_logs.h"
 
-#include "broker/log/segment.h"
+#include "broker/log/segments/segment.h"
 #include "common/record/batch_header.h"
 
 namespace conclave::cluster_sim {

@@ -41,6 +41,9 @@ class MoveScenario : public Scenario {
     const Partition* state = cluster_.StateOf("t", 0);
     return state == nullptr || state->IsReassigned();
   }
+  bool LosesLog(int broker) {
+    return cluster_.RunUntil(Duration::Seconds(5), [&] { return !HasLog(broker); });
+  }
   bool HasLog(int broker) {
     return plane().BrokerAt(broker).replicas().Find(cluster_.IdOf("t", 0)) != nullptr ||
            *plane().DiskOf(broker).Exists("data/t-0");
@@ -73,7 +76,7 @@ TEST_P(MoveScenario, AllReplicasMoveToOtherBrokersWhileRecordsAreWritten) {
   const size_t acknowledged = acknowledged_.size();
   ASSERT_TRUE(SendUntil([&] { return acknowledged_.size() >= acknowledged + 10; }));
   ExpectWholeAndNothingLost();
-  for (const int broker : before) EXPECT_FALSE(HasLog(broker)) << broker;
+  for (const int broker : before) EXPECT_TRUE(LosesLog(broker)) << broker;
 }
 
 // The old replicas must keep serving until the move is finished.
@@ -107,7 +110,7 @@ TEST_P(MoveScenario, AMoveIsCancelledByRequestingThePreviousReplicas) {
   EXPECT_EQ(Holders(), before);
   plane().Resume(after.back());
   ExpectWholeAndNothingLost();
-  for (const int broker : after) EXPECT_FALSE(HasLog(broker)) << broker;
+  for (const int broker : after) EXPECT_TRUE(LosesLog(broker)) << broker;
 }
 
 // Each time, the old log is deleted and copied again. What the broker had acknowledged for an

@@ -410,6 +410,12 @@ class Run : private control_sim::ControlPlane::Observer {
     coverage.Count("compactions of offsets", cluster_.counters().offsets_compactions);
     coverage.Count("compacted logs copied again", cluster_.counters().copied_again);
     coverage.Count("damaged replicas replaced", cluster_.counters().replaced);
+    for (int node = ControlPlane::kControllers; node < cluster_.plane().nodes(); ++node) {
+      if (!cluster_.plane().IsUp(node)) continue;
+      const broker::ReadScheduler& reads = cluster_.plane().BrokerAt(node).replicas().reads();
+      coverage.Count("reads from files", reads.finished());
+      coverage.Count("outdated reads discarded", reads.outdated());
+    }
     coverage.Count("controllers became active", cluster_.plane().activations());
     const auto& admin = cluster_.plane().admin().counters();
     coverage.Count("other topics created", admin.created);

@@ -225,6 +225,18 @@ void ControlPlane::StartBroker(int node) {
   h.storage_executor = SlowDisk(node);
   h.partitions_executor = std::make_unique<SimExecutor>(scheduler_, *h.clock);
   h.background_executor = std::make_unique<SimExecutor>(scheduler_, *h.clock);
+  std::vector<Executor*> readers;
+  for (std::unique_ptr<SimExecutor>& reader : h.readers) {
+    reader = SlowDisk(node);
+    readers.push_back(reader.get());
+  }
+  broker::FileWorkQueue::Workers file_workers;
+  for (size_t i = 0; i < file_workers.size(); ++i)
+    file_workers[i] = (h.file_workers[i] = SlowDisk(node)).get();
+  h.watched_fs = std::make_unique<WatchedFileSystem>(
+      *h.fs, [this, node](const char* operation, const std::string& path) {
+        CheckBlockingCall(node, operation, path);
+      });
   h.syncs = std::make_unique<broker::ExecutorSyncs>(*h.storage_executor);
   auto made = broker::BrokerNode::Create(
       ConfigOfBroker(node, options_), IdentityOf(node),
@@ -232,8 +244,10 @@ void ControlPlane::StartBroker(int node) {
        .executor = *h.executor,
        .partitions = *h.partitions_executor,
        .background = *h.background_executor,
-       .fs = *h.fs,
+       .fs = *h.watched_fs,
        .syncs = *h.syncs,
+       .readers = readers,
+       .file_workers = file_workers,
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
        .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); },
        .on_serving =
@@ -252,6 +266,15 @@ void ControlPlane::StartBroker(int node) {
   Endpoint advertised = EndpointOf(node);
   if (node == options_.broker_with_wrong_address) ++advertised.port;
   h.executor->Post([raw = h.broker.get(), advertised] { raw->Start(ToString(advertised)); });
+}
+
+void ControlPlane::CheckBlockingCall(int node, const char* operation, const std::string& path) {
+  const Host& h = host(node);
+  if (h.broker == nullptr || !h.partitions_executor->is_running() ||
+      !h.broker->replicas().is_serving())
+    return;
+  Break(NameOf(node) + ": the executor of the partitions waits for the disk: " + operation + " " +
+        path);
 }
 
 void ControlPlane::SetReplicaObserver(std::function<void(int, const broker::Replica&)> observer) {
@@ -284,6 +307,12 @@ std::vector<std::unique_ptr<SimExecutor>*> ControlPlane::ExecutorsOf(Host& h) {
   for (auto* executor :
        {&h.executor, &h.storage_executor, &h.partitions_executor, &h.background_executor}) {
     if (*executor != nullptr) executors.push_back(executor);
+  }
+  for (std::unique_ptr<SimExecutor>& reader : h.readers) {
+    if (reader != nullptr) executors.push_back(&reader);
+  }
+  for (std::unique_ptr<SimExecutor>& worker : h.file_workers) {
+    if (worker != nullptr) executors.push_back(&worker);
   }
   return executors;
 }

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_TESTS_SIMULATION_CONTROLLERS_CONTROL_PLANE_H_
 #define CONCLAVE_TESTS_SIMULATION_CONTROLLERS_CONTROL_PLANE_H_
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -25,6 +26,7 @@
 #include "controller/server/controller_node.h"
 #include "tests/simulation/controllers/admin_workload.h"
 #include "tests/simulation/controllers/sim_raft_disk.h"
+#include "tests/simulation/controllers/watched_file_system.h"
 
 namespace conclave::control_sim {
 
@@ -179,6 +181,11 @@ class ControlPlane {
     std::unique_ptr<SimExecutor> storage_executor;
     std::unique_ptr<SimExecutor> partitions_executor;  // only for brokers
     std::unique_ptr<SimExecutor> background_executor;
+    // The threads on which a broker reads records from files.
+    std::array<std::unique_ptr<SimExecutor>, 3> readers;
+    std::array<std::unique_ptr<SimExecutor>, broker::FileWorkQueue::kLanes> file_workers;
+    // A broker uses `fs` through this.
+    std::unique_ptr<WatchedFileSystem> watched_fs;
     std::unique_ptr<SimFileSystem> fs;
     std::unique_ptr<broker::ExecutorSyncs> syncs;
     std::unique_ptr<Transport> transport;
@@ -208,6 +215,7 @@ class ControlPlane {
   void Failed(int node, const absl::Status& why);
   void CheckNode(int node);
   void ObserveReplicas(int node);
+  void CheckBlockingCall(int node, const char* operation, const std::string& path);
   Host& host(int node) { return hosts_[static_cast<size_t>(node)]; }
   const Host& host(int node) const { return hosts_[static_cast<size_t>(node)]; }
 

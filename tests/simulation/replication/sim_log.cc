@@ -1,5 +1,7 @@
 #include "tests/simulation/replication/sim_log.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cstring>
 
@@ -17,12 +19,15 @@ replication::EpochEnd SimLog::EndOfEpoch(LeaderEpoch epoch) const {
   return found;
 }
 
-absl::Status SimLog::TruncateTo(Offset end) {
-  if (end.value() >= static_cast<int64_t>(records_.size())) return absl::OkStatus();
+void SimLog::BeginReset(Offset, const v1::RememberedProducers&) {
+  LOG(FATAL) << "the leader has deleted no records";
+}
+
+void SimLog::BeginTruncation(Offset end) {
+  if (end.value() >= static_cast<int64_t>(records_.size())) return;
   records_.resize(static_cast<size_t>(end.value()));
   durable_ = std::min(durable_, end.value());
   ++cuts_;
-  return absl::OkStatus();
 }
 
 absl::Status SimLog::Append(const Buffer& batches) {

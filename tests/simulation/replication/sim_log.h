@@ -33,14 +33,13 @@ class SimLog : public replication::LeaderLog, public replication::FollowerLog {
   bool needs_full_copy() const override { return false; }
   bool counts_unsynced() const override { return true; }
   Offset first_batch() const override { return Offset(0); }
-  absl::Status ResetTo(Offset, const v1::RememberedProducers&) override {
-    return absl::InternalError("nothing was removed");
-  }
-  absl::Status RemoveBefore(Offset) override { return absl::OkStatus(); }
+  void BeginReset(Offset, const v1::RememberedProducers&) override;
+  void RemoveBefore(Offset) override {}
   // The cluster simulation tests compaction.
   Offset tombstones_removed_below() const override { return Offset(0); }
   absl::Status ExpectRemovedTombstones(Offset) override { return absl::OkStatus(); }
-  absl::Status TruncateTo(Offset end) override;
+  // Ends at once. The cluster simulation tests truncations that take time.
+  void BeginTruncation(Offset end) override;
   absl::Status Append(const Buffer& batches) override;
 
   void AppendOwn(SimRecord record) { records_.push_back(record); }

@@ -258,7 +258,7 @@ class World {
         });
       }
     } else if (seen.leader != kNoBroker) {
-      if (fault_ == Fault::kTruncateToHighWatermark) (void)broker.log.TruncateTo(mark);
+      if (fault_ == Fault::kTruncateToHighWatermark) broker.log.BeginTruncation(mark);
       broker.follower = std::make_unique<FollowerReplica>(seen.state.leader_epoch,
                                                           broker.last_session, mark, broker.log);
       OpenStream(broker);
@@ -346,8 +346,9 @@ class World {
   }
 
   void Follow(Broker& broker, const FollowerReplica::Next& next) {
-    if (const auto* position = std::get_if<FollowerReplica::Position>(&next)) {
-      SendPosition(broker, *position);
+    if (std::holds_alternative<FollowerReplica::Truncating>(next)) {
+      broker.follower->OnTruncated(absl::OkStatus());
+      SendPosition(broker, broker.follower->Begin());
     } else if (std::holds_alternative<FollowerReplica::Stopped>(next)) {
       RetryLater(broker);
     }

@@ -8,7 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "broker/log/dump.h"
+#include "broker/log/segments/dump.h"
 #include "common/bytes/printable.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"

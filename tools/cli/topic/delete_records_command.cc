@@ -70,7 +70,8 @@ void AddDeleteRecords(Command& topic, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<Arguments>();
   Command* command = topic.AddCommand(
       "delete-records",
-      "Permanently delete the records of a partition below an offset, on all replicas");
+      "Permanently delete the records of a partition below an offset, on all replicas. Disk space "
+      "is freed only for segments that lie completely below it");
   command->AddOption("name", arguments->topic, "Name of the topic")
       ->Required()
       ->Check(Utf8Text())

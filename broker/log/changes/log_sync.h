@@ -1,0 +1,131 @@
+#ifndef CONCLAVE_BROKER_LOG_CHANGES_LOG_SYNC_H_
+#define CONCLAVE_BROKER_LOG_CHANGES_LOG_SYNC_H_
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/journal/journal.h"
+#include "common/executor/mutex.h"
+#include "common/fs/file_system.h"
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+
+namespace conclave::log {
+
+// A position between two batches of a log.
+struct LogPosition {
+  Offset offset;
+  // The base offset of the segment, and the position in its file.
+  Offset segment;
+  uint64_t byte = 0;
+};
+
+// The end of a log while a sync waits for the disk. Thread-safe.
+class AppendedEnd {
+ public:
+  explicit AppendedEnd(const LogPosition& end) : end_(end) {}
+
+  void Set(const LogPosition& end) {
+    const MutexLock lock(mutex_);
+    end_ = end;
+  }
+  LogPosition Get() const {
+    const MutexLock lock(mutex_);
+    return end_;
+  }
+
+ private:
+  mutable Mutex mutex_;
+  LogPosition end_ ABSL_GUARDED_BY(mutex_);
+};
+
+// One sync of a partition's log. PartitionLog::BeginSync() creates it on the thread of the log.
+// RunInJournal() or Run() executes it on any thread, and PartitionLog::FinishSync() reports the
+// result on the thread of the log. The sync shares ownership of the files, so the log may append,
+// truncate or delete segments in the meantime.
+class LogSync {
+ public:
+  // If a log has more new records than this, its segments are synced instead. Writing them twice
+  // would take longer than the sync.
+  static constexpr uint64_t kMaxJournaledBytes = 64 << 10;
+
+  // Writes the new records of several logs to the journal of their data directory, and syncs them
+  // together. Skips logs whose segments must be synced; is_in_journal() is false for them, and they
+  // need Run(). Returns the result for the others.
+  static absl::Status RunInJournal(std::span<LogSync* const> syncs);
+
+  // Syncs all files, and then the directory if it has new names. Blocks. Call this only once. After
+  // an error, nothing may be assumed to be durable, and a retry would prove nothing. The exception
+  // is OUT_OF_RESOURCES, which means that no file descriptor was free; another sync may succeed
+  // then.
+  absl::Status Run();
+  // Tells the disk to start writing. Call this before Run() if other syncs run first. Makes nothing
+  // durable.
+  void BeginWriteback() const;
+
+  // A low-priority sync, for which nobody waits. Run() then takes longer but lets others use the
+  // disk in between.
+  bool low_priority() const { return low_priority_; }
+  void set_low_priority(bool low_priority) { low_priority_ = low_priority; }
+  // Allows RunInJournal(), because only new records must become durable. False by default.
+  bool may_use_journal() const { return may_use_journal_; }
+  void set_may_use_journal(bool may_use_journal) { may_use_journal_ = may_use_journal; }
+  // True if the new records are in the journal, and the segments still need a sync.
+  bool is_in_journal() const { return is_in_journal_; }
+
+  // The log end offset that the sync covers. Before the sync runs, this is the log end at the time
+  // of BeginSync(). Afterwards it includes everything that was appended before the sync began.
+  Offset covers() const { return covers_.offset; }
+  size_t files() const { return files_.size(); }
+
+ private:
+  friend class LogDurability;
+
+  LogSync(FileSystem& fs, std::string directory) : fs_(&fs), directory_(std::move(directory)) {}
+
+  // Does the work of RunInJournal() for as many of the first syncs as fit into one write. Returns
+  // their number; 0 if the journal has no space.
+  static absl::StatusOr<size_t> RunSomeInJournal(std::span<LogSync* const> syncs);
+  // Returns the new records if the journal can have them.
+  std::optional<journal::Journal::Records> ReadNewRecords();
+
+  FileSystem* fs_;
+  std::string directory_;
+  bool low_priority_ = false;
+  bool sync_directory_ = false;
+  std::vector<std::shared_ptr<File>> files_;
+  LogPosition covers_;
+  // The log end after appends since BeginSync(). nullptr if the sync does not include the newest
+  // segment.
+  std::shared_ptr<const AppendedEnd> appended_;
+  // The number of truncations and resets of the log when this was created.
+  uint64_t generation_ = 0;
+  // The base offsets of the segments whose files this syncs, and whether it includes their index
+  // files.
+  std::vector<std::pair<Offset, bool>> segments_;
+
+  // nullptr if the log has no journal, or if the journal cannot have its new records.
+  std::shared_ptr<journal::Journal> journal_;
+  PartitionId log_;
+  // The file with the new records, and the position of the first one.
+  std::shared_ptr<File> newest_;
+  uint64_t new_from_ = 0;
+  // Becomes true if the log is truncated.
+  std::shared_ptr<const std::atomic<bool>> is_void_;
+  bool may_use_journal_ = false;
+  bool is_in_journal_ = false;
+};
+
+}  // namespace conclave::log
+
+#endif  // CONCLAVE_BROKER_LOG_CHANGES_LOG_SYNC_H_

@@ -1,0 +1,75 @@
+#include "broker/log/changes/segment_ages.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+
+namespace conclave::log {
+
+namespace {
+
+// March 1973. A smaller number is probably a timestamp in seconds, or not a timestamp at all.
+constexpr int64_t kMinPlausibleMs = 100'000'000'000;
+
+// Returns `timestamp_ms` if it is plausible, and otherwise the time of the last write to `segment`.
+WallTime PlausibleTime(std::optional<int64_t> timestamp_ms, const Segment& segment, WallTime now) {
+  if (timestamp_ms && *timestamp_ms <= now.unix_millis() && *timestamp_ms >= kMinPlausibleMs) {
+    return WallTime::FromUnixMillis(*timestamp_ms);
+  }
+  return segment.LastWritten().value_or(now);
+}
+
+bool IsTooOld(const Segment& segment, const LogConfig& config, WallTime now) {
+  if (!config.retention_age || !segment.max_timestamp_ms()) return false;
+  const WallTime newest = PlausibleTime(segment.max_timestamp_ms(), segment, now);
+  return now.unix_millis() - newest.unix_millis() > config.retention_age->milliseconds();
+}
+
+}  // namespace
+
+bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
+  const auto first = log.active().first_timestamp_ms();
+  if (!first) return false;
+  const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
+  return now.unix_millis() - since >= log.config.segment_age.milliseconds();
+}
+
+Offset RetentionStart(const LogFiles& log, WallTime now, Offset high_watermark) {
+  if (log.unfinished_reset) return log.log_start();
+  uint64_t bytes = 0;
+  for (const auto& segment : log.segments) bytes += segment->size_bytes();
+  Offset start = log.start;
+  for (const auto& segment : log.segments) {
+    if (segment->empty() || segment->next_offset() > high_watermark) break;
+    const bool is_deleted = segment->next_offset() <= log.start;
+    const bool is_beyond_size =
+        log.config.retention_bytes &&
+        bytes >= segment->size_bytes() + static_cast<uint64_t>(*log.config.retention_bytes);
+    if (!is_deleted && !is_beyond_size && !IsTooOld(*segment, log.config, now)) break;
+    bytes -= segment->size_bytes();
+    start = std::max(start, segment->next_offset());
+  }
+  return start;
+}
+
+std::vector<ClosedSegment> DescribeClosedSegments(const LogFiles& log, Offset limit, WallTime now) {
+  std::vector<ClosedSegment> closed;
+  if (log.unfinished_reset) return closed;
+  for (const auto& segment : log.segments) {
+    if (segment == log.segments.back() || segment->next_offset() > limit) break;
+    closed.push_back({segment->base_offset(), segment->next_offset(), segment->size_bytes(),
+                      PlausibleTime(segment->first_timestamp_ms(), *segment, now),
+                      PlausibleTime(segment->max_timestamp_ms(), *segment, now),
+                      segment->Files(/*with_indexes=*/false).front()});
+    // Compaction renews the time of the last write, so the first batch may have any age. Otherwise
+    // old records without timestamps would be merged with new ones again and again.
+    ClosedSegment& added = closed.back();
+    if (added.end <= log.compaction.clean_end &&
+        added.first_time.unix_millis() != segment->first_timestamp_ms()) {
+      added.first_time = WallTime();
+    }
+  }
+  return closed;
+}
+
+}  // namespace conclave::log

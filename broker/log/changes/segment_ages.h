@@ -1,0 +1,33 @@
+#ifndef CONCLAVE_BROKER_LOG_CHANGES_SEGMENT_AGES_H_
+#define CONCLAVE_BROKER_LOG_CHANGES_SEGMENT_AGES_H_
+
+#include <vector>
+
+#include "broker/log/changes/log_files.h"
+#include "broker/log/segments/closed_segment.h"
+#include "common/types/ids.h"
+#include "common/types/time.h"
+
+namespace conclave::log {
+
+// The rules that depend on the ages of segments.
+//
+// The age of a segment is the age of its greatest timestamp. If that timestamp is later than `now`,
+// or so small that it must be in seconds instead of milliseconds, the time of the last write to the
+// segment counts instead. Otherwise such a timestamp would keep the segment for years, or delete it
+// at once.
+
+// Returns true if the newest segment has records and has reached the age `segment.ms`.
+bool IsNewestSegmentAged(const LogFiles& log, WallTime now);
+
+// Returns the log start offset that the retention settings require: the end of the oldest segments
+// that are too old, or without which the log is still too large. Only segments that end at or below
+// `high_watermark` count.
+Offset RetentionStart(const LogFiles& log, WallTime now, Offset high_watermark);
+
+// Describes the segments that end at or below `limit`, except for the newest segment.
+std::vector<ClosedSegment> DescribeClosedSegments(const LogFiles& log, Offset limit, WallTime now);
+
+}  // namespace conclave::log
+
+#endif  // CONCLAVE_BROKER_LOG_CHANGES_SEGMENT_AGES_H_

@@ -1,0 +1,18 @@
+#ifndef CONCLAVE_BROKER_LOG_DERIVED_PRODUCER_JSON_H_
+#define CONCLAVE_BROKER_LOG_DERIVED_PRODUCER_JSON_H_
+
+#include <nlohmann/json.hpp>
+
+#include "broker/log/derived/producer_state.h"
+
+namespace conclave::log {
+
+// Converts producers to the JSON array `producers` that several files contain; see
+// docs/formats-log.md.
+nlohmann::json ProducersToJson(const ProducerState::Producers& producers);
+// Throws nlohmann::json::exception if `array` has another form.
+ProducerState::Producers ProducersFromJson(const nlohmann::json& array);
+
+}  // namespace conclave::log
+
+#endif  // CONCLAVE_BROKER_LOG_DERIVED_PRODUCER_JSON_H_

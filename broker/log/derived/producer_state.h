@@ -1,0 +1,95 @@
+#ifndef CONCLAVE_BROKER_LOG_DERIVED_PRODUCER_STATE_H_
+#define CONCLAVE_BROKER_LOG_DERIVED_PRODUCER_STATE_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "common/record/batch_header.h"
+#include "common/types/ids.h"
+
+namespace conclave::log {
+
+// A batch that an idempotent producer has sent and that is in the log.
+struct RememberedBatch {
+  ProducerEpoch epoch;
+  int32_t first_sequence = 0;
+  int32_t last_sequence = 0;
+  Offset first_offset;
+  Offset last_offset;
+
+  friend bool operator==(const RememberedBatch&, const RememberedBatch&) = default;
+};
+
+struct Classification {
+  // kUnknownProducer is a new batch of an unknown producer whose sequence number is not 0.
+  enum class Kind { kNew, kDuplicate, kOutOfOrder, kFenced, kUnknownProducer };
+  Kind kind = Kind::kNew;
+  // The offsets of the first and the last record of the stored batch, if the new batch is a
+  // duplicate.
+  Offset duplicate_of;
+  Offset duplicate_last;
+  // OK for new batches, duplicates and unknown producers. Otherwise OUT_OF_ORDER_SEQUENCE_NUMBER or
+  // INVALID_PRODUCER_EPOCH, with the received and the expected values.
+  absl::Status status;
+};
+
+// Detects duplicate batches in one partition (KIP-98). Keeps the last five batches of each
+// producer. The data comes from the batches in the log, and is kept after retention has deleted
+// them. Not thread-safe.
+class ProducerState {
+ public:
+  static constexpr size_t kRememberedBatches = 5;
+
+  // If there are more producers than this, the ones with the oldest last batch are removed.
+  explicit ProducerState(size_t max_producers = 100'000) : max_producers_(max_producers) {}
+
+  // Returns what the batch is: new, a duplicate, or invalid. A batch without a producer id is
+  // always new.
+  Classification Classify(const BatchHeader& header) const;
+
+  // Adds a batch that was appended at the offset in its header. This checks nothing, because the
+  // batch is already in the log.
+  void AddBatch(const BatchHeader& header);
+
+  // Removes all batches at `end` and later. Returns true if the state may now lack batches that are
+  // still in the log. In that case call BeginReplay(), then AddBatch() for every batch of the log,
+  // and then EndReplay().
+  bool TruncateTo(Offset end);
+
+  // Starts to rebuild the state from the log, whose first batch begins at `from`. Keeps only the
+  // batches below `from`, which retention has deleted. Forgets the others, because a truncation may
+  // have removed them.
+  void BeginReplay(Offset from);
+  void EndReplay();
+
+  void Clear() { producers_.clear(); }
+
+  struct Producer {
+    // The last batches of the producer, the oldest first; at least one.
+    std::vector<RememberedBatch> batches;
+    // True if the producer has sent older batches that are no longer in the list.
+    bool forgot = false;
+
+    friend bool operator==(const Producer&, const Producer&) = default;
+  };
+  using Producers = std::map<ProducerId, Producer>;
+  const Producers& producers() const { return producers_; }
+  // Returns the batches below `end`. A log that begins at `end` does not contain them.
+  Producers Below(Offset end) const;
+  // Adds a producer from a stored file or from the leader.
+  void Restore(ProducerId id, Producer producer);
+
+ private:
+  void RemoveOldest();
+
+  const size_t max_producers_;
+  Producers producers_;
+  Producers before_replay_;
+};
+
+}  // namespace conclave::log
+
+#endif  // CONCLAVE_BROKER_LOG_DERIVED_PRODUCER_STATE_H_

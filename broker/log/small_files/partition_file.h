@@ -1,0 +1,51 @@
+#ifndef CONCLAVE_BROKER_LOG_SMALL_FILES_PARTITION_FILE_H_
+#define CONCLAVE_BROKER_LOG_SMALL_FILES_PARTITION_FILE_H_
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/fs/file_system.h"
+#include "common/types/ids.h"
+
+namespace conclave::log {
+
+inline constexpr char kPartitionFile[] = "partition.json";
+
+// Identifies the partition to which a log directory belongs. The topic id distinguishes it from an
+// earlier topic with the same name.
+struct PartitionIdentity {
+  std::string topic;
+  TopicId topic_id;
+  PartitionIndex partition;
+
+  friend bool operator==(const PartitionIdentity&, const PartitionIdentity&) = default;
+};
+
+// Returns "topic-partition", the name of the directory for the log of a partition.
+std::string PartitionDirectoryName(const std::string& topic, PartitionIndex partition);
+
+// Returns the topic and the partition in the name of a directory; nullopt if the name has another
+// form.
+std::optional<std::pair<std::string, PartitionIndex>> ParsePartitionDirectoryName(
+    const std::string& name);
+
+// Writes the file into a new directory. It is durable after the returned file and the directory
+// have been synced.
+absl::StatusOr<std::unique_ptr<File>> CreatePartitionFile(FileSystem& fs,
+                                                          const std::string& directory,
+                                                          const PartitionIdentity& identity);
+
+// Replaces the file atomically and durably.
+absl::Status ReplacePartitionFile(FileSystem& fs, const std::string& directory,
+                                  const PartitionIdentity& identity);
+
+// Returns NotFound if there is no file, and STORAGE_ERROR if it is damaged.
+absl::StatusOr<PartitionIdentity> ReadPartitionFile(FileSystem& fs, const std::string& directory);
+
+}  // namespace conclave::log
+
+#endif  // CONCLAVE_BROKER_LOG_SMALL_FILES_PARTITION_FILE_H_

@@ -1,0 +1,86 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_FILE_WORK_QUEUE_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_FILE_WORK_QUEUE_H_
+
+#include <array>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/any_invocable.h"
+#include "common/executor/executor.h"
+#include "common/metadata/partition.h"
+
+namespace conclave::broker {
+
+// Runs the file operations of partitions on worker threads, so that the executor of the partitions
+// never waits for them. Each partition has at most one running job. Each lane has its own thread,
+// so that urgent work does not wait for long work of other partitions.
+//
+// Not thread-safe; use it on `executor`. Destroy it after all executors have stopped.
+class FileWorkQueue {
+ public:
+  enum class Lane {
+    // Appends wait for this work, such as the creation of a segment.
+    kAppends,
+    // Truncations, moves of the log start offset, and removals of whole logs.
+    kRemovals,
+    // All other work, including the deletion of old segment files.
+    kBackground,
+  };
+  static constexpr size_t kLanes = 3;
+  using Workers = std::array<Executor*, kLanes>;
+
+  struct Job {
+    // Runs on a worker, and must own everything that it uses.
+    Executor::Task work;
+    // Runs afterwards on the executor.
+    Executor::Task done;
+  };
+  // Returns nullopt if there is nothing to do any more.
+  using Begin = absl::AnyInvocable<std::optional<Job>()>;
+
+  // The executors must outlive this object.
+  FileWorkQueue(const Workers& workers, Executor& executor)
+      : workers_(workers), executor_(executor) {}
+
+  // Calls `begin` in a later task, when the lane is free and the partition has no running job. Use
+  // PartitionId() for work that belongs to no partition.
+  void Add(const PartitionId& id, Lane lane, Begin begin);
+  void Add(const PartitionId& id, Lane lane, Job job) {
+    Add(id, lane,
+        Begin([job = std::move(job)]() mutable { return std::optional(std::move(job)); }));
+  }
+
+  bool IsIdle() const { return unfinished_ == 0; }
+  // `callback` is called whenever the queue has become idle.
+  void SetOnIdle(std::function<void()> callback) { on_idle_ = std::move(callback); }
+
+ private:
+  struct Entry {
+    PartitionId id;
+    size_t lane;
+    Begin begin;
+  };
+
+  void StartJobsSoon();
+  void StartJob(size_t lane);
+  void Finish(const PartitionId& id, size_t lane, Executor::Task done);
+
+  const Workers workers_;
+  Executor& executor_;
+  std::array<std::deque<Entry>, kLanes> waiting_;
+  std::array<bool, kLanes> is_busy_ = {};
+  // Maps each partition with a running job to the entries that wait for that job.
+  std::map<PartitionId, std::vector<Entry>> running_;
+  size_t unfinished_ = 0;
+  bool is_scheduled_ = false;
+  std::function<void()> on_idle_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_FILE_WORK_QUEUE_H_

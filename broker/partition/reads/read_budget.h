@@ -1,0 +1,43 @@
+#ifndef CONCLAVE_BROKER_PARTITION_READS_READ_BUDGET_H_
+#define CONCLAVE_BROKER_PARTITION_READS_READ_BUDGET_H_
+
+#include <algorithm>
+#include <cstddef>
+
+namespace conclave::broker {
+
+// Divides a fixed amount of memory evenly among the fetches that read from files. A fetch never
+// waits for memory, so a client that has stopped reading cannot block the others; the shares only
+// become smaller. Not thread-safe. Must outlive its shares.
+class ReadBudget {
+ public:
+  static constexpr size_t kTotalBytes = size_t{32} << 20;
+  static constexpr size_t kMinShareBytes = size_t{64} << 10;
+  static constexpr size_t kMaxShareBytes = size_t{4} << 20;
+
+  // The share of one fetch, for as long as this object exists.
+  class Share {
+   public:
+    explicit Share(ReadBudget& budget) : budget_(budget) { ++budget_.shares_; }
+    ~Share() { --budget_.shares_; }
+    Share(const Share&) = delete;
+    Share& operator=(const Share&) = delete;
+
+    // How many bytes from files the fetch may put into its next response.
+    size_t bytes() const {
+      return std::clamp(kTotalBytes / budget_.shares_, kMinShareBytes, kMaxShareBytes);
+    }
+
+   private:
+    ReadBudget& budget_;
+  };
+
+  size_t shares() const { return shares_; }
+
+ private:
+  size_t shares_ = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_READS_READ_BUDGET_H_

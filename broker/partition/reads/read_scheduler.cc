@@ -1,0 +1,68 @@
+#include "broker/partition/reads/read_scheduler.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+
+namespace conclave::broker {
+
+ReadScheduler::ReadScheduler(std::vector<Executor*> workers, Executor& executor)
+    : executor_(executor),
+      reserved_(workers.size() > 1 ? workers.front() : nullptr),
+      is_reserved_idle_(reserved_ != nullptr),
+      idle_(std::move(workers)) {
+  CHECK(!idle_.empty());
+  std::erase(idle_, reserved_);
+}
+
+ReadScheduler::Ticket ReadScheduler::Run(const ReadClient& client, Task work, Task done) {
+  auto job = std::make_shared<Job>(Job{std::move(work), std::move(done)});
+  (client.is_urgent ? urgent_ : ordinary_).queue.Push(client.name, job);
+  ++waiting_;
+  StartReads();
+  return job;
+}
+
+// Urgent reads come first, but they cannot take all workers from the other reads.
+ReadScheduler::Lane* ReadScheduler::NextLane() {
+  if (is_reserved_idle_ && !urgent_.queue.empty()) return &urgent_;
+  if (idle_.empty()) return nullptr;
+  const bool may_start_ordinary = !ordinary_.queue.empty();
+  if (urgent_.queue.empty()) return may_start_ordinary ? &ordinary_ : nullptr;
+  return may_start_ordinary && ordinary_.running < urgent_.running ? &ordinary_ : &urgent_;
+}
+
+void ReadScheduler::StartReads() {
+  while (Lane* lane = NextLane()) {
+    --waiting_;
+    if (const Ticket job = lane->queue.Pop().lock()) Start(*lane, job);
+  }
+}
+
+void ReadScheduler::Start(Lane& lane, const Ticket& job) {
+  Executor* worker = reserved_;
+  if (&lane != &urgent_ || !std::exchange(is_reserved_idle_, false)) {
+    worker = idle_.back();
+    idle_.pop_back();
+  }
+  ++lane.running;
+  Task finish = [this, &lane, worker, weak = std::weak_ptr(job)] {
+    if (worker == reserved_) {
+      is_reserved_idle_ = true;
+    } else {
+      idle_.push_back(worker);
+    }
+    --lane.running;
+    ++finished_;
+    StartReads();
+    if (const Ticket job = weak.lock()) job->done();
+  };
+  worker->Post(
+      [executor = &executor_, work = std::move(job->work), finish = std::move(finish)]() mutable {
+        work();
+        work = nullptr;
+        executor->Post(std::move(finish));
+      });
+}
+
+}  // namespace conclave::broker

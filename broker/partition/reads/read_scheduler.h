@@ -1,0 +1,82 @@
+#ifndef CONCLAVE_BROKER_PARTITION_READS_READ_SCHEDULER_H_
+#define CONCLAVE_BROKER_PARTITION_READS_READ_SCHEDULER_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/functional/any_invocable.h"
+#include "broker/partition/reads/fair_queue.h"
+#include "common/executor/executor.h"
+
+namespace conclave::broker {
+
+// Identifies the client of a read, for fair scheduling.
+struct ReadClient {
+  // Clients with different names take turns. A consumer has the name of its connection.
+  std::string name;
+  // True if producers or groups wait for the read: it is for an in-sync follower or a coordinator.
+  bool is_urgent = false;
+};
+
+// Runs reads from files on worker threads, so that the executor of the partitions never waits for
+// them (docs/decisions/0045-reads.md). Each worker runs one read at a time. Clients take turns. The
+// first worker runs only urgent reads, unless it is the only one.
+//
+// Not thread-safe; use it on `executor`. Destroy it after all executors have stopped.
+class ReadScheduler {
+  struct Job;
+
+ public:
+  using Task = absl::AnyInvocable<void()>;
+  // Destroying the ticket cancels the read. Its work may still run, but `done` is not called.
+  using Ticket = std::shared_ptr<Job>;
+
+  // `workers` must not be empty. The executors must outlive this object.
+  ReadScheduler(std::vector<Executor*> workers, Executor& executor);
+
+  // Runs `work` on a worker, and then `done` in a later task of the executor. `work` must own
+  // everything that it uses. `done` may destroy the ticket.
+  [[nodiscard]] Ticket Run(const ReadClient& client, Task work, Task done);
+
+  // The numbers of reads that wait for a worker, and that have finished.
+  size_t waiting() const { return waiting_; }
+  uint64_t finished() const { return finished_; }
+  // The number of results that were discarded because the log had changed meanwhile.
+  uint64_t outdated() const { return outdated_; }
+  void CountOutdated() { ++outdated_; }
+
+ private:
+  struct Job {
+    Task work;
+    Task done;
+  };
+  struct Lane {
+    FairQueue<std::weak_ptr<Job>> queue;
+    size_t running = 0;
+  };
+
+  // Returns the lane that gets the next idle worker; nullptr if no read may start.
+  Lane* NextLane();
+  void StartReads();
+  void Start(Lane& lane, const Ticket& job);
+
+  Executor& executor_;
+  // The worker for urgent reads only; nullptr if there is none.
+  Executor* const reserved_;
+  bool is_reserved_idle_;
+  // The other workers that have no read.
+  std::vector<Executor*> idle_;
+  Lane urgent_;
+  Lane ordinary_;
+  size_t waiting_ = 0;
+  uint64_t finished_ = 0;
+  uint64_t outdated_ = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_READS_READ_SCHEDULER_H_

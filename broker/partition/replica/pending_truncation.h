@@ -1,0 +1,64 @@
+#ifndef CONCLAVE_BROKER_PARTITION_REPLICA_PENDING_TRUNCATION_H_
+#define CONCLAVE_BROKER_PARTITION_REPLICA_PENDING_TRUNCATION_H_
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "broker/log/changes/file_change.h"
+#include "broker/log/derived/producer_state.h"
+#include "broker/log/partition_log.h"
+#include "broker/partition/disk/set_aside_store.h"
+#include "common/error/error.h"
+#include "common/metadata/partition.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// Tracks a follower's truncation or reset until it has ended. It may first have to copy the records
+// to the SetAsideStore, in several steps. Not thread-safe.
+class PendingTruncation {
+ public:
+  // With `set_aside_from`, the records from that offset on are copied first.
+  static PendingTruncation Cut(Offset end, std::optional<Offset> set_aside_from) {
+    return PendingTruncation(end, set_aside_from, std::nullopt);
+  }
+  static PendingTruncation Reset(Offset start, log::ProducerState::Producers producers) {
+    return PendingTruncation(start, std::nullopt, std::move(producers));
+  }
+
+  // True between BeginStep() and FinishStep().
+  bool is_running() const { return is_running_; }
+
+  log::FileChange BeginStep(const PartitionId& id, log::PartitionLog& log,
+                            SetAsideStore& set_aside) {
+    is_running_ = true;
+    if (set_aside_from_)
+      return set_aside.BeginCopy(id, log, std::max(*set_aside_from_, log.log_start()));
+    return producers_ ? log.BeginReset(end_, *producers_) : log.BeginTruncation(end_);
+  }
+
+  // Returns true if the truncation has ended with this result, and false if another step follows.
+  bool FinishStep(const absl::Status& result) {
+    is_running_ = false;
+    if (!set_aside_from_) return true;
+    if (result.ok()) set_aside_from_.reset();
+    return !result.ok() && ErrorCodeOf(result) != v1::NOT_READY;
+  }
+
+ private:
+  PendingTruncation(Offset end, std::optional<Offset> set_aside_from,
+                    std::optional<log::ProducerState::Producers> producers)
+      : end_(end), set_aside_from_(set_aside_from), producers_(std::move(producers)) {}
+
+  Offset end_;
+  std::optional<Offset> set_aside_from_;
+  // Set for a reset.
+  std::optional<log::ProducerState::Producers> producers_;
+  bool is_running_ = false;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_REPLICA_PENDING_TRUNCATION_H_

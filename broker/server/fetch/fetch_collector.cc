@@ -1,0 +1,202 @@
+#include "broker/server/fetch/fetch_collector.h"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "broker/server/services/request_limits.h"
+
+namespace conclave::broker {
+
+namespace {
+
+constexpr int32_t kDefaultMaxBytes = 4 << 20;
+// One step takes this many bytes from memory, and looks at this many partitions.
+constexpr size_t kStepBytes = size_t{1} << 20;
+constexpr size_t kStepPartitions = 256;
+constexpr size_t kMaxFileReadsPerFetch = 4;
+// With a smaller share, a fetch does not read ahead: even one batch could exceed the share.
+constexpr size_t kMinShareToReadAhead = size_t{1} << 20;
+
+size_t Remaining(size_t limit, size_t used) { return limit - std::min(limit, used); }
+
+}  // namespace
+
+FetchCollector::FetchCollector(const FetchContext& context, v1::FetchRequest request,
+                               std::string client, size_t first, std::function<void()> on_work)
+    : context_(context),
+      request_(std::move(request)),
+      client_{std::move(client)},
+      max_bytes_(FetchLimit(request_.max_bytes(), kDefaultMaxBytes)),
+      on_work_(std::move(on_work)),
+      flags_(static_cast<size_t>(request_.partitions_size())) {
+  FetchCursor::Owner& owner = *this;
+  for (const v1::FetchPartition& asked : request_.partitions()) {
+    cursors_.emplace_back(context_, owner, asked, cursors_.size(), request_.decode());
+  }
+  for (size_t i = 0; i < cursors_.size(); ++i) MarkChanged((first + i) % cursors_.size());
+}
+
+FetchCollector::~FetchCollector() {
+  if (step_timer_) context_.executor.Cancel(*step_timer_);
+}
+
+void FetchCollector::OnChanged(FetchCursor& cursor) {
+  if (ignores_new_records_) return;
+  MarkChanged(cursor.index());
+  CallOwner();
+}
+
+// Calls a copy, because the owner may destroy this object.
+void FetchCollector::CallOwner() { std::function<void()>{on_work_}(); }
+
+void FetchCollector::MarkChanged(size_t index) {
+  if (!std::exchange(flags_[index].is_changed, true)) changed_.push_back(index);
+}
+
+size_t FetchCollector::Room() const {
+  if (unpacked_bytes_ >= kMostDecodedBytes) return 0;
+  return Remaining(max_bytes_, bytes_ + bytes_being_read_);
+}
+
+size_t FetchCollector::RoomForFiles() const {
+  return std::min(Room(), Remaining(share_->bytes(), bytes_from_files_ + bytes_being_read_));
+}
+
+bool FetchCollector::IsFull() const {
+  if (bytes_ >= max_bytes_ || unpacked_bytes_ >= kMostDecodedBytes) return true;
+  return bytes_ > 0 && share_ && bytes_from_files_ >= share_->bytes();
+}
+
+bool FetchCollector::IsIdle() const {
+  return reading_.empty() && (IsFull() || (changed_.empty() && need_files_.empty()));
+}
+
+std::optional<size_t> FetchCollector::FirstLeftOut() const {
+  if (!IsFull()) return std::nullopt;
+  for (const std::deque<size_t>* queue : {&need_files_, &changed_}) {
+    for (const size_t index : *queue) {
+      if (!cursors_[index].HasResult()) return index;
+    }
+  }
+  return std::nullopt;
+}
+
+template <class Change>
+void FetchCollector::Update(FetchCursor& cursor, Change change) {
+  bytes_ -= cursor.collected().bytes;
+  unpacked_bytes_ -= cursor.collected().unpacked_bytes;
+  bytes_being_read_ -= cursor.bytes_being_read();
+  change();
+  bytes_ += cursor.collected().bytes;
+  unpacked_bytes_ += cursor.collected().unpacked_bytes;
+  bytes_being_read_ += cursor.bytes_being_read();
+  has_error_ = has_error_ || !cursor.collected().error.ok();
+  if (cursor.HasResult() && !std::exchange(flags_[cursor.index()].has_result, true)) {
+    with_result_.push_back(cursor.index());
+  }
+  if (cursor.bytes_being_read() == 0) std::erase(reading_, cursor.index());
+}
+
+void FetchCollector::Step() {
+  FinishFileReads();
+  // Partitions that have waited for the files get their room before the others.
+  StartFileReads();
+  ReadChangedPartitions();
+  StartFileReads();
+  ReleaseUnusedShare();
+  if (!changed_.empty() && Room() > 0 && !IsFull()) ScheduleStep();
+}
+
+void FetchCollector::ReleaseUnusedShare() {
+  if (reading_.empty() && need_files_.empty() && bytes_from_files_ == 0) share_.reset();
+}
+
+void FetchCollector::ReadAhead() {
+  FinishFileReads();
+  if (!share_ || share_->bytes() < kMinShareToReadAhead) return;
+  StartFileReads();
+  ReadChangedPartitions();
+}
+
+void FetchCollector::FinishFileReads() {
+  for (const size_t index : std::vector<size_t>(reading_)) {
+    FetchCursor& cursor = cursors_[index];
+    if (!cursor.IsFileReadDone()) continue;
+    const size_t before = cursor.collected().bytes;
+    const size_t room = Remaining(max_bytes_, bytes_);
+    bool is_used = false;
+    Update(cursor, [&] { is_used = cursor.FinishFileRead(room); });
+    bytes_from_files_ += Remaining(cursor.collected().bytes, before);
+    if (!is_used) MarkChanged(index);
+    // Changes during the read have not been seen.
+    if (std::exchange(flags_[index].was_changed_during_read, false)) MarkChanged(index);
+  }
+}
+
+void FetchCollector::StartFileReads() {
+  while (!need_files_.empty() && reading_.size() < kMaxFileReadsPerFetch) {
+    if (!share_) share_.emplace(context_.budget);
+    // Discarded records must not keep the fetch from reading.
+    bytes_from_files_ = std::min(bytes_from_files_, bytes_);
+    const size_t room = RoomForFiles();
+    if (room == 0) return;
+    FetchCursor& cursor = cursors_[need_files_.front()];
+    need_files_.pop_front();
+    flags_[cursor.index()].needs_files = false;
+    if (cursor.bytes_being_read() > 0) continue;
+    reading_.push_back(cursor.index());
+    Update(cursor, [&] { cursor.StartFileRead(client_, room); });
+  }
+}
+
+void FetchCollector::ReadChangedPartitions() {
+  const size_t end_bytes = bytes_ + kStepBytes;
+  for (size_t count = 0; count < kStepPartitions && bytes_ < end_bytes; ++count) {
+    if (changed_.empty() || Room() == 0 || IsFull()) return;
+    FetchCursor& cursor = cursors_[changed_.front()];
+    changed_.pop_front();
+    Flags& flags = flags_[cursor.index()];
+    flags.is_changed = false;
+    const size_t room = Room();
+    bool is_in_memory = true;
+    Update(cursor, [&] { is_in_memory = cursor.ReadFromMemory(room); });
+    flags.was_changed_during_read = cursor.bytes_being_read() > 0;
+    if (is_in_memory || std::exchange(flags.needs_files, true)) continue;
+    need_files_.push_back(cursor.index());
+    StartFileReads();
+  }
+}
+
+void FetchCollector::ScheduleStep() {
+  if (step_timer_ || (changed_.empty() && need_files_.empty())) return;
+  step_timer_ = context_.executor.PostAt(context_.executor.clock().Now(), [this] {
+    step_timer_.reset();
+    CallOwner();
+  });
+}
+
+absl::Status FetchCollector::Take(bool all, fetch_methods::FetchResponse& response) {
+  std::vector<size_t> taken = std::exchange(with_result_, {});
+  for (const size_t index : taken) {
+    // The partition gets its next records after all partitions that are waiting.
+    if (cursors_[index].MayHaveMore()) MarkChanged(index);
+  }
+  if (all) {
+    taken.resize(cursors_.size());
+    std::iota(taken.begin(), taken.end(), 0);
+  }
+  absl::Status first_error;
+  for (const size_t index : taken) {
+    FetchCursor& cursor = cursors_[index];
+    flags_[index].has_result = false;
+    Update(cursor, [&] { first_error.Update(cursor.AddTo(response)); });
+  }
+  if (changed_.empty()) bytes_from_files_ = 0;
+  ReleaseUnusedShare();
+  bytes_from_files_ = 0;
+  has_error_ = false;
+  return first_error;
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,123 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_FETCH_COLLECTOR_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_FETCH_COLLECTOR_H_
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/partition/reads/read_budget.h"
+#include "broker/partition/reads/read_scheduler.h"
+#include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/fetch_cursor.h"
+#include "common/executor/executor.h"
+#include "common/rpc/fetch_methods.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::broker {
+
+// Collects the records for the responses to one fetch request. It looks at each partition once, and
+// after that only at partitions that have changed. The partitions take turns if a response is full.
+// It works in bounded steps, and never waits for the disk (docs/decisions/0045-reads.md).
+//
+// Not thread-safe; use it on the executor of the partitions.
+class FetchCollector : private FetchCursor::Owner {
+ public:
+  // `client` is the name of the connection. The first response begins with the partition at index
+  // `first` of the request. `on_work` is called when the owner should call Step(); it may destroy
+  // this object. `context` must outlive this object.
+  FetchCollector(const FetchContext& context, v1::FetchRequest request, std::string client,
+                 size_t first, std::function<void()> on_work);
+  ~FetchCollector() override;
+
+  const v1::FetchRequest& request() const { return request_; }
+
+  // Does a bounded amount of work. If more is left, `on_work` is called in a later task.
+  void Step();
+  // Calls `on_work` in a later task if there is work.
+  void ScheduleStep();
+  // Call this instead of Step() while the client has not yet received the last response. It
+  // continues only a fetch that reads old records, and only if there is enough memory.
+  void ReadAhead();
+  // Ignores later changes of the partitions, so that the collector soon becomes idle.
+  void IgnoreNewRecords() { ignores_new_records_ = true; }
+
+  // The size of the records in the next response.
+  size_t bytes() const { return bytes_; }
+  // Returns true if the next response has records or errors.
+  bool HasResult() const { return !with_result_.empty(); }
+  bool has_error() const { return has_error_; }
+  // Returns true if the next response can take no more records.
+  bool IsFull() const;
+  // Returns true if the collector has looked at all partitions that have changed, or if it is full.
+  bool HasSeenChanges() const { return changed_.empty() || IsFull(); }
+  // Returns true if no read from the files is running, and the response is full or no partition is
+  // left to read.
+  bool IsIdle() const;
+  // Returns the index of the first partition that did not fit into the response; nullopt if there
+  // is none.
+  std::optional<size_t> FirstLeftOut() const;
+
+  // Moves the collected records to `response`. With `all`, it gets every partition in the order of
+  // the request, and otherwise only those with records or an error. Returns the first error after
+  // which a partition cannot be read any further; the response contains it, too.
+  absl::Status Take(bool all, fetch_methods::FetchResponse& response);
+
+ private:
+  struct Flags {
+    bool is_changed = false;
+    bool was_changed_during_read = false;
+    bool needs_files = false;
+    bool has_result = false;
+  };
+
+  void OnChanged(FetchCursor& cursor) override;
+  void OnFileRead() override { CallOwner(); }
+  void CallOwner();
+
+  void MarkChanged(size_t index);
+  // Runs `change` on a cursor, and updates the sums and lists.
+  template <class Change>
+  void Update(FetchCursor& cursor, Change change);
+  void FinishFileReads();
+  void StartFileReads();
+  void ReadChangedPartitions();
+  void ReleaseUnusedShare();
+  // How many more bytes the next response can take, and how many of them may come from files. Reads
+  // in progress count as done.
+  size_t Room() const;
+  size_t RoomForFiles() const;
+
+  const FetchContext& context_;
+  const v1::FetchRequest request_;
+  const ReadClient client_;
+  const size_t max_bytes_;
+  const std::function<void()> on_work_;
+  // These two have the order of the request.
+  std::deque<FetchCursor> cursors_;
+  std::vector<Flags> flags_;
+
+  // Indexes of partitions: those that may have new records, those whose records are not in memory,
+  // those with a read in progress, and those with records or an error for the next response.
+  std::deque<size_t> changed_;
+  std::deque<size_t> need_files_;
+  std::vector<size_t> reading_;
+  std::vector<size_t> with_result_;
+
+  size_t bytes_ = 0;
+  size_t unpacked_bytes_ = 0;
+  size_t bytes_from_files_ = 0;
+  size_t bytes_being_read_ = 0;
+  bool has_error_ = false;
+  bool ignores_new_records_ = false;
+  // Exists while the fetch reads from files.
+  std::optional<ReadBudget::Share> share_;
+  std::optional<TimerId> step_timer_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_FETCH_COLLECTOR_H_

@@ -1,0 +1,41 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_FETCH_CONTEXT_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_FETCH_CONTEXT_H_
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "absl/status/statusor.h"
+#include "broker/partition/reads/read_budget.h"
+#include "broker/partition/reads/read_scheduler.h"
+#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/server/services/partition_lookup.h"
+#include "common/executor/executor.h"
+
+namespace conclave::broker {
+
+// What all requests of the fetch service share. The references must outlive the requests.
+struct FetchContext {
+  // Returns the replica if this broker may answer as its leader, and if the leader epoch that the
+  // client has sent is the current one. Errors: those of FindLeader() and CheckEpoch().
+  std::function<absl::StatusOr<const Replica*>(const PartitionName&, std::optional<int32_t> epoch)>
+      find_leader;
+  const PartitionStates& partitions;
+  ReadScheduler& reads;
+  ReadBudget& budget;
+  // The executor of the partitions.
+  Executor& executor;
+
+  // Calls `find_leader` for a part of a request, such as a v1::FetchPartition.
+  template <class Asked>
+  absl::StatusOr<const Replica*> LeaderFor(const Asked& asked) const {
+    return find_leader(
+        {asked.topic(), asked.topic_id(), asked.partition()},
+        asked.has_leader_epoch() ? std::optional(asked.leader_epoch()) : std::nullopt);
+  }
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_FETCH_CONTEXT_H_

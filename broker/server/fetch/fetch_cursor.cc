@@ -1,0 +1,174 @@
+#include "broker/server/fetch/fetch_cursor.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/server/services/request_limits.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::broker {
+
+namespace {
+
+constexpr int32_t kDefaultPartitionBytes = 1 << 20;
+
+absl::Status CheckRange(const Replica& replica, Offset position) {
+  const Offset start = replica.log().log_start();
+  const Offset end = replica.log().log_end();
+  if (position >= start && position <= end) return absl::OkStatus();
+  return MakeError(v1::OFFSET_OUT_OF_RANGE,
+                   absl::StrCat(replica.name(), ": offset ", position.value(),
+                                " is outside of the log, which has the offsets ", start.value(),
+                                " to ", end.value()));
+}
+
+}  // namespace
+
+FetchCursor::FetchCursor(const FetchContext& context, Owner& owner, const v1::FetchPartition& asked,
+                         size_t index, bool decode)
+    : context_(context),
+      owner_(owner),
+      asked_(asked),
+      index_(index),
+      decode_(decode),
+      position_(asked.offset()) {
+  collected_.next_offset = position_;
+}
+
+FetchCursor::~FetchCursor() { Unwatch(); }
+
+size_t FetchCursor::room() const {
+  const size_t limit = FetchLimit(asked_.max_bytes(), kDefaultPartitionBytes);
+  return is_full_ ? 0 : limit - std::min(limit, collected_.bytes);
+}
+
+void FetchCursor::Watch(const Replica& replica) {
+  Unwatch();
+  id_ = replica.id();
+  incarnation_ = replica.incarnation();
+  watch_ = replica.Watch(this);
+}
+
+void FetchCursor::Unwatch() {
+  if (incarnation_ == 0) return;
+  if (const Replica* replica = context_.partitions.FindReplica(id_)) replica->Unwatch(watch_);
+}
+
+void FetchCursor::DiscardCollected() {
+  collected_ = {};
+  collected_.next_offset = position_;
+  is_full_ = false;
+  file_read_.reset();
+}
+
+const Replica* FetchCursor::CheckPartition() {
+  const auto leader = context_.LeaderFor(asked_);
+  const absl::Status status = leader.ok() ? CheckRange(**leader, position_) : leader.status();
+  if (!status.ok()) {
+    DiscardCollected();
+    collected_.error = status;
+    is_full_ = true;
+    return nullptr;
+  }
+  const Replica& replica = **leader;
+  const LeaderEpoch epoch = replica.leader()->leader_epoch();
+  // The log may have been truncated or replaced while this broker was not the leader.
+  if (replica.incarnation() != incarnation_ || epoch != epoch_) DiscardCollected();
+  if (replica.incarnation() != incarnation_) Watch(replica);
+  epoch_ = epoch;
+  return &replica;
+}
+
+bool FetchCursor::ShouldRead(const Replica& replica) const {
+  return file_read_ == nullptr && room() > 0 && collected_.next_offset < replica.high_watermark();
+}
+
+bool FetchCursor::ReadFromMemory(size_t max_bytes) {
+  const Replica* replica = CheckPartition();
+  if (replica == nullptr || !ShouldRead(*replica) || max_bytes == 0) return true;
+  max_bytes = std::min(max_bytes, room());
+  const Offset from = collected_.next_offset;
+  const Offset limit = replica->high_watermark();
+  auto found = replica->log().ReadFromMemory(from, max_bytes, limit);
+  if (!found.ok()) {
+    Add(found.status(), limit);
+    return true;
+  }
+  if (!*found || (decode_ && !IsQuickToDecode((*found)->batches))) return false;
+  Add(decode_ ? DecodeBatches(replica->name(), (*found)->batches, from, max_bytes)
+              : KeepBatches(**std::move(found)),
+      limit);
+  return true;
+}
+
+void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
+  const Replica* replica = CheckPartition();
+  if (replica == nullptr || !ShouldRead(*replica)) return;
+  max_bytes = std::min(max_bytes, room());
+  file_read_bytes_ = max_bytes;
+  file_read_limit_ = replica->high_watermark();
+  auto reader = replica->log().BeginRead(collected_.next_offset, max_bytes, file_read_limit_);
+  if (!reader.ok()) return Add(reader.status(), file_read_limit_);
+  file_read_ = std::make_unique<FileRead<PartitionRead>>(
+      context_.reads, client, *replica, *std::move(reader),
+      [max_bytes, decode = decode_,
+       name = replica->name()](log::LogReader& files) -> absl::StatusOr<PartitionRead> {
+        ASSIGN_OR_RETURN(log::LogRead read, files.Read(max_bytes));
+        if (decode) return DecodeBatches(name, read.batches, files.from(), max_bytes);
+        return KeepBatches(std::move(read));
+      },
+      [this] { owner_.OnFileRead(); });
+}
+
+bool FetchCursor::FinishFileRead(size_t room) {
+  const Replica* replica = CheckPartition();
+  if (file_read_ == nullptr) return false;
+  auto read = std::exchange(file_read_, nullptr)->Take(*replica);
+  if (!read) return false;
+  // Only a single batch may exceed the limit of the response.
+  const size_t bytes = read->ok() ? (*read)->bytes : 0;
+  if (bytes > room && (room == 0 || bytes <= file_read_bytes_)) return false;
+  Add(*std::move(read), file_read_limit_);
+  return true;
+}
+
+void FetchCursor::Add(absl::StatusOr<PartitionRead> read, Offset limit) {
+  const bool has_failed = !read.ok() || (read->bytes == 0 && !read->error.ok());
+  // The client first gets the collected records. The next read repeats this one.
+  const bool must_wait = collected_.bytes > 0 && (has_failed || read->bytes > room());
+  if (!must_wait && read.ok()) collected_.Append(*std::move(read));
+  if (!must_wait && !read.ok()) collected_.error = read.status();
+  // A read that has brought nothing has met a batch that is not yet committed as a whole.
+  is_full_ = must_wait || !collected_.error.ok() ||
+             (collected_.bytes > 0 && collected_.next_offset < limit);
+}
+
+absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
+  v1::FetchPartitionResult& result = *response.message.add_partitions();
+  result.set_topic(asked_.topic());
+  result.set_topic_id(asked_.topic_id());
+  result.set_partition(asked_.partition());
+  const Replica* replica = CheckPartition();
+  if (replica != nullptr) replica->CountSent(collected_.bytes);
+  // After OFFSET_OUT_OF_RANGE or an error about the epoch, the client needs the offsets, too.
+  if (replica == nullptr) {
+    replica = context_.find_leader({asked_.topic(), asked_.topic_id(), asked_.partition()}, {})
+                  .value_or(nullptr);
+  }
+  if (replica != nullptr) {
+    result.set_high_watermark(replica->high_watermark().value());
+    result.set_log_start_offset(replica->log().log_start().value());
+  }
+  PartitionRead read = std::exchange(collected_, {});
+  position_ = collected_.next_offset = read.next_offset;
+  is_full_ = false;
+  result.set_next_offset(position_.value());
+  if (!read.error.ok()) *result.mutable_error() = ErrorFromStatus(read.error);
+  *result.mutable_records() = std::move(read.records);
+  response.payloads.push_back(std::move(read.batches));
+  return read.bytes == 0 ? read.error : absl::OkStatus();
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,112 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_FETCH_CURSOR_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_FETCH_CURSOR_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "absl/status/statusor.h"
+#include "broker/partition/reads/file_read.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/partition/replica/replica_watchers.h"
+#include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/partition_read.h"
+#include "common/rpc/fetch_methods.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::broker {
+
+// One partition of a fetch: its position, and the committed records that were read for the next
+// response. Each read continues after the collected records. A read is repeated only if its result
+// was discarded.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class FetchCursor : private ReplicaWatcher {
+ public:
+  // What the cursors of one fetch share.
+  class Owner {
+   public:
+    virtual ~Owner() = default;
+    // The high watermark or the role of the replica has changed. May destroy the cursor.
+    virtual void OnChanged(FetchCursor& cursor) = 0;
+    // The read that StartFileRead() has started is done. May destroy the cursor.
+    virtual void OnFileRead() = 0;
+  };
+
+  // The references must outlive this object. `index` is the place of `asked` in the request.
+  FetchCursor(const FetchContext& context, Owner& owner, const v1::FetchPartition& asked,
+              size_t index, bool decode);
+  ~FetchCursor() override;
+  FetchCursor(const FetchCursor&) = delete;
+  FetchCursor& operator=(const FetchCursor&) = delete;
+
+  size_t index() const { return index_; }
+  // The part of the next response that has been read.
+  const PartitionRead& collected() const { return collected_; }
+  // Returns true if the next response should contain the partition: it has records or an error.
+  bool HasResult() const { return collected_.bytes > 0 || !collected_.error.ok(); }
+  // How many more bytes the limit of the partition allows in the next response.
+  size_t room() const;
+
+  // Returns true if the partition may have committed records for which there was no room.
+  bool MayHaveMore() const { return room() == 0; }
+
+  // Checks the partition, and reads up to `max_bytes` of new records if they are in memory. Returns
+  // false if a worker must do the read, because the records are not in memory or are slow to
+  // decode.
+  bool ReadFromMemory(size_t max_bytes);
+  // Starts to read up to `max_bytes` from the files, unless there is an error or nothing to read.
+  void StartFileRead(const ReadClient& client, size_t max_bytes);
+  // The `max_bytes` of the read that has been started; 0 if there is none.
+  size_t bytes_being_read() const { return file_read_ == nullptr ? 0 : file_read_bytes_; }
+  bool IsFileReadDone() const { return file_read_ != nullptr && file_read_->is_done(); }
+  // Adds the result of the read if the response still has `room` for it. A single oversized batch
+  // is accepted unless `room` is 0. Returns false if it has discarded the result, for lack of room
+  // or because the log has changed meanwhile.
+  bool FinishFileRead(size_t room);
+
+  // Checks the partition once more, and moves the collected records or the error to `response`.
+  // Returns an error if the partition cannot be read any further.
+  absl::Status AddTo(fetch_methods::FetchResponse& response);
+
+ private:
+  void OnReplicaChanged(const PartitionId&) override { owner_.OnChanged(*this); }
+
+  // Returns the replica if the client may read it. Otherwise replaces the collected records by an
+  // error, and returns nullptr.
+  const Replica* CheckPartition();
+  void Watch(const Replica& replica);
+  void Unwatch();
+  // Returns true if there are committed records after the collected ones, and room for them.
+  bool ShouldRead(const Replica& replica) const;
+  void Add(absl::StatusOr<PartitionRead> read, Offset limit);
+  void DiscardCollected();
+
+  const FetchContext& context_;
+  Owner& owner_;
+  const v1::FetchPartition& asked_;
+  const size_t index_;
+  const bool decode_;
+
+  // The offset at which the next response begins.
+  Offset position_;
+  PartitionRead collected_;
+  // True if the next response can take no more records of this partition.
+  bool is_full_ = false;
+  std::unique_ptr<FileRead<PartitionRead>> file_read_;
+  size_t file_read_bytes_ = 0;
+  Offset file_read_limit_;
+
+  // The watched replica, and the leader epoch in which the collected records were read. The
+  // incarnation is 0 before the first check.
+  PartitionId id_;
+  uint64_t incarnation_ = 0;
+  uint64_t watch_ = 0;
+  LeaderEpoch epoch_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_FETCH_CURSOR_H_

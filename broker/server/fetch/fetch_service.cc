@@ -1,0 +1,93 @@
+#include "broker/server/fetch/fetch_service.h"
+
+#include <optional>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/server/services/partition_lookup.h"
+#include "broker/server/services/request_limits.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/rpc/fetch_methods.h"
+
+namespace conclave::broker {
+
+using fetch_methods::FetchResponse;
+
+FetchService::FetchService(ReplicaSet& replicas, Executor& executor)
+    : context_{.find_leader = [&replicas](const PartitionName& name, std::optional<int32_t> epoch)
+                   -> absl::StatusOr<const Replica*> {
+                 ASSIGN_OR_RETURN(const Replica* const leader, FindLeader(replicas, name));
+                 RETURN_IF_ERROR(CheckEpoch(*leader, epoch));
+                 return leader;
+               },
+               .partitions = replicas.partitions(),
+               .reads = replicas.reads(),
+               .budget = budget_,
+               .executor = executor} {}
+
+template <class Request, class... Arguments>
+void FetchService::Start(Requests<Request>& requests, Arguments&&... arguments) {
+  const uint64_t number = ++last_number_;
+  auto request = std::make_unique<Request>(context_, std::forward<Arguments>(arguments)...,
+                                           [&requests, number] { requests.erase(number); });
+  requests.emplace(number, std::move(request)).first->second->Start();
+}
+
+v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
+    const v1::OffsetsForLeaderEpochRequest& request) const {
+  v1::OffsetsForLeaderEpochResponse response;
+  for (const v1::EpochQuery& asked : request.partitions()) {
+    v1::EpochEnd& result = *response.add_partitions();
+    result.set_topic(asked.topic());
+    result.set_topic_id(asked.topic_id());
+    result.set_partition(asked.partition());
+    result.set_leader_epoch(-1);
+    result.set_end_offset(-1);
+    const auto leader = context_.find_leader({asked.topic(), asked.topic_id(), asked.partition()},
+                                             asked.has_current_leader_epoch()
+                                                 ? std::optional(asked.current_leader_epoch())
+                                                 : std::nullopt);
+    if (!leader.ok()) {
+      *result.mutable_error() = ErrorFromStatus(leader.status());
+      continue;
+    }
+    const log::EpochEnd end = (*leader)->log().EndOfEpoch(LeaderEpoch(asked.leader_epoch()));
+    result.set_leader_epoch(end.epoch.value());
+    result.set_end_offset(end.end.value());
+  }
+  return response;
+}
+
+void FetchService::AddMethods(MethodTable& table) {
+  Executor& executor = context_.executor;
+  table.Unary<v1::FetchRequest, FetchResponse>(
+      fetch_methods::kFetchWithPayloads, executor,
+      [this](v1::FetchRequest request, RequestContext caller, Responder<FetchResponse> respond) {
+        if (absl::Status valid = CheckFetchRequest(request); !valid.ok()) return respond(valid);
+        size_t& first_partition = turns_.FirstPartition(caller.peer, request);
+        Start(fetches_, std::move(request), caller, first_partition, std::move(respond));
+      });
+  table.Stream<v1::FetchRequest, FetchResponse>(
+      fetch_methods::kFetchStreamWithPayloads, executor,
+      [this](std::unique_ptr<FetchStream::Stream> stream) { Start(streams_, std::move(stream)); });
+  table.Unary<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
+      fetch_methods::kListOffsets, executor,
+      [this](v1::ListOffsetsRequest request, RequestContext caller,
+             Responder<v1::ListOffsetsResponse> respond) {
+        if (request.partitions_size() > kMostPartitionsPerRequest) {
+          return respond(MakeError(v1::INVALID_REQUEST,
+                                   absl::StrCat("a request for offsets can name at most ",
+                                                kMostPartitionsPerRequest, " partitions")));
+        }
+        Start(listings_, std::move(request), caller, std::move(respond));
+      });
+  table.Unary<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
+      fetch_methods::kOffsetsForLeaderEpoch, executor,
+      [this](const v1::OffsetsForLeaderEpochRequest& request, RequestContext,
+             Responder<v1::OffsetsForLeaderEpochResponse> respond) {
+        respond(OffsetsForLeaderEpoch(request));
+      });
+}
+
+}  // namespace conclave::broker

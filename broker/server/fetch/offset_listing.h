@@ -1,0 +1,59 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_OFFSET_LISTING_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_OFFSET_LISTING_H_
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "broker/log/segments/segment_view.h"
+#include "broker/partition/reads/file_read.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/server/fetch/fetch_context.h"
+#include "common/rpc/request_context.h"
+#include "common/rpc/responder.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::broker {
+
+// Answers one ListOffsets request. It handles one partition after the other, and searches for
+// timestamps and batches on a worker.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class OffsetListing {
+ public:
+  // `on_finished` is called after the response, and may destroy this object. `context` must outlive
+  // this object.
+  OffsetListing(const FetchContext& context, v1::ListOffsetsRequest request,
+                const RequestContext& caller, Responder<v1::ListOffsetsResponse> respond,
+                std::function<void()> on_finished);
+
+  // May call `on_finished`.
+  void Start() { Advance(); }
+
+ private:
+  using Search = FileRead<std::optional<log::TimestampedOffset>>;
+
+  void Advance();
+  // Fills in `result`, or starts a search. Call it again when the search is done.
+  absl::Status LookUp(const v1::ListOffsetsPartition& asked, v1::ListOffsetsResult& result);
+  absl::Status SearchFiles(const Replica& replica, const v1::ListOffsetsPartition& asked,
+                           std::unique_ptr<Search> finished, v1::ListOffsetsResult& result);
+  absl::Status StartSearch(const Replica& replica, const v1::ListOffsetsPartition& asked);
+
+  const FetchContext& context_;
+  const v1::ListOffsetsRequest request_;
+  const ReadClient client_;
+  const MonotonicTime deadline_;
+  Responder<v1::ListOffsetsResponse> respond_;
+  std::function<void()> on_finished_;
+  v1::ListOffsetsResponse response_;
+  // The search for the first partition that is not in the response yet.
+  std::unique_ptr<Search> search_;
+  // The high watermark when the search began.
+  Offset searched_until_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_OFFSET_LISTING_H_

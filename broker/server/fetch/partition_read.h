@@ -1,0 +1,55 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_PARTITION_READ_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_PARTITION_READ_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "absl/status/status.h"
+#include "broker/log/log_reader.h"
+#include "common/buffer/buffer.h"
+#include "common/types/ids.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::broker {
+
+// The broker decodes a batch only if its decompressed size is at most this, the greatest possible
+// max.message.bytes. A compressed batch can be a thousand times smaller. One response decodes about
+// this much in total.
+inline constexpr size_t kMostDecodedBytes = size_t{32} << 20;
+
+// Records of one partition, in the form in which a fetch response contains them.
+struct PartitionRead {
+  // The stored batches if they were not decoded, and otherwise their records.
+  Buffer batches;
+  google::protobuf::RepeatedPtrField<v1::Record> records;
+  // The offset at which the next read continues.
+  Offset next_offset;
+  // The size of the stored batches, or of the decoded records as RecordLimits counts them.
+  size_t bytes = 0;
+  // The decompressed size of the batches that were decoded.
+  size_t unpacked_bytes = 0;
+  // With `bytes` greater than 0, the error describes a malformed batch, and `next_offset` is the
+  // offset after that batch. Otherwise the partition cannot be read at `next_offset`.
+  absl::Status error;
+
+  // Adds the result of the next read.
+  void Append(PartitionRead next);
+};
+
+// Returns the batches of `read` as they are.
+PartitionRead KeepBatches(log::LogRead read);
+
+// Returns the records of `batches` from `position` on: at most `max_bytes`, but at least one record
+// if the first batch has any. Stops after a malformed batch. If the decompressed size of the first
+// batch exceeds kMostDecodedBytes, the error is MESSAGE_TOO_LARGE. `partition` is the name for
+// errors. Thread-safe.
+PartitionRead DecodeBatches(const std::string& partition, const Buffer& batches, Offset position,
+                            size_t max_bytes);
+
+// Returns true if decoding takes so little time that the executor of the partitions may do it.
+bool IsQuickToDecode(const Buffer& batches);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_PARTITION_READ_H_

@@ -1,0 +1,246 @@
+#include "broker/server/services/produce_call.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/metadata/topic_name.h"
+#include "common/record/record_conversion.h"
+#include "common/record/refused_records.h"
+
+namespace conclave::broker {
+
+namespace {
+
+constexpr int32_t kDefaultProduceTimeoutMs = 30000;
+
+absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
+  return MakeError(
+      v1::UNKNOWN_PRODUCER_ID,
+      absl::StrCat(replica.name(), " does not know producer ", header.producer_id.value(),
+                   ", whose batch starts at sequence ", header.base_sequence,
+                   " instead of 0. Send the earlier batches first, or begin a new epoch with "
+                   "InitProducerId"));
+}
+
+ProduceLimits LimitsOf(const Replica& replica, WallTime now) {
+  const TopicConfig& config = replica.config();
+  return {.max_batch_bytes = static_cast<size_t>(config.max_message_bytes),
+          .now = now,
+          .timestamp_after_max = config.timestamp_after_max,
+          .timestamp_before_max = config.timestamp_before_max,
+          .log_append_time = config.log_append_time,
+          .requires_keys = config.compaction.has_value(),
+          .topic = replica.identity().topic};
+}
+
+absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch, WallTime now) {
+  if (!batch.empty() && partition.records_size() > 0) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the request has a batch and records for one partition; send only one of "
+                     "them");
+  }
+  if (!batch.empty()) return batch;
+  return BatchFromRecords(partition.records(), now);
+}
+
+}  // namespace
+
+size_t ProduceCall::Start(const Context& context, produce_methods::ProduceRequest request,
+                          Answer answer) {
+  const auto call = std::make_shared<ProduceCall>(context, std::move(request), std::move(answer));
+  call->Run();
+  return call->unappended_bytes_;
+}
+
+ProduceCall::ProduceCall(const Context& context, produce_methods::ProduceRequest request,
+                         Answer answer)
+    : context_(context),
+      request_(std::move(request.message)),
+      batches_(std::move(request.payloads)),
+      answer_(std::move(answer)) {
+  response_.set_correlation_id(request_.correlation_id());
+}
+
+void ProduceCall::Run() {
+  waits_.resize(static_cast<size_t>(request_.partitions_size()));
+  for (const v1::ProducePartition& partition : request_.partitions()) {
+    v1::ProducePartitionResult* result = response_.add_partitions();
+    result->set_topic(partition.topic());
+    result->set_topic_id(partition.topic_id());
+    result->set_partition(partition.partition());
+    result->set_base_offset(-1);
+    const int index = response_.partitions_size() - 1;
+    if (absl::Status status = ProduceOne(partition, index); !status.ok()) {
+      *response_.mutable_partitions(index)->mutable_error() = ErrorFromStatus(status);
+    }
+  }
+  request_.mutable_partitions()->Clear();
+  batches_.clear();
+  if (waiting_ == 0) return Finish();
+  const int32_t timeout =
+      request_.timeout_ms() > 0 ? request_.timeout_ms() : kDefaultProduceTimeoutMs;
+  timer_ =
+      context_.executor.PostAfter(Duration::Milliseconds(timeout),
+                                  [self = shared_from_this(), timeout] { self->TimeOut(timeout); });
+}
+
+absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int index) {
+  v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+  ASSIGN_OR_RETURN(const auto leader, context_.find_leader({partition.topic(), partition.topic_id(),
+                                                            partition.partition()}));
+  Replica& replica = *leader;
+  RETURN_IF_ERROR(CheckTopicAndAcks(replica));
+  result.set_log_start_offset(replica.log().log_start().value());
+  const WallTime now = context_.executor.clock().WallNow();
+  ASSIGN_OR_RETURN(const auto batch,
+                   BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now));
+  const ProduceLimits limits = LimitsOf(replica, now);
+  const auto checked = CheckProduced(batch, limits);
+  if (checked.ok()) return Store(replica, *checked, index);
+  AddRefusedRecords(batch, limits, checked.status(), result);
+  if (request_.acks() != v1::ACKS_NONE) return checked.status();
+
+  // This producer waits for no answer, so it cannot send the good records again.
+  absl::Status status = checked.status();
+  for (const Buffer& part : AcceptableBatches(batch, limits.max_batch_bytes, status, result)) {
+    const auto good = CheckProduced(part, limits);
+    status = good.ok() ? Store(replica, *good, index) : good.status();
+    if (!status.ok()) break;
+  }
+  return status;
+}
+
+absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, int index) {
+  if (replica.CanAppend(batch.header, batch.bytes.size())) return StoreNow(replica, batch, index);
+  // A producer with acks=0 would not learn of a refusal. Its stream stops reading instead.
+  if (request_.acks() != v1::ACKS_NONE && replica.waiting_bytes() >= WaitingAppends::kMaxBytes) {
+    return MakeError(v1::OVERLOADED, replica.name() +
+                                         ": too many records wait for the disk of the leader. "
+                                         "These records were not stored. Send them again");
+  }
+  ++waiting_;
+  unappended_bytes_ += batch.bytes.size();
+  waits_[static_cast<size_t>(index)].unappended.push_back(batch);
+  // The replica owns the callback, so it exists when that is called.
+  replica.AppendLater(batch.header, batch.bytes.size(),
+                      [self = shared_from_this(), &replica, index](const absl::Status& status) {
+                        self->StoreLate(replica, index, status);
+                      });
+  return absl::OkStatus();
+}
+
+void ProduceCall::StoreLate(Replica& replica, int index, absl::Status status) {
+  // The request has timed out.
+  if (answer_ == nullptr) return;
+  std::vector<ProducedBatch>& unappended = waits_[static_cast<size_t>(index)].unappended;
+  const ProducedBatch batch = std::move(unappended.front());
+  unappended.erase(unappended.begin());
+  if (status.ok()) status = StoreNow(replica, batch, index);
+  if (!status.ok()) *response_.mutable_partitions(index)->mutable_error() = ErrorFromStatus(status);
+  if (--waiting_ == 0) Finish();
+}
+
+absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch, int index) {
+  v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+  const log::Classification known = replica.log().Classify(batch.header);
+  if (!known.status.ok()) return known.status;
+  if (known.kind == log::Classification::Kind::kUnknownProducer &&
+      request_.strict_first_sequence()) {
+    return UnknownProducer(replica, batch.header);
+  }
+  if (known.kind == log::Classification::Kind::kDuplicate) {
+    result.set_duplicate(true);
+    Appended(replica, index, known.duplicate_of, known.duplicate_last + 1);
+    return absl::OkStatus();
+  }
+  if (request_.acks() == v1::ACKS_ALL) {
+    RETURN_IF_ERROR(replica.leader()->CheckAppendToAll());
+  }
+  ASSIGN_OR_RETURN(const auto appended, replica.Append(batch.bytes, batch.header));
+  if (batch.header.is_log_append_time()) {
+    result.set_log_append_time_ms(batch.header.max_timestamp_ms);
+  }
+  Appended(replica, index, appended.base_offset, appended.next_offset);
+  return absl::OkStatus();
+}
+
+absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
+  const std::string& topic = replica.identity().topic;
+  if (IsInternalTopicName(topic)) {
+    return MakeError(v1::INVALID_TOPIC, absl::StrCat("only the brokers write to topic \"", topic,
+                                                     "\". Use another topic"));
+  }
+  if (!v1::Acks_IsValid(request_.acks())) {
+    return MakeError(v1::INVALID_REQUIRED_ACKS,
+                     absl::StrCat("the value ", static_cast<int>(request_.acks()),
+                                  " for acks is unknown; use all, 1 (only the leader) or 0 (no "
+                                  "response)"));
+  }
+  return absl::OkStatus();
+}
+
+void ProduceCall::Appended(Replica& replica, int index, Offset base, Offset end) {
+  if (request_.acks() == v1::ACKS_NONE) return;
+  if (request_.acks() == v1::ACKS_LEADER) {
+    response_.mutable_partitions(index)->set_base_offset(base.value());
+    return;
+  }
+  ++waiting_;
+  Wait& wait = waits_[static_cast<size_t>(index)];
+  wait.id = replica.id();
+  wait.base_offset = base;
+  wait.append =
+      replica.AwaitCommit(end, [self = shared_from_this(), index](const absl::Status& status) {
+        self->Committed(index, status);
+      });
+}
+
+void ProduceCall::Committed(int index, const absl::Status& status) {
+  // This broker stopped being the leader, and the request timed out before this callback ran.
+  if (answer_ == nullptr) return;
+  Wait& wait = waits_[static_cast<size_t>(index)];
+  wait.append.reset();
+  v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+  if (status.ok()) {
+    result.set_base_offset(wait.base_offset.value());
+  } else {
+    *result.mutable_error() = ErrorFromStatus(status);
+  }
+  if (--waiting_ == 0) Finish();
+}
+
+void ProduceCall::TimeOut(int32_t timeout_ms) {
+  timer_.reset();
+  for (size_t i = 0; i < waits_.size(); ++i) {
+    if (!std::exchange(waits_[i].unappended, {}).empty()) {
+      *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(
+          MakeError(v1::REQUEST_TIMED_OUT,
+                    absl::StrCat("the disk of the leader was not ready for the records within ",
+                                 timeout_ms, " ms. They were not stored. Send them again")));
+    }
+    if (!waits_[i].append) continue;
+    if (const ReplicaHandle replica = context_.find_replica(waits_[i].id)) {
+      replica->CancelWait(*waits_[i].append);
+    }
+    waits_[i].append.reset();
+    *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(MakeError(
+        v1::REQUEST_TIMED_OUT,
+        absl::StrCat("the leader has stored the records, but not enough in-sync replicas had "
+                     "them within ",
+                     timeout_ms,
+                     " ms. They may still be committed. An idempotent producer can send them "
+                     "again safely")));
+  }
+  waiting_ = 0;
+  Finish();
+}
+
+void ProduceCall::Finish() {
+  if (timer_) context_.executor.Cancel(*timer_);
+  timer_.reset();
+  std::exchange(answer_, nullptr)(std::move(response_));
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,84 @@
+#ifndef CONCLAVE_BROKER_SERVER_SERVICES_PRODUCE_CALL_H_
+#define CONCLAVE_BROKER_SERVER_SERVICES_PRODUCE_CALL_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/server/services/partition_lookup.h"
+#include "common/buffer/buffer.h"
+#include "common/executor/executor.h"
+#include "common/record/batch_check.h"
+#include "common/rpc/produce_methods.h"
+#include "conclave/v1/produce.pb.h"
+
+namespace conclave::broker {
+
+// One produce request. It checks each batch and appends it to the log of its partition. It responds
+// when the batch is committed (acks=all), or after the append (acks=1 and acks=0). If an idempotent
+// producer sends a batch again, the response contains the offsets of the stored batch.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
+ public:
+  struct Context {
+    // See FindLeaderForUpdate() and ReplicaSet::FindForUpdate().
+    std::function<absl::StatusOr<ReplicaHandle>(const PartitionName&)> find_leader;
+    std::function<ReplicaHandle(const PartitionId&)> find_replica;
+    Executor& executor;
+  };
+  using Answer = std::function<void(v1::ProduceResponse)>;
+
+  // Calls `answer` once, possibly before this returns. `context` must exist until then. Returns the
+  // size of the batches that wait in memory until their logs can take them.
+  static size_t Start(const Context& context, produce_methods::ProduceRequest request,
+                      Answer answer);
+
+  // Use Start() instead.
+  ProduceCall(const Context& context, produce_methods::ProduceRequest request, Answer answer);
+
+ private:
+  struct Wait {
+    PartitionId id;
+    std::optional<replication::AppendId> append;
+    Offset base_offset;
+    // The batches that wait until the log can take them, in their order.
+    std::vector<ProducedBatch> unappended;
+  };
+
+  void Run();
+  // Appends the records of one partition. The caller writes a returned error into the result. With
+  // acks=all, Committed() sets the base offset later.
+  absl::Status ProduceOne(const v1::ProducePartition& partition, int index);
+  absl::Status CheckTopicAndAcks(const Replica& replica) const;
+  absl::Status Store(Replica& replica, const ProducedBatch& batch, int index);
+  void StoreLate(Replica& replica, int index, absl::Status status);
+  absl::Status StoreNow(Replica& replica, const ProducedBatch& batch, int index);
+  // The batch is in the log. Sets the result, or waits until the batch is committed.
+  void Appended(Replica& replica, int index, Offset base, Offset end);
+  void Committed(int index, const absl::Status& status);
+  void TimeOut(int32_t timeout_ms);
+  void Finish();
+
+  const Context& context_;
+  v1::ProduceRequest request_;
+  // The batches of the partitions, until they are checked.
+  std::vector<Buffer> batches_;
+  Answer answer_;
+  v1::ProduceResponse response_;
+  std::vector<Wait> waits_;
+  int waiting_ = 0;
+  size_t unappended_bytes_ = 0;
+  std::optional<TimerId> timer_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SERVICES_PRODUCE_CALL_H_
