@@ -52,7 +52,7 @@ const SettingsSchema& BrokerSettings() {
                          "they read everything from the files."),
             IntegerSetting("log.read.threads", 4, 2, 64,
                            "Number of threads that read records from files. One of them serves "
-                           "only in-sync followers and group coordinators. Increase it for disks "
+                           "only followers and group coordinators. Increase it for disks "
                            "that need many parallel reads."),
             IntegerSetting("log.sync.threads", 4, 1, 64,
                            "Number of threads that open logs at startup and sync them to disk. "

@@ -537,8 +537,9 @@ class LifecycleTest(unittest.TestCase):
             stopped = cluster.json("cluster", "stop", "--dir", cluster.dir)
             self.assertEqual({n["state"] for n in stopped["nodes"]}, {"stopped"})
             for node in before["nodes"]:
-                with self.assertRaises(ProcessLookupError):
-                    os.kill(node["pid"], 0)
+                # A process that has ended exists until its parent has collected its exit code.
+                wait_until(lambda: not os.path.exists(f"/proc/{node['pid']}"),
+                           f"{node['name']} is gone")
             started = cluster.json("cluster", "start", "--dir", cluster.dir)
             keys = ("name", "endpoint", "data_dir")
             self.assertEqual([[n[k] for k in keys] for n in started["nodes"]],

@@ -61,7 +61,10 @@ FollowerStream::FollowerStream(const Context& context, Events events,
       catch_up_(context.options.catch_up_bytes),
       in_sync_reads_(context.reads, {stream_->context().peer, /*is_urgent=*/true},
                      [this](const PartitionId& id) { OnReadReady(id); }),
-      catch_up_reads_(context.reads, {stream_->context().peer, /*is_urgent=*/false},
+      // These are urgent, too. A follower joins the ISR only when it has reached the high
+      // watermark, so it never would if its reads always took longer than those of the in-sync
+      // followers.
+      catch_up_reads_(context.reads, {stream_->context().peer + " catching up", /*is_urgent=*/true},
                       [this](const PartitionId& id) { OnReadReady(id); }) {}
 
 FollowerStream::~FollowerStream() {

@@ -1,6 +1,8 @@
 // Consumers in simulated clusters. docs/testing.md lists the numbered cases.
 #include <gtest/gtest.h>
 
+#include <functional>
+#include <list>
 #include <optional>
 #include <string>
 
@@ -12,6 +14,7 @@
 #include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/group.pb.h"
 #include "tests/history/check.h"
+#include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/consumer_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/scenario.h"
@@ -208,6 +211,54 @@ TEST_P(CommittedReadScenario, R6ADeposedCoordinatorAloneInTheIsrReturnsNoCommitt
   EXPECT_GE(CommitAnywhere(3), 0);
 }
 
+// The brokers keep no records in memory, so all followers and consumers need the files.
+class SlowReadScenario : public Scenario {
+ protected:
+  SlowReadScenario() : Scenario(WithoutTail()) {}
+
+  static ControlPlane::Options WithoutTail() {
+    ControlPlane::Options options = OptionsOf(/*brokers=*/3, /*has_journal=*/true);
+    options.tail_bytes = 0;
+    options.disks.min = Duration::Milliseconds(10);
+    options.disks.max = Duration::Milliseconds(20);
+    return options;
+  }
+};
+
+TEST_P(SlowReadScenario, AFollowerJoinsTheIsrAlthoughManyConsumersReadFromFiles) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3, {{"flush.policy", "replicated"}}), "");
+  const int leader = cluster_.LeaderOf("t", 0);
+  // Each consumer has its own connection, and reads the first record again and again.
+  std::list<ClientHost> consumers;
+  v1::FetchRequest request;
+  request.add_partitions()->set_topic("t");
+  request.set_max_bytes(1);
+  const std::function<void(ClientHost&)> fetch = [&](ClientHost& host) {
+    CallMethod<v1::FetchRequest, v1::FetchResponse>(
+        host.transport(), ControlPlane::EndpointTextOf(leader), fetch_methods::kFetch, request,
+        {.deadline = cluster_.scheduler().now() + kTimeout}, host.executor(),
+        [&fetch, &host](absl::StatusOr<v1::FetchResponse>) { fetch(host); });
+  };
+  for (int i = 0; i < 20; ++i) {
+    fetch(consumers.emplace_back(cluster_.scheduler(), plane().network(),
+                                 "consumer-" + std::to_string(i)));
+  }
+  int sent = 0;
+  const auto send_until = [&](bool is_whole) {
+    for (int i = 0; i < 5000 && cluster_.IsWhole("t") != is_whole; ++i) {
+      Send(leader, std::to_string(sent++));
+      cluster_.RunFor(Duration::Milliseconds(2));
+    }
+    return cluster_.IsWhole("t") == is_whole;
+  };
+  plane().Kill(Others(leader).front());
+  ASSERT_TRUE(send_until(/*is_whole=*/false));
+  plane().Start(Others(leader).front());
+  EXPECT_TRUE(send_until(/*is_whole=*/true)) << cluster_.DescribeReplicas("t", 0);
+  cluster_.executor().Stop();
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, SlowReadScenario, testing::Range(1, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, CommittedReadScenario, testing::Range(1, 7));
 INSTANTIATE_TEST_SUITE_P(Seeds, ReadScenario, testing::Range(1, 7));
 
