@@ -1,5 +1,9 @@
 // A library for LD_PRELOAD. The segments of topics whose name begins with "cold" then behave as if
 // they were not in the page cache, and lay on a cloud volume. Each process has its own volume.
+
+// With this macro, the C library would define pread() itself.
+#undef _FORTIFY_SOURCE
+
 #include <dlfcn.h>
 #include <unistd.h>
 
