@@ -386,7 +386,9 @@ void Nemesis::FailWrites() {
 }
 
 void Nemesis::FlipBits() {
-  // Only if a replica without damage remains.
+  // Only if a replica without damage remains. A broker that has crashed right after it had found
+  // damage may not know it any more, so earlier damage is read again first.
+  cluster_.ReadRotten();
   if (!cluster_.IsWhole(topic_)) return;
   if (cluster_.RotAtLeader(topic_, 0)) coverage_.Count("bits rotten");
 }
