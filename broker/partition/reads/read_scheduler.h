@@ -18,7 +18,7 @@ namespace conclave::broker {
 struct ReadClient {
   // Clients with different names take turns. A consumer has the name of its connection.
   std::string name;
-  // True if producers or groups wait for the read: it is for an in-sync follower or a coordinator.
+  // True if replication or groups wait for the read: it is for a follower or a coordinator.
   bool is_urgent = false;
 };
 
