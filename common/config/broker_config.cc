@@ -1,10 +1,52 @@
 #include "common/config/broker_config.h"
 
+#include "absl/strings/str_cat.h"
 #include "common/config/definitions.h"
 #include "common/config/topic_config.h"
+#include "common/error/error.h"
 #include "common/error/status_macros.h"
 
 namespace conclave {
+namespace {
+
+absl::StatusOr<std::vector<ListenerConfig>> FurtherListeners(const Settings& settings) {
+  ASSIGN_OR_RETURN(auto listeners,
+                   ParseListeners(settings.Text("listeners").value_or(""),
+                                  settings.Text("advertised.listeners").value_or("")));
+  const auto kafka = settings.EndpointOf("kafka.listener");
+  const auto advertised = settings.EndpointOf("kafka.advertised.listener");
+  for (const ListenerConfig& listener : listeners) {
+    const bool is_default = listener.name == kDefaultListener;
+    if (is_default || (kafka && listener.name == kKafkaListener)) {
+      return MakeError(
+          v1::INVALID_CONFIG,
+          absl::StrCat("listeners: the name ", listener.name, " belongs to the setting ",
+                       is_default ? "listener" : "kafka.listener", "; choose another name"));
+    }
+    RETURN_IF_ERROR(CheckAdvertised(listener.address, listener.advertised,
+                                    "listeners: the address of " + listener.name + ",",
+                                    "the entry " + listener.name + " of advertised.listeners"));
+  }
+  if (kafka) {
+    RETURN_IF_ERROR(
+        CheckAdvertised(*kafka, advertised, "kafka.listener", "kafka.advertised.listener"));
+    listeners.insert(listeners.begin(),
+                     {kKafkaListener, ListenerProtocol::kKafka, *kafka, advertised});
+  } else if (advertised) {
+    return MakeError(v1::INVALID_CONFIG,
+                     "kafka.advertised.listener has no effect without kafka.listener; set both");
+  }
+  return listeners;
+}
+
+KafkaLimits KafkaLimitsOf(const Settings& settings) {
+  return {.max_connections = static_cast<size_t>(settings.Integer("kafka.max.connections")),
+          .max_request_bytes = static_cast<size_t>(settings.Integer("kafka.request.max.bytes")),
+          .buffer_bytes = static_cast<size_t>(settings.Integer("kafka.buffer.bytes")),
+          .max_idle = settings.Milliseconds("kafka.connections.max.idle.ms")};
+}
+
+}  // namespace
 
 const SettingsSchema& BrokerSettings() {
   static const auto* const kSchema = [] {
@@ -19,6 +61,18 @@ const SettingsSchema& BrokerSettings() {
                             "a port, and the broker prints it."),
             OptionalEndpoint("advertised.listener", "the address of the listener",
                              "Address that clients and other brokers connect to."),
+            OptionalEndpoint("kafka.listener", "none",
+                             "Address on which the broker serves Kafka clients. The name of this "
+                             "listener is kafka."),
+            OptionalEndpoint("kafka.advertised.listener", "the address of kafka.listener",
+                             "Address that Kafka clients connect to."),
+            OptionalText("listeners", "none",
+                         "Further listeners, separated by commas. Each is NAME=grpc://HOST:PORT or "
+                         "NAME=kafka://HOST:PORT. A client is told the addresses of the listeners "
+                         "that have the same name as the one that it uses."),
+            OptionalText("advertised.listeners", "the addresses in listeners",
+                         "Addresses that the clients of the further listeners connect to, "
+                         "separated by commas. Each is NAME=HOST:PORT."),
             EndpointSetting(
                 "http.listener", "localhost:7480",
                 "Address on which the broker serves /metrics, /livez and /readyz to "
@@ -69,6 +123,23 @@ const SettingsSchema& BrokerSettings() {
                 "offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
                 "How long a consumer group keeps its committed offsets after its last member has "
                 "left, and the offsets of a topic that no member reads any more."),
+            BooleanSetting("auto.create.topics.enable", false,
+                           "Whether the broker creates a topic when a Kafka client first uses it. "
+                           "The conclave command and Conclave's own clients never do that."),
+            IntegerSetting("num.partitions", 1, 1, 10000,
+                           "Number of partitions of a topic that is created on first use, or by a "
+                           "Kafka client that gives no number."),
+            IntegerSetting("kafka.max.connections", 10000, 1, 1000000,
+                           "Maximum number of connections of all Kafka listeners together."),
+            BytesSetting("kafka.request.max.bytes", 100 * 1024 * 1024, 1024, INT32_MAX,
+                         "Maximum size of a request of a Kafka client."),
+            BytesSetting("kafka.buffer.bytes", 256 * 1024 * 1024, 1024 * 1024, int64_t{1} << 40,
+                         "Memory for the requests that Kafka clients are sending. The same limit "
+                         "applies to requests that wait to be processed, and to responses that "
+                         "clients have not read yet."),
+            MillisecondsSetting("kafka.connections.max.idle.ms", 600000, 100, 24LL * 3600 * 1000,
+                                "The broker closes the connection of a Kafka client that has no "
+                                "request in progress for this long."),
         });
     schema->SetRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "
@@ -102,6 +173,11 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.compaction_bytes_per_second =
       static_cast<uint64_t>(settings.Integer("log.cleaner.io.max.bytes.per.second"));
   config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
+  config.auto_create_topics = settings.Boolean("auto.create.topics.enable");
+  config.default_partitions = static_cast<int32_t>(settings.Integer("num.partitions"));
+  config.kafka = KafkaLimitsOf(settings);
+  config.settings = settings;
+  ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));
   RETURN_IF_ERROR(CheckAdvertised(config.listener, config.advertised_listener));
   return config;
 }

@@ -8,6 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/config/endpoint.h"
+#include "common/config/listener.h"
 #include "common/config/setting.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
@@ -16,12 +17,28 @@ namespace conclave {
 
 const SettingsSchema& BrokerSettings();
 
+// The limits for the connections of all Kafka listeners together.
+struct KafkaLimits {
+  size_t max_connections = 10'000;
+  size_t max_request_bytes = size_t{100} << 20;
+  // The memory, in bytes, for requests that are being received. The same limit applies to requests
+  // that wait to be processed, and to responses that are being sent.
+  size_t buffer_bytes = size_t{256} << 20;
+  Duration max_idle = Duration::Seconds(600);
+};
+
 // The settings of conclave-broker. Every change requires a restart.
 struct BrokerConfig {
   BrokerId broker_id = kNoBroker;
   Endpoint listener;
   // The address that clients and other brokers connect to. Absent: the address of the listener.
   std::optional<Endpoint> advertised_listener;
+  // All other listeners for clients.
+  std::vector<ListenerConfig> further_listeners;
+  KafkaLimits kafka;
+  bool auto_create_topics = false;
+  // The number of partitions of topics that are created on first use.
+  int32_t default_partitions = 1;
   // The address for requests of monitoring systems.
   Endpoint http_listener;
   // True if the node must not start without that address, because the user has set it.
@@ -49,6 +66,8 @@ struct BrokerConfig {
   uint64_t compaction_bytes_per_second = 0;
   // How long a group without members keeps its committed offsets.
   Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
+  // The settings from which the other fields were made, for clients that ask for them.
+  std::optional<Settings> settings;
 };
 
 // Converts the settings into typed fields. `settings` must have the schema BrokerSettings() and a

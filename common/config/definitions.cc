@@ -84,6 +84,12 @@ SettingDefinition IntegerSetting(std::string key, int64_t default_value, int64_t
   return definition;
 }
 
+SettingDefinition BooleanSetting(std::string key, bool default_value, std::string documentation) {
+  auto definition = Define(std::move(key), SettingType::kBoolean, std::move(documentation));
+  definition.default_value = default_value ? "true" : "false";
+  return definition;
+}
+
 SettingDefinition MinutesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
                                  std::string documentation) {
   auto definition =
@@ -100,20 +106,21 @@ SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t m
   return definition;
 }
 
-absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised) {
+absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised,
+                             const std::string& key, const std::string& advertised_key) {
   if (advertised && advertised->port == 0) {
     return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("advertised.listener ", ToString(*advertised),
+                     absl::StrCat(advertised_key, " ", ToString(*advertised),
                                   " has port 0, and clients cannot connect to port 0; set the "
                                   "port, or remove the setting to advertise the listener"));
   }
   if (!IsWildcard(advertised.value_or(listener))) return absl::OkStatus();
   return MakeError(
       v1::INVALID_CONFIG,
-      absl::StrCat(advertised ? "advertised.listener " : "listener ",
-                   ToString(advertised.value_or(listener)),
+      absl::StrCat(advertised ? advertised_key : key, " ", ToString(advertised.value_or(listener)),
                    " means every address of this machine, so clients on other machines cannot "
-                   "connect to it; set advertised.listener to a host:port that they can reach"));
+                   "connect to it; set ",
+                   advertised_key, " to a host:port that they can reach"));
 }
 
 }  // namespace conclave

@@ -25,6 +25,7 @@ SettingDefinition RequiredEndpointList(std::string key, std::string documentatio
 SettingDefinition MillisecondsSetting(std::string key, int64_t default_ms, int64_t min_ms,
                                       int64_t max_ms, std::string documentation);
 
+SettingDefinition BooleanSetting(std::string key, bool default_value, std::string documentation);
 SettingDefinition MinutesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
                                  std::string documentation);
 SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
@@ -36,7 +37,10 @@ SettingDefinition IntegerSetting(std::string key, int64_t default_value, int64_t
 // Returns INVALID_CONFIG if it is a wildcard address, or if `advertised` has port 0, because
 // clients cannot connect then. `listener` may have port 0: the node advertises the port that the
 // system chooses.
-absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised);
+// `key` and `advertised_key` are the names of the two settings, for the error.
+absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised,
+                             const std::string& key = "listener",
+                             const std::string& advertised_key = "advertised.listener");
 
 }  // namespace conclave
 

@@ -55,6 +55,8 @@ struct SettingDefinition {
   std::map<std::string, std::string> refused;
   std::string documentation;
   bool needs_restart = false;
+  // False for a setting of Kafka that is accepted and stored, but changes nothing here.
+  bool has_effect = true;
 };
 
 // Returns a description of the allowed values, such as "an integer from 0 to 10 (ms)".

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "common/config/listener.h"
 #include "common/error/error.h"
 
 namespace conclave {
@@ -19,6 +20,13 @@ bool Broker::HasDirectory(DirectoryId directory) const {
   return std::find(directories.begin(), directories.end(), directory) != directories.end();
 }
 
+const std::string& Broker::EndpointOf(std::string_view listener) const {
+  static const auto* const kNone = new std::string;
+  if (listener.empty() || listener == kDefaultListener) return endpoint;
+  const auto found = listeners.find(listener);
+  return found == listeners.end() ? *kNone : found->second.endpoint;
+}
+
 v1::RegisterBrokerRecord ToRegistration(const Broker& broker) {
   v1::RegisterBrokerRecord record;
   record.set_broker_id(broker.id.value());
@@ -26,6 +34,12 @@ v1::RegisterBrokerRecord ToRegistration(const Broker& broker) {
   record.set_endpoint(broker.endpoint);
   for (DirectoryId directory : broker.directories) record.add_directory_ids(directory.ToBytes());
   record.set_rack(broker.rack);
+  for (const auto& [name, listener] : broker.listeners) {
+    v1::BrokerListener& added = *record.add_listeners();
+    added.set_name(name);
+    added.set_protocol(listener.protocol);
+    added.set_endpoint(listener.endpoint);
+  }
   return record;
 }
 
@@ -63,6 +77,13 @@ absl::StatusOr<Broker> BrokerFromRegistration(const v1::RegisterBrokerRecord& re
           record, absl::StrCat("directory ", directory->ToString(), " is listed twice"));
     }
     broker.directories.push_back(*directory);
+  }
+  for (const v1::BrokerListener& listener : record.listeners()) {
+    const Broker::Listener added{listener.protocol(), listener.endpoint()};
+    if (listener.name() == kDefaultListener ||
+        !broker.listeners.emplace(listener.name(), added).second) {
+      return InvalidRegistration(record, "it has two listeners with the name " + listener.name());
+    }
   }
   return broker;
 }

@@ -1,7 +1,9 @@
 #ifndef CONCLAVE_COMMON_METADATA_BROKER_H_
 #define CONCLAVE_COMMON_METADATA_BROKER_H_
 
+#include <map>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -30,6 +32,19 @@ struct Broker {
   // only if that is below its minimum size.
   bool cannot_write = false;
 
+  struct Listener {
+    v1::ListenerProtocol protocol = v1::LISTENER_PROTOCOL_GRPC;
+    // The advertised address (host:port).
+    std::string endpoint;
+
+    friend bool operator==(const Listener&, const Listener&) = default;
+  };
+  // The listeners besides the one at `endpoint`, by name.
+  std::map<std::string, Listener, std::less<>> listeners = {};
+
+  // Returns the address for the clients of a listener; empty if the broker has no such listener.
+  // The empty name means the default listener.
+  const std::string& EndpointOf(std::string_view listener) const;
   // Returns true if the broker may become a leader, get replicas, and join an ISR.
   bool IsEligible() const { return !fenced && !stopping; }
   bool HasDirectory(DirectoryId directory) const;

@@ -28,6 +28,8 @@ inline constexpr Method<v1::FetchRequest, v1::FetchResponse> kFetchStream{
 inline constexpr Method<v1::FetchRequest, FetchResponse> kFetchWithPayloads{kFetch.name};
 inline constexpr Method<v1::FetchRequest, FetchResponse> kFetchStreamWithPayloads{
     kFetchStream.name};
+inline constexpr Method<v1::FetchSessionRequest, FetchResponse> kFetchSession{
+    "/conclave.v1.FetchService/FetchSession"};
 inline constexpr Method<v1::ListOffsetsRequest, v1::ListOffsetsResponse> kListOffsets{
     "/conclave.v1.FetchService/ListOffsets"};
 inline constexpr Method<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_RPC_REQUEST_CONTEXT_H_
 #define CONCLAVE_COMMON_RPC_REQUEST_CONTEXT_H_
 
+#include <memory>
 #include <string>
 
 #include "common/types/time.h"
@@ -26,6 +27,9 @@ struct RequestContext {
   MonotonicTime deadline = MonotonicTime::Never();
   // Set if a broker has sent the request to a controller; see Caller.broker_history.
   std::string broker_history = {};
+  // The share that the request has of its listener's memory for waiting requests; may be nullptr.
+  // It is released with the last copy, so a handler should not keep the context while it waits.
+  std::shared_ptr<void> memory_share = nullptr;
 };
 
 // Convert a context for sending it to another node (see caller.proto). The deadline is not

@@ -5,13 +5,9 @@
 
 #include <algorithm>
 
+#include "common/config/listener.h"
+
 namespace conclave {
-namespace {
-
-// The name of the listener for gRPC clients.
-constexpr char kGrpcListener[] = "grpc";
-
-}  // namespace
 
 void MethodTable::CheckTypes(const std::string& name, const google::protobuf::Descriptor* request,
                              const google::protobuf::Descriptor* response) {
@@ -28,9 +24,9 @@ void MethodTable::CheckTypes(const std::string& name, const google::protobuf::De
 
 // Clients are not authenticated yet, so anybody can claim to forward a request for another user. No
 // permission check may rely on the principal until only brokers can do that.
-RequestContext MethodTable::ContextOf(const ServerStream& stream) {
+RequestContext MethodTable::ContextOf(const ServerStream& stream, const Listener& listener) {
   RequestContext context;
-  context.listener = kGrpcListener;
+  context.listener = listener.name;
   context.peer = stream.peer();
   context.deadline = stream.deadline();
   ParseCaller(stream.caller(), context);
@@ -38,7 +34,7 @@ RequestContext MethodTable::ContextOf(const ServerStream& stream) {
 }
 
 void MethodTable::Add(const std::string& name, std::any operation, Executor& executor,
-                      std::function<StreamAcceptor()> make_acceptor) {
+                      std::function<StreamAcceptor(const Listener&)> make_acceptor) {
   const bool added =
       operations_
           .try_emplace(name, Entry{std::move(operation), &executor, std::move(make_acceptor)})
@@ -46,10 +42,10 @@ void MethodTable::Add(const std::string& name, std::any operation, Executor& exe
   CHECK(added) << name << " is registered twice";
 }
 
-const std::any& MethodTable::FindOperation(const std::string& name) const {
+const MethodTable::Entry& MethodTable::FindEntry(std::string_view name) const {
   const auto found = operations_.find(name);
   CHECK(found != operations_.end()) << "this node does not offer " << name;
-  return found->second.operation;
+  return found->second;
 }
 
 std::vector<std::string> MethodTable::Names() const {
@@ -59,9 +55,13 @@ std::vector<std::string> MethodTable::Names() const {
 }
 
 std::vector<ServerMethod> MethodTable::ServerMethods() const {
+  return ServerMethods({.name = kDefaultListener});
+}
+
+std::vector<ServerMethod> MethodTable::ServerMethods(const Listener& listener) const {
   std::vector<ServerMethod> methods;
   for (const auto& [name, entry] : operations_) {
-    methods.push_back({name, entry.executor, entry.make_acceptor()});
+    methods.push_back({name, entry.executor, entry.make_acceptor(listener)});
   }
   return methods;
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,7 @@
 #include "common/error/error.h"
 #include "common/executor/executor.h"
 #include "common/rpc/client.h"
+#include "common/rpc/hint_rewriter.h"
 #include "common/rpc/method.h"
 #include "common/rpc/method_statistics.h"
 #include "common/rpc/request_context.h"
@@ -47,6 +49,13 @@ class MethodTable {
   template <class In, class Out>
   using Acceptor = std::function<void(std::unique_ptr<TypedServerStream<In, Out>>)>;
 
+  // A gRPC listener.
+  struct Listener {
+    std::string name;
+    // Is nullptr for the default listener.
+    std::shared_ptr<const HintRewriter> hints = nullptr;
+  };
+
   template <class Request, class Response>
   void Unary(const Method<Request, Response>& method, Executor& executor,
              Handler<Request, Response> handle) {
@@ -54,14 +63,16 @@ class MethodTable {
     auto operation =
         std::make_shared<UnaryOperation<Request, Response>>(UnaryOperation<Request, Response>{
             executor, Counted(executor.clock(), StatisticsOf(method.name), std::move(handle))});
-    Add(method.name, operation, executor, [operation, name = method.name] {
-      return UnaryAcceptor([operation, name](Buffer bytes, const ServerStream& stream,
-                                             std::shared_ptr<UnaryAnswer> answer) {
-        Request request;
-        if (!ParseFromBuffer(bytes, &request)) return answer->Finish(MalformedMessage(name));
-        operation->handle(std::move(request), ContextOf(stream), AnswerWith<Response>(answer));
-      });
-    });
+    Add(method.name, operation, executor,
+        [operation, name = method.name](const Listener& listener) {
+          return UnaryAcceptor([operation, name, listener](Buffer bytes, const ServerStream& stream,
+                                                           std::shared_ptr<UnaryAnswer> answer) {
+            Request request;
+            if (!ParseFromBuffer(bytes, &request)) return answer->Finish(MalformedMessage(name));
+            operation->handle(std::move(request), ContextOf(stream, listener),
+                              AnswerWith<Response>(std::move(answer), listener.hints));
+          });
+        });
   }
 
   template <class In, class Out>
@@ -69,11 +80,13 @@ class MethodTable {
     CheckTypes(method.name, In::descriptor(), Out::descriptor());
     auto operation = std::make_shared<StreamOperation<In, Out>>(
         StreamOperation<In, Out>{executor, std::move(accept)});
-    Add(method.name, operation, executor, [operation, name = method.name]() -> StreamAcceptor {
-      return [operation, name](std::unique_ptr<ServerStream> stream) {
-        operation->accept(std::make_unique<TransportStream<In, Out>>(name, std::move(stream)));
-      };
-    });
+    Add(method.name, operation, executor,
+        [operation, name = method.name](const Listener& listener) -> StreamAcceptor {
+          return [operation, name, listener](std::unique_ptr<ServerStream> stream) {
+            operation->accept(
+                std::make_unique<TransportStream<In, Out>>(name, listener, std::move(stream)));
+          };
+        });
   }
 
   // Replaces the handler of an operation with `wrap(handler)`. The operation must have been
@@ -91,16 +104,22 @@ class MethodTable {
     operation.accept = wrap(std::move(operation.accept));
   }
 
-  // Executes an operation. `done` is called once, from any thread.
+  // Executes an operation. `done` is called once, from any thread. The operation may run on the
+  // calling thread before this returns (see LendingScope), so the caller must hold no lock. Hints
+  // in the response have the addresses of the default listener.
   template <class Request, class Response>
   void Call(const Method<Request, Response>& method, Request request, RequestContext context,
             typename Responder<Response>::Done done) const {
     auto& operation = Find<UnaryOperation<Request, Response>>(method.name);
+    const LendingScope lending(operation.executor);
     operation.executor.Post([&operation, request = std::move(request), context = std::move(context),
                              respond = Responder<Response>(std::move(done))]() mutable {
       operation.handle(std::move(request), std::move(context), std::move(respond));
     });
   }
+
+  // Returns the executor on which the operation of a stream runs.
+  Executor& ExecutorOf(const char* method) const { return *FindEntry(method).executor; }
 
   // Passes a stream to its operation.
   template <class In, class Out>
@@ -127,8 +146,10 @@ class MethodTable {
   // Returns the full names of all operations, such as "/conclave.v1.FetchService/Fetch".
   std::vector<std::string> Names() const;
 
-  // Returns the methods that serve all operations over a Transport.
+  // Returns the methods that serve all operations over a Transport, for the default
+  // listener or for another one.
   std::vector<ServerMethod> ServerMethods() const;
+  std::vector<ServerMethod> ServerMethods(const Listener& listener) const;
 
  private:
   template <class Request, class Response>
@@ -145,22 +166,33 @@ class MethodTable {
     // Holds a std::shared_ptr to a UnaryOperation or a StreamOperation.
     std::any operation;
     Executor* executor = nullptr;
-    std::function<StreamAcceptor()> make_acceptor;
+    std::function<StreamAcceptor(const Listener&)> make_acceptor;
   };
 
   // Implements a typed stream on top of a stream of the Transport.
   template <class In, class Out>
   class TransportStream : public TypedServerStream<In, Out>, private StreamHandler {
    public:
-    TransportStream(const char* method, std::unique_ptr<ServerStream> stream)
-        : method_(method), context_(ContextOf(*stream)), stream_(std::move(stream)) {}
+    TransportStream(const char* method, const Listener& listener,
+                    std::unique_ptr<ServerStream> stream)
+        : method_(method),
+          context_(ContextOf(*stream, listener)),
+          hints_(listener.hints),
+          stream_(std::move(stream)) {}
 
     void Start(MessageHandler<In>* handler) override {
       handler_ = handler;
       stream_->Start(this);
     }
-    void Send(const Out& message) override { stream_->Send(SerializeToBuffer(message)); }
-    void Finish(absl::Status status) override { stream_->Finish(std::move(status)); }
+    void Send(const Out& message) override {
+      if (hints_ == nullptr) return stream_->Send(SerializeToBuffer(message));
+      Out copy = message;
+      hints_->Rewrite(copy);
+      stream_->Send(SerializeToBuffer(copy));
+    }
+    void Finish(absl::Status status) override {
+      stream_->Finish(hints_ == nullptr ? std::move(status) : hints_->Rewritten(status));
+    }
     void SetReading(bool reading) override { stream_->SetReading(reading); }
     size_t pending_bytes() const override { return stream_->pending_bytes(); }
     const RequestContext& context() const override { return context_; }
@@ -179,6 +211,7 @@ class MethodTable {
 
     const char* const method_;
     const RequestContext context_;
+    const std::shared_ptr<const HintRewriter> hints_;
     const std::unique_ptr<ServerStream> stream_;
     MessageHandler<In>* handler_ = nullptr;
     bool malformed_ = false;
@@ -201,14 +234,20 @@ class MethodTable {
     };
   }
 
-  static RequestContext ContextOf(const ServerStream& stream);
+  static RequestContext ContextOf(const ServerStream& stream, const Listener& listener);
 
   template <class Response>
-  static Responder<Response> AnswerWith(std::shared_ptr<UnaryAnswer> answer) {
-    return Responder<Response>([answer = std::move(answer)](absl::StatusOr<Response> response) {
-      if (!response.ok()) return answer->Finish(response.status());
-      answer->Reply(SerializeToBuffer(*response));
-    });
+  static Responder<Response> AnswerWith(std::shared_ptr<UnaryAnswer> answer,
+                                        std::shared_ptr<const HintRewriter> hints) {
+    return Responder<Response>(
+        [answer = std::move(answer), hints = std::move(hints)](absl::StatusOr<Response> response) {
+          if (!response.ok()) {
+            return answer->Finish(hints == nullptr ? response.status()
+                                                   : hints->Rewritten(response.status()));
+          }
+          if (hints != nullptr) hints->Rewrite(*response);
+          answer->Reply(SerializeToBuffer(*response));
+        });
   }
 
   // Ends the process if the method constant has other message types than the service in the .proto
@@ -216,15 +255,15 @@ class MethodTable {
   static void CheckTypes(const std::string& name, const google::protobuf::Descriptor* request,
                          const google::protobuf::Descriptor* response);
   void Add(const std::string& name, std::any operation, Executor& executor,
-           std::function<StreamAcceptor()> make_acceptor);
+           std::function<StreamAcceptor(const Listener&)> make_acceptor);
   // Returns the operation with this name. Ends the process if there is none.
-  const std::any& FindOperation(const std::string& name) const;
+  const Entry& FindEntry(std::string_view name) const;
   template <class Operation>
   Operation& Find(const char* name) const {
-    return *std::any_cast<const std::shared_ptr<Operation>&>(FindOperation(name));
+    return *std::any_cast<const std::shared_ptr<Operation>&>(FindEntry(name).operation);
   }
 
-  std::map<std::string, Entry> operations_;
+  std::map<std::string, Entry, std::less<>> operations_;
   std::map<std::string, std::shared_ptr<MethodStatistics>> statistics_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/config/endpoint.h"
+#include "common/config/listener.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
@@ -15,7 +16,44 @@ namespace conclave::controller {
 namespace {
 
 constexpr int kMaxDirectories = 256;
+constexpr int kMaxListeners = 16;
 constexpr size_t kMaxRackLength = 249;
+
+// Returns the canonical form of an advertised address. `setting` is the one that corrects it.
+absl::StatusOr<std::string> ReachableEndpoint(const std::string& text, const char* setting) {
+  ASSIGN_OR_RETURN(const Endpoint endpoint, ParseEndpoint(text));
+  if (endpoint.port == 0) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("clients cannot connect to port 0 of ", text,
+                                  "; register the port that the listener is bound to"));
+  }
+  if (IsWildcard(endpoint)) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat(text,
+                                  " is a wildcard address, to which clients on other machines "
+                                  "cannot connect; set ",
+                                  setting));
+  }
+  return ToString(endpoint);
+}
+
+absl::Status CopyAddresses(const v1::RegisterBrokerRequest& request,
+                           v1::RegisterBrokerRecord& record) {
+  ASSIGN_OR_RETURN(*record.mutable_endpoint(),
+                   ReachableEndpoint(request.endpoint(), "advertised.listener"));
+  if (request.listeners_size() > kMaxListeners) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("it has ", request.listeners_size(),
+                                  " further listeners; the limit is ", kMaxListeners));
+  }
+  for (const v1::BrokerListener& listener : request.listeners()) {
+    RETURN_IF_ERROR(CheckListenerName(listener.name()));
+    v1::BrokerListener& added = *record.add_listeners() = listener;
+    ASSIGN_OR_RETURN(*added.mutable_endpoint(),
+                     ReachableEndpoint(listener.endpoint(), "advertised.listeners"));
+  }
+  return absl::OkStatus();
+}
 
 // Converts the request to a broker, or returns INVALID_REQUEST if a field is invalid.
 absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
@@ -23,16 +61,9 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
     return MakeError(v1::INVALID_REQUEST, absl::StrCat("broker ", request.broker_id(),
                                                        " cannot register: ", std::move(why)));
   };
-  const auto endpoint = ParseEndpoint(request.endpoint());
-  if (!endpoint.ok()) return invalid(std::string(endpoint.status().message()));
-  if (endpoint->port == 0) {
-    return invalid(absl::StrCat("clients cannot connect to port 0 of ", request.endpoint(),
-                                "; register the port that the listener is bound to"));
-  }
-  if (IsWildcard(*endpoint)) {
-    return invalid(absl::StrCat(request.endpoint(),
-                                " is a wildcard address, to which clients on other "
-                                "machines cannot connect; set advertised.listener"));
+  v1::RegisterBrokerRecord record;
+  if (const absl::Status copied = CopyAddresses(request, record); !copied.ok()) {
+    return invalid(std::string(copied.message()));
   }
   if (request.directory_ids_size() > kMaxDirectories) {
     return invalid(absl::StrCat("it has ", request.directory_ids_size(),
@@ -41,10 +72,8 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
   if (request.rack().size() > kMaxRackLength) {
     return invalid(absl::StrCat("the name of its rack has more than ", kMaxRackLength, " bytes"));
   }
-  v1::RegisterBrokerRecord record;
   record.set_broker_id(request.broker_id());
   record.set_incarnation_id(request.incarnation_id());
-  record.set_endpoint(ToString(*endpoint));
   *record.mutable_directory_ids() = request.directory_ids();
   record.set_rack(request.rack());
   // The epoch is the index of the record, which is not known yet. Any positive number will do here.
