@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/record/batch_header.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::log {
 
@@ -42,12 +43,33 @@ absl::StatusOr<LogRead> LogReader::Read(size_t max_bytes) {
 
 absl::StatusOr<std::optional<TimestampedOffset>> LogReader::FindTimestamp(int64_t timestamp_ms) {
   for (SegmentView& segment : segments_) {
+    if (segment.max_timestamp_ms() < timestamp_ms) continue;
     auto found =
         segment.FindTimestamp(timestamp_ms, std::max(segment.base_offset(), from_), limit_);
     has_failed_ = !found.ok();
     if (!found.ok() || *found) return found;
   }
   return std::nullopt;
+}
+
+// The greatest timestamp of the segments is usually the answer. If its record is not committed or
+// is below the log start, a binary search finds the greatest timestamp of the other records.
+absl::StatusOr<std::optional<TimestampedOffset>> LogReader::FindMaxTimestamp() {
+  int64_t greatest = -1;
+  for (const SegmentView& view : segments_) greatest = std::max(greatest, view.max_timestamp_ms());
+  std::optional<TimestampedOffset> best;
+  // The greatest timestamp that was found so far.
+  int64_t known = -1;
+  for (int64_t tried = greatest; known < greatest; tried = greatest - (greatest - 1 - known) / 2) {
+    ASSIGN_OR_RETURN(const auto found, FindTimestamp(tried));
+    if (found) {
+      best = found;
+      known = std::max(tried, found->timestamp_ms);
+    } else {
+      greatest = tried - 1;
+    }
+  }
+  return best;
 }
 
 }  // namespace conclave::log

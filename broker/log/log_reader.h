@@ -33,6 +33,9 @@ class LogReader {
   // BeginFindTimestamp().
   absl::StatusOr<LogRead> Read(size_t max_bytes);
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestamp(int64_t timestamp_ms);
+  // Returns the first record that has the greatest timestamp; nullopt if no record has a timestamp.
+  // Pass the timestamp 0 to BeginFindTimestamp().
+  absl::StatusOr<std::optional<TimestampedOffset>> FindMaxTimestamp();
 
  private:
   friend class PartitionLog;

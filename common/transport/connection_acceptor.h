@@ -9,7 +9,7 @@
 
 namespace conclave {
 
-// Accepts connections on a thread of its own and passes them to gRPC. gRPC 1.51 cannot do this
+// Accepts connections on a thread of its own and passes them on. gRPC 1.51 cannot do this
 // safely: it stops listening forever after the process has run out of file descriptors once
 // (grpc#16058). This class keeps a reserve of file descriptors for other work and closes new
 // connections that would use it. If no file descriptor is left at all, new connections wait in the

@@ -1,5 +1,9 @@
 #include "common/transport/grpc_server.h"
 
+#include <glog/logging.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 #include <grpcpp/completion_queue.h>
 #include <grpcpp/generic/async_generic_service.h>
 #include <grpcpp/security/server_credentials.h>
@@ -18,6 +22,7 @@
 #include "common/transport/grpc_options.h"
 #include "common/transport/grpc_server_call.h"
 #include "common/transport/listening_sockets.h"
+#include "common/transport/foreign_bytes.h"
 
 namespace conclave::grpc_transport {
 namespace {
@@ -25,6 +30,31 @@ namespace {
 // The number of calls that the server is prepared to accept at the same time. Further calls wait in
 // gRPC.
 constexpr int kAwaitedCalls = 8;
+
+// Lets the kernel report a connection only when its first bytes have arrived, or after a second.
+void DeferAccept(const ListeningSockets& listening) {
+  const int seconds = 1;
+  for (const FileDescriptor& socket : listening.sockets) {
+    setsockopt(socket.get(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof seconds);
+  }
+}
+
+// gRPC closes the connection of a client with another protocol, but logs nothing.
+void LogOtherProtocol(int connection, const std::string& endpoint) {
+  char bytes[8];
+  const ssize_t size = recv(connection, bytes, sizeof bytes, MSG_PEEK);
+  if (size <= 0) return;
+  const WireProtocol protocol = GuessProtocol({bytes, static_cast<size_t>(size)});
+  if (protocol == WireProtocol::kKafka) {
+    LOG_EVERY_T(WARNING, 1) << "a Kafka client at " << PeerOf(connection) << " has connected to "
+                            << endpoint
+                            << ", which serves gRPC. Give that client the address of a broker's "
+                               "kafka.listener";
+  } else if (protocol == WireProtocol::kTls) {
+    LOG_EVERY_T(WARNING, 1) << "the client at " << PeerOf(connection) << " uses TLS, but "
+                            << endpoint << " serves gRPC without TLS";
+  }
+}
 
 class GrpcServer : public Server {
  public:
@@ -43,6 +73,7 @@ class GrpcServer : public Server {
     auto listener = ParseEndpoint(endpoint);
     if (!listener.ok()) return listener.status();
     ASSIGN_OR_RETURN(auto listening, Listen(*listener));
+    DeferAccept(listening);
 
     auto builder = poller_->TakeBuilder();
     if (builder == nullptr) {
@@ -89,6 +120,7 @@ class GrpcServer : public Server {
 
   // Passes an accepted connection to gRPC, which owns it from then on.
   void Take(int listener, int connection) {
+    LogOtherProtocol(connection, endpoint_);
     SetSocketOptions(connection);
     grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters parameters;
     parameters.listener_fd = listener;

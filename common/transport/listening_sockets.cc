@@ -116,4 +116,21 @@ absl::StatusOr<ListeningSockets> Listen(const Endpoint& endpoint) {
                       "it) or choose another port");
 }
 
+std::string PeerOf(int connection) {
+  sockaddr_storage address = {};
+  socklen_t size = sizeof address;
+  char host[NI_MAXHOST];
+  char port[NI_MAXSERV];
+  auto* any = reinterpret_cast<sockaddr*>(&address);
+  if (getpeername(connection, any, &size) != 0 ||
+      getnameinfo(any, size, host, sizeof host, port, sizeof port,
+                  NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
+    return "unknown";
+  }
+  const std::string text = address.ss_family == AF_INET6 ? absl::StrCat("[", host, "]:", port)
+                                                         : absl::StrCat(host, ":", port);
+  const auto canonical = ParseEndpoint(text);
+  return canonical.ok() ? ToString(*canonical) : text;
+}
+
 }  // namespace conclave

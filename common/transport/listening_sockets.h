@@ -2,6 +2,7 @@
 #define CONCLAVE_COMMON_TRANSPORT_LISTENING_SOCKETS_H_
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -20,6 +21,9 @@ struct ListeningSockets {
 // example if the port is in use on one of the addresses. gRPC's own code would share the port, or
 // continue with only some of the addresses.
 absl::StatusOr<ListeningSockets> Listen(const Endpoint& endpoint);
+
+// Returns the address (host:port) of the other end of a connection, or "unknown".
+std::string PeerOf(int connection);
 
 }  // namespace conclave
 

@@ -46,6 +46,7 @@ class SegmentView {
     uint64_t index_repairs = 0;
     // A batch whose position is known from an earlier read.
     std::optional<ScannedBatch> known_batch;
+    int64_t max_timestamp_ms = -1;
   };
 
   explicit SegmentView(Contents contents) : segment_(std::move(contents)) {}
@@ -53,6 +54,7 @@ class SegmentView {
   const File& file() const { return *segment_.file; }
   Offset base_offset() const { return segment_.base_offset; }
   Offset next_offset() const { return segment_.next_offset; }
+  int64_t max_timestamp_ms() const { return segment_.max_timestamp_ms; }
   // True if a read has found that the indexes must be rebuilt.
   bool found_wrong_index() const { return found_wrong_index_; }
   uint64_t index_repairs() const { return segment_.index_repairs; }

@@ -25,16 +25,14 @@ size_t Remaining(size_t limit, size_t used) { return limit - std::min(limit, use
 FetchCollector::FetchCollector(const FetchContext& context, v1::FetchRequest request,
                                std::string client, size_t first, std::function<void()> on_work)
     : context_(context),
-      request_(std::move(request)),
+      decode_(request.decode()),
       client_{std::move(client)},
-      max_bytes_(FetchLimit(request_.max_bytes(), kDefaultMaxBytes)),
-      on_work_(std::move(on_work)),
-      flags_(static_cast<size_t>(request_.partitions_size())) {
-  FetchCursor::Owner& owner = *this;
-  for (const v1::FetchPartition& asked : request_.partitions()) {
-    cursors_.emplace_back(context_, owner, asked, cursors_.size(), request_.decode());
-  }
-  for (size_t i = 0; i < cursors_.size(); ++i) MarkChanged((first + i) % cursors_.size());
+      max_bytes_(FetchLimit(request.max_bytes(), kDefaultMaxBytes)),
+      on_work_(std::move(on_work)) {
+  for (v1::FetchPartition& asked : *request.mutable_partitions()) Add(std::move(asked));
+  if (changed_.empty()) return;
+  std::rotate(changed_.begin(), changed_.begin() + static_cast<ptrdiff_t>(first % changed_.size()),
+              changed_.end());
 }
 
 FetchCollector::~FetchCollector() {
@@ -42,7 +40,10 @@ FetchCollector::~FetchCollector() {
 }
 
 void FetchCollector::OnChanged(FetchCursor& cursor) {
-  if (ignores_new_records_) return;
+  if (ignores_new_records_) {
+    if (!std::exchange(flags_[cursor.index()].is_ignored, true)) ignored_.push_back(cursor.index());
+    return;
+  }
   MarkChanged(cursor.index());
   CallOwner();
 }
@@ -76,7 +77,7 @@ std::optional<size_t> FetchCollector::FirstLeftOut() const {
   if (!IsFull()) return std::nullopt;
   for (const std::deque<size_t>* queue : {&need_files_, &changed_}) {
     for (const size_t index : *queue) {
-      if (!cursors_[index].HasResult()) return index;
+      if (cursors_[index] != nullptr && !cursors_[index]->HasResult()) return index;
     }
   }
   return std::nullopt;
@@ -121,7 +122,7 @@ void FetchCollector::ReadAhead() {
 
 void FetchCollector::FinishFileReads() {
   for (const size_t index : std::vector<size_t>(reading_)) {
-    FetchCursor& cursor = cursors_[index];
+    FetchCursor& cursor = *cursors_[index];
     if (!cursor.IsFileReadDone()) continue;
     const size_t before = cursor.collected().bytes;
     const size_t room = Remaining(max_bytes_, bytes_);
@@ -141,11 +142,12 @@ void FetchCollector::StartFileReads() {
     bytes_from_files_ = std::min(bytes_from_files_, bytes_);
     const size_t room = RoomForFiles();
     if (room == 0) return;
-    FetchCursor& cursor = cursors_[need_files_.front()];
+    const size_t index = need_files_.front();
     need_files_.pop_front();
-    flags_[cursor.index()].needs_files = false;
-    if (cursor.bytes_being_read() > 0) continue;
-    reading_.push_back(cursor.index());
+    flags_[index].needs_files = false;
+    if (cursors_[index] == nullptr || cursors_[index]->bytes_being_read() > 0) continue;
+    FetchCursor& cursor = *cursors_[index];
+    reading_.push_back(index);
     Update(cursor, [&] { cursor.StartFileRead(client_, room); });
   }
 }
@@ -154,10 +156,13 @@ void FetchCollector::ReadChangedPartitions() {
   const size_t end_bytes = bytes_ + kStepBytes;
   for (size_t count = 0; count < kStepPartitions && bytes_ < end_bytes; ++count) {
     if (changed_.empty() || Room() == 0 || IsFull()) return;
-    FetchCursor& cursor = cursors_[changed_.front()];
+    const size_t index = changed_.front();
     changed_.pop_front();
-    Flags& flags = flags_[cursor.index()];
+    Flags& flags = flags_[index];
     flags.is_changed = false;
+    if (cursors_[index] == nullptr) continue;
+    FetchCursor& cursor = *cursors_[index];
+    if (!std::exchange(flags.is_checked, true)) checked_.push_back(index);
     const size_t room = Room();
     bool is_in_memory = true;
     Update(cursor, [&] { is_in_memory = cursor.ReadFromMemory(room); });
@@ -176,27 +181,118 @@ void FetchCollector::ScheduleStep() {
   });
 }
 
-absl::Status FetchCollector::Take(bool all, fetch_methods::FetchResponse& response) {
+std::vector<size_t> FetchCollector::TakeIndexes(bool all) {
   std::vector<size_t> taken = std::exchange(with_result_, {});
   for (const size_t index : taken) {
     // The partition gets its next records after all partitions that are waiting.
-    if (cursors_[index].MayHaveMore()) MarkChanged(index);
+    if (cursors_[index]->MayHaveMore()) MarkChanged(index);
   }
   if (all) {
     taken.resize(cursors_.size());
     std::iota(taken.begin(), taken.end(), 0);
   }
-  absl::Status first_error;
-  for (const size_t index : taken) {
-    FetchCursor& cursor = cursors_[index];
-    flags_[index].has_result = false;
-    Update(cursor, [&] { first_error.Update(cursor.AddTo(response)); });
-  }
+  return taken;
+}
+
+void FetchCollector::FinishResponse() {
   if (changed_.empty()) bytes_from_files_ = 0;
   ReleaseUnusedShare();
   bytes_from_files_ = 0;
   has_error_ = false;
+}
+
+absl::Status FetchCollector::Take(bool all, fetch_methods::FetchResponse& response) {
+  absl::Status first_error;
+  for (const size_t index : TakeIndexes(all)) {
+    FetchCursor& cursor = *cursors_[index];
+    flags_[index].has_result = false;
+    Update(cursor, [&] { first_error.Update(cursor.AddTo(response)); });
+  }
+  FinishResponse();
   return first_error;
+}
+
+void FetchCollector::Rewind(size_t index) {
+  FetchCursor& cursor = *cursors_[index];
+  Update(cursor, [&cursor] { cursor.Rewind(); });
+  MarkChanged(index);
+}
+
+void FetchCollector::DiscardExcess() {
+  size_t kept = 0;
+  for (const size_t index : with_result_) {
+    const size_t bytes = cursors_[index]->collected().bytes;
+    if (kept > 0 && bytes > Remaining(max_bytes_, kept)) {
+      Rewind(index);
+    } else {
+      kept += bytes;
+    }
+  }
+}
+
+void FetchCollector::TakeAndRewind(bool all, fetch_methods::FetchResponse& response) {
+  DiscardExcess();
+  std::vector<size_t> taken = TakeIndexes(all);
+  for (const size_t index : std::exchange(checked_, {})) {
+    flags_[index].is_checked = false;
+    if (!all && !flags_[index].has_result) taken.push_back(index);
+  }
+  for (const size_t index : taken) {
+    FetchCursor& cursor = *cursors_[index];
+    flags_[index].has_result = false;
+    // The response contains the error.
+    Update(cursor, [&] { cursor.AddTo(response).IgnoreError(); });
+    const v1::FetchPartitionResult& result = *response.message.partitions().rbegin();
+    const std::pair offsets(result.high_watermark(), result.log_start_offset());
+    const bool has_new_offsets = std::exchange(flags_[index].reported, offsets) != offsets;
+    if (result.has_error()) flags_[index].reported = Flags().reported;
+    if (result.has_error() || !response.payloads.back().empty() || !result.records().empty()) {
+      Rewind(index);
+    } else if (!all && !has_new_offsets) {
+      response.message.mutable_partitions()->RemoveLast();
+      response.payloads.pop_back();
+    }
+  }
+  // The client may not come back soon, so the session keeps no memory for reads meanwhile.
+  for (const size_t index : std::vector<size_t>(reading_)) Rewind(index);
+  FinishResponse();
+  share_.reset();
+  ignores_new_records_ = true;
+}
+
+void FetchCollector::Resume(int32_t max_bytes) {
+  max_bytes_ = FetchLimit(max_bytes, kDefaultMaxBytes);
+  ignores_new_records_ = false;
+  for (const size_t index : std::exchange(ignored_, {})) {
+    flags_[index].is_ignored = false;
+    MarkChanged(index);
+  }
+}
+
+size_t FetchCollector::Add(v1::FetchPartition asked) {
+  if (unused_.empty()) {
+    unused_.push_back(cursors_.size());
+    cursors_.emplace_back();
+    flags_.emplace_back();
+  }
+  const size_t index = unused_.back();
+  unused_.pop_back();
+  FetchCursor::Owner& owner = *this;
+  cursors_[index] = std::make_unique<FetchCursor>(context_, owner, std::move(asked), index, decode_);
+  flags_[index].reported = Flags().reported;
+  MarkChanged(index);
+  return index;
+}
+
+void FetchCollector::Seek(size_t index, v1::FetchPartition asked) {
+  FetchCursor& cursor = *cursors_[index];
+  Update(cursor, [&] { cursor.Seek(std::move(asked)); });
+  MarkChanged(index);
+}
+
+void FetchCollector::Remove(size_t index) {
+  cursors_[index].reset();
+  unused_.push_back(index);
 }
 
 }  // namespace conclave::broker

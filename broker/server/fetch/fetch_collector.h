@@ -2,10 +2,13 @@
 #define CONCLAVE_BROKER_SERVER_FETCH_FETCH_COLLECTOR_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -33,8 +36,6 @@ class FetchCollector : private FetchCursor::Owner {
                  size_t first, std::function<void()> on_work);
   ~FetchCollector() override;
 
-  const v1::FetchRequest& request() const { return request_; }
-
   // Does a bounded amount of work. If more is left, `on_work` is called in a later task.
   void Step();
   // Calls `on_work` in a later task if there is work.
@@ -42,7 +43,8 @@ class FetchCollector : private FetchCursor::Owner {
   // Call this instead of Step() while the client has not yet received the last response. It
   // continues only a fetch that reads old records, and only if there is enough memory.
   void ReadAhead();
-  // Ignores later changes of the partitions, so that the collector soon becomes idle.
+  // Ignores later changes of the partitions until Resume(), so that the collector soon becomes
+  // idle.
   void IgnoreNewRecords() { ignores_new_records_ = true; }
 
   // The size of the records in the next response.
@@ -66,12 +68,31 @@ class FetchCollector : private FetchCursor::Owner {
   // which a partition cannot be read any further; the response contains it, too.
   absl::Status Take(bool all, fetch_methods::FetchResponse& response);
 
+  // --- For a session, whose client sets the partitions and their offsets between the responses
+
+  // Like Take(), but the response stays within `max_bytes` unless it has a single batch, and all
+  // partitions return to their requested offsets. Without `all`, the response also gets the
+  // partitions whose high watermark or log start offset has changed. `all` is not allowed after
+  // Remove().
+  void TakeAndRewind(bool all, fetch_methods::FetchResponse& response);
+  // Starts to collect the next response.
+  void Resume(int32_t max_bytes);
+  // Adds a partition, and returns its index for Seek() and Remove(). Call these three only before
+  // the first Step() for a response.
+  size_t Add(v1::FetchPartition asked);
+  void Seek(size_t index, v1::FetchPartition asked);
+  void Remove(size_t index);
+
  private:
   struct Flags {
     bool is_changed = false;
     bool was_changed_during_read = false;
     bool needs_files = false;
     bool has_result = false;
+    bool is_ignored = false;
+    bool is_checked = false;
+    // The high watermark and the log start offset that a session has last been sent.
+    std::pair<int64_t, int64_t> reported = {-1, -1};
   };
 
   void OnChanged(FetchCursor& cursor) override;
@@ -86,19 +107,27 @@ class FetchCollector : private FetchCursor::Owner {
   void StartFileReads();
   void ReadChangedPartitions();
   void ReleaseUnusedShare();
+  void Rewind(size_t index);
+  // Rewinds the partitions whose records would make the response exceed its limit.
+  void DiscardExcess();
+  // Returns the partitions for a response, and starts a new list.
+  std::vector<size_t> TakeIndexes(bool all);
+  void FinishResponse();
   // How many more bytes the next response can take, and how many of them may come from files. Reads
   // in progress count as done.
   size_t Room() const;
   size_t RoomForFiles() const;
 
   const FetchContext& context_;
-  const v1::FetchRequest request_;
+  const bool decode_;
   const ReadClient client_;
-  const size_t max_bytes_;
+  size_t max_bytes_;
   const std::function<void()> on_work_;
-  // These two have the order of the request.
-  std::deque<FetchCursor> cursors_;
+  // These two have the order of the request. The cursor of a removed partition is nullptr. Its index
+  // is in `unused_`, and may still be in the other lists.
+  std::vector<std::unique_ptr<FetchCursor>> cursors_;
   std::vector<Flags> flags_;
+  std::vector<size_t> unused_;
 
   // Indexes of partitions: those that may have new records, those whose records are not in memory,
   // those with a read in progress, and those with records or an error for the next response.
@@ -106,6 +135,10 @@ class FetchCollector : private FetchCursor::Owner {
   std::deque<size_t> need_files_;
   std::vector<size_t> reading_;
   std::vector<size_t> with_result_;
+  // Those that have changed since IgnoreNewRecords(), and those that were checked since the last
+  // call of TakeAndRewind().
+  std::vector<size_t> ignored_;
+  std::vector<size_t> checked_;
 
   size_t bytes_ = 0;
   size_t unpacked_bytes_ = 0;

@@ -26,14 +26,14 @@ absl::Status CheckRange(const Replica& replica, Offset position) {
 
 }  // namespace
 
-FetchCursor::FetchCursor(const FetchContext& context, Owner& owner, const v1::FetchPartition& asked,
+FetchCursor::FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPartition asked,
                          size_t index, bool decode)
     : context_(context),
       owner_(owner),
-      asked_(asked),
+      asked_(std::move(asked)),
       index_(index),
       decode_(decode),
-      position_(asked.offset()) {
+      position_(asked_.offset()) {
   collected_.next_offset = position_;
 }
 
@@ -61,6 +61,16 @@ void FetchCursor::DiscardCollected() {
   collected_.next_offset = position_;
   is_full_ = false;
   file_read_.reset();
+}
+
+void FetchCursor::Rewind() {
+  position_ = Offset(asked_.offset());
+  DiscardCollected();
+}
+
+void FetchCursor::Seek(v1::FetchPartition asked) {
+  asked_ = std::move(asked);
+  Rewind();
 }
 
 const Replica* FetchCursor::CheckPartition() {

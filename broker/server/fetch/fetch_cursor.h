@@ -36,7 +36,7 @@ class FetchCursor : private ReplicaWatcher {
   };
 
   // The references must outlive this object. `index` is the place of `asked` in the request.
-  FetchCursor(const FetchContext& context, Owner& owner, const v1::FetchPartition& asked,
+  FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPartition asked,
               size_t index, bool decode);
   ~FetchCursor() override;
   FetchCursor(const FetchCursor&) = delete;
@@ -52,6 +52,11 @@ class FetchCursor : private ReplicaWatcher {
 
   // Returns true if the partition may have committed records for which there was no room.
   bool MayHaveMore() const { return room() == 0; }
+
+  // Discards the collected records, and returns to the offset of the request.
+  void Rewind();
+  // Replaces the request by another one for the same partition, and goes to its offset.
+  void Seek(v1::FetchPartition asked);
 
   // Checks the partition, and reads up to `max_bytes` of new records if they are in memory. Returns
   // false if a worker must do the read, because the records are not in memory or are slow to
@@ -86,7 +91,7 @@ class FetchCursor : private ReplicaWatcher {
 
   const FetchContext& context_;
   Owner& owner_;
-  const v1::FetchPartition& asked_;
+  v1::FetchPartition asked_;
   const size_t index_;
   const bool decode_;
 

@@ -1,5 +1,7 @@
 #include "broker/server/fetch/fetch_service.h"
 
+#include <algorithm>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -13,6 +15,13 @@
 namespace conclave::broker {
 
 using fetch_methods::FetchResponse;
+
+namespace {
+
+// A partition of a session needs about 500 bytes.
+constexpr int64_t kMostSessionPartitions = 500'000;
+
+}  // namespace
 
 FetchService::FetchService(ReplicaSet& replicas, Executor& executor)
     : context_{.find_leader = [&replicas](const PartitionName& name, std::optional<int32_t> epoch)
@@ -32,6 +41,18 @@ void FetchService::Start(Requests<Request>& requests, Arguments&&... arguments) 
   auto request = std::make_unique<Request>(context_, std::forward<Arguments>(arguments)...,
                                            [&requests, number] { requests.erase(number); });
   requests.emplace(number, std::move(request)).first->second->Start();
+}
+
+void FetchService::OnSessionResized(int64_t change) {
+  session_partitions_ += change;
+  while (change > 0 && session_partitions_ > kMostSessionPartitions) {
+    const auto largest = std::ranges::max_element(
+        sessions_, {}, [](const auto& entry) { return entry.second->size(); });
+    largest->second->End(MakeError(
+        v1::OVERLOADED, absl::StrCat("the fetch sessions of this broker have more than ",
+                                     kMostSessionPartitions,
+                                     " partitions, and this one was the largest; open a new one")));
+  }
 }
 
 v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
@@ -71,6 +92,10 @@ void FetchService::AddMethods(MethodTable& table) {
   table.Stream<v1::FetchRequest, FetchResponse>(
       fetch_methods::kFetchStreamWithPayloads, executor,
       [this](std::unique_ptr<FetchStream::Stream> stream) { Start(streams_, std::move(stream)); });
+  table.Stream<v1::FetchSessionRequest, FetchResponse>(
+      fetch_methods::kFetchSession, executor, [this](std::unique_ptr<FetchSession::Stream> stream) {
+        Start(sessions_, std::move(stream), std::bind_front(&FetchService::OnSessionResized, this));
+      });
   table.Unary<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
       fetch_methods::kListOffsets, executor,
       [this](v1::ListOffsetsRequest request, RequestContext caller,

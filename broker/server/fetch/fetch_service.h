@@ -15,11 +15,12 @@
 #include "common/executor/executor.h"
 #include "common/rpc/server.h"
 #include "conclave/v1/fetch.pb.h"
+#include "broker/server/fetch/fetch_session.h"
 
 namespace conclave::broker {
 
 // Sends committed records to consumers, and answers requests for offsets (fetch.proto). It owns the
-// requests in progress: each is a WaitingFetch, a FetchStream or an OffsetListing.
+// requests in progress: each is a WaitingFetch, a FetchStream, a FetchSession or an OffsetListing.
 //
 // Not thread-safe; use it on the executor of the partitions. All references must outlive it.
 class FetchService {
@@ -35,6 +36,8 @@ class FetchService {
   // Creates and starts a request. Passes it a callback that removes it from `requests`.
   template <class Request, class... Arguments>
   void Start(Requests<Request>& requests, Arguments&&... arguments);
+  // Ends the largest sessions while all of them together have too many partitions.
+  void OnSessionResized(int64_t change);
   v1::OffsetsForLeaderEpochResponse OffsetsForLeaderEpoch(
       const v1::OffsetsForLeaderEpochRequest& request) const;
 
@@ -44,6 +47,8 @@ class FetchService {
   uint64_t last_number_ = 0;
   Requests<WaitingFetch> fetches_;
   Requests<FetchStream> streams_;
+  Requests<FetchSession> sessions_;
+  int64_t session_partitions_ = 0;
   Requests<OffsetListing> listings_;
 };
 

@@ -66,7 +66,10 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   result.set_high_watermark(leader.high_watermark().value());
   result.set_log_end_offset(replica.log().log_end().value());
   if (asked.spec() == v1::OFFSET_SPEC_EARLIEST) {
-    result.set_offset(replica.log().log_start().value());
+    const Offset start = replica.log().log_start();
+    result.set_offset(start.value());
+    result.set_offset_leader_epoch(
+        replica.log().epochs().EpochOf(start).value_or(leader.leader_epoch()).value());
     return absl::OkStatus();
   }
   if (!leader.IsHighWatermarkCurrent()) {
@@ -77,9 +80,10 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   }
   if (asked.spec() == v1::OFFSET_SPEC_LATEST) {
     result.set_offset(leader.high_watermark().value());
+    result.set_offset_leader_epoch(leader.leader_epoch().value());
     return absl::OkStatus();
   }
-  if (asked.spec() != v1::OFFSET_SPEC_TIMESTAMP && asked.spec() != v1::OFFSET_SPEC_BATCH) {
+  if (!v1::OffsetSpec_IsValid(asked.spec())) {
     return MakeError(v1::INVALID_REQUEST,
                      absl::StrCat("the offset spec ", asked.spec(), " is unknown"));
   }
@@ -96,6 +100,7 @@ absl::Status OffsetListing::SearchFiles(const Replica& replica,
   if (found) {
     result.set_offset(found->offset.value());
     result.set_timestamp_ms(found->timestamp_ms);
+    result.set_offset_leader_epoch(found->leader_epoch.value());
   } else {
     // The client may continue at the high watermark. Records after this one were not searched.
     result.set_high_watermark(searched_until_.value());
@@ -114,13 +119,15 @@ absl::Status OffsetListing::StartSearch(const Replica& replica,
   const bool is_batch = asked.spec() == v1::OFFSET_SPEC_BATCH;
   const Offset from = std::max(Offset(asked.offset()), log.log_start());
   if (is_batch && from >= searched_until_) return absl::OkStatus();
-  const int64_t timestamp_ms = asked.timestamp_ms();
+  const bool is_max = asked.spec() == v1::OFFSET_SPEC_MAX_TIMESTAMP;
+  const int64_t timestamp_ms = is_max ? 0 : asked.timestamp_ms();
   ASSIGN_OR_RETURN(log::LogReader reader,
                    is_batch ? log.BeginRead(from, /*max_bytes=*/1, searched_until_)
                             : log.BeginFindTimestamp(timestamp_ms, searched_until_));
   search_ = std::make_unique<Search>(
       context_.reads, client_, replica, std::move(reader),
-      [is_batch, timestamp_ms](log::LogReader& files) {
+      [is_batch, is_max, timestamp_ms](log::LogReader& files) {
+        if (is_max) return files.FindMaxTimestamp();
         return is_batch ? FindFirstBatch(files) : files.FindTimestamp(timestamp_ms);
       },
       [this] { Advance(); });

@@ -1,0 +1,79 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_FETCH_SESSION_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_FETCH_SESSION_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "broker/server/fetch/fetch_collector.h"
+#include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/fetch_wait.h"
+#include "common/rpc/client.h"
+#include "common/rpc/fetch_methods.h"
+#include "common/rpc/server_stream.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::broker {
+
+// A stream of long polls that share their partitions (KIP-227). The work for a fetch depends on the
+// partitions that have changed, not on the size of the session. An error of a partition does not
+// end the session; it is in every response until the client changes or removes the partition.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
+ public:
+  using Stream = TypedServerStream<v1::FetchSessionRequest, fetch_methods::FetchResponse>;
+  // Receives the change of size(). It may call End() of any session.
+  using OnResized = std::function<void(int64_t change)>;
+
+  // `on_closed` may destroy this object. `context` must outlive this object.
+  FetchSession(const FetchContext& context, std::unique_ptr<Stream> stream, OnResized on_resized,
+               std::function<void()> on_closed)
+      : context_(context),
+        stream_(std::move(stream)),
+        on_resized_(std::move(on_resized)),
+        on_closed_(std::move(on_closed)) {}
+
+  void Start() { stream_->Start(this); }
+  // The number of partitions for which the session keeps memory.
+  int64_t size() const { return size_; }
+  // Frees the memory, and ends the stream.
+  void End(const absl::Status& why);
+
+ private:
+  // The topic's name, its id, and the partition.
+  using Key = std::tuple<std::string, std::string, int32_t>;
+
+  void OnMessage(v1::FetchSessionRequest request) override;
+  void OnHalfClose() override;
+  void OnDrained() override { stream_->SetReading(true); }
+  void OnClosed(absl::Status) override;
+
+  absl::Status Apply(v1::FetchSessionRequest& request);
+  void Resize(int64_t size);
+  void Respond(bool all);
+
+  const FetchContext& context_;
+  const std::unique_ptr<Stream> stream_;
+  const OnResized on_resized_;
+  std::function<void()> on_closed_;
+  std::optional<FetchCollector> collector_;
+  // The index of each partition in the collector.
+  std::map<Key, size_t> indexes_;
+  int64_t size_ = 0;
+  // Exists while a request waits for its response.
+  std::optional<FetchWait> wait_;
+  bool is_half_closed_ = false;
+  bool has_ended_ = false;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_FETCH_SESSION_H_

@@ -1,0 +1,54 @@
+#include "broker/server/fetch/fetch_wait.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "broker/server/services/request_limits.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr int32_t kDefaultMaxWaitMs = 500;
+constexpr Duration kLongestWait = Duration::Seconds(5 * 60);
+
+}  // namespace
+
+FetchWait::FetchWait(Executor& executor, const v1::FetchRequest& request, MonotonicTime deadline,
+                     std::function<void()> on_ready)
+    : executor_(executor),
+      min_bytes_(static_cast<size_t>(std::max(request.min_bytes(), 1))),
+      on_ready_(std::move(on_ready)) {
+  const MonotonicTime now = executor_.clock().Now();
+  const int32_t wait_ms = request.max_wait_ms();
+  const Duration time_left = std::min(now + kLongestWait + kDeadlineMargin, deadline) - now;
+  // With the whole margin, a client whose deadlines are short would never get records from files.
+  deadline_ = now + time_left - std::min(kDeadlineMargin, time_left / 10);
+  end_of_wait_ = now + std::min(time_left - kDeadlineMargin,
+                                Duration::Milliseconds(wait_ms <= 0 ? kDefaultMaxWaitMs : wait_ms));
+}
+
+FetchWait::~FetchWait() {
+  if (timer_) executor_.Cancel(*timer_);
+}
+
+void FetchWait::Advance(FetchCollector& collector) {
+  collector.Step();
+  if (collector.bytes() >= min_bytes_ || collector.IsFull() || collector.has_error()) {
+    is_ending_ = true;
+  }
+  if (is_ending_) collector.IgnoreNewRecords();
+  if (is_ending_ && collector.IsIdle()) return std::exchange(on_ready_, nullptr)();
+  if (timer_) return;
+  timer_ = executor_.PostAt(is_ending_ ? deadline_ : end_of_wait_, [this, &collector] {
+    timer_.reset();
+    OnTimer(collector);
+  });
+}
+
+void FetchWait::OnTimer(FetchCollector& collector) {
+  if (executor_.clock().Now() >= deadline_) return std::exchange(on_ready_, nullptr)();
+  is_ending_ = true;
+  Advance(collector);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,48 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_FETCH_WAIT_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_FETCH_WAIT_H_
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+
+#include "broker/server/fetch/fetch_collector.h"
+#include "common/executor/executor.h"
+#include "common/types/time.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::broker {
+
+// Decides when a long poll is answered: when it has `min_bytes`, when a partition has an error, or
+// after `max_wait_ms`. In each case the collector first finishes its reads from the files, until
+// shortly before the deadline. Otherwise a client would never get records from a slow disk.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class FetchWait {
+ public:
+  // `on_ready` is called once, when the response is due. It must destroy this object. The
+  // references must outlive this object.
+  FetchWait(Executor& executor, const v1::FetchRequest& request, MonotonicTime deadline,
+            std::function<void()> on_ready);
+  ~FetchWait();
+
+  // Lets the collector work. Call this first, and whenever the collector has work. May call
+  // `on_ready`.
+  void Advance(FetchCollector& collector);
+
+ private:
+  void OnTimer(FetchCollector& collector);
+
+  Executor& executor_;
+  const size_t min_bytes_;
+  std::function<void()> on_ready_;
+  // The end of `max_wait_ms`, and the time at which the response is sent at the latest.
+  MonotonicTime end_of_wait_;
+  MonotonicTime deadline_;
+  // True if the fetch waits only for its work in progress.
+  bool is_ending_ = false;
+  std::optional<TimerId> timer_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_FETCH_WAIT_H_

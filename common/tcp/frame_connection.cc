@@ -1,0 +1,181 @@
+#include "common/tcp/frame_connection.h"
+
+#include <sys/uio.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "common/error/error.h"
+#include "common/transport/listening_sockets.h"
+
+namespace conclave {
+namespace {
+
+// One read takes up to this many bytes beyond the current frame. Frames up to this size need no
+// reservation, so that heartbeats never wait for large requests of other clients.
+constexpr size_t kReadAheadBytes = 16 << 10;
+// After this many bytes or frames, other connections get their turn.
+constexpr size_t kBytesPerTurn = 1 << 20;
+constexpr int kFramesPerTurn = 32;
+
+}  // namespace
+
+FrameConnection::FrameConnection(FileDescriptor socket, const Shared& shared)
+    : socket_(std::move(socket)), shared_(shared), peer_(PeerOf(socket_.get())) {}
+
+FrameConnection::~FrameConnection() { ReleaseShared(); }
+
+void FrameConnection::ReleaseShared() {
+  shared_.poller.Remove(id_);
+  shared_.receiving.Release(id_);
+  shared_.sending.Remove(id_);
+}
+
+void FrameConnection::Start(StreamHandler* handler) {
+  handler_ = handler;
+  const auto id = shared_.poller.Add(socket_.get(), *this);
+  if (!id.ok()) return Close(id.status());
+  id_ = *id;
+}
+
+void FrameConnection::Later(Executor::Task task) {
+  shared_.executor.Post([alive = std::weak_ptr(alive_), task = std::move(task)]() mutable {
+    if (!alive.expired()) task();
+  });
+}
+
+void FrameConnection::Close(absl::Status why) {
+  if (std::exchange(is_closed_, true)) return;
+  unsent_ = SendQueue();
+  Later([this, why = std::move(why)] {
+    ReleaseShared();
+    received_ = FrameAssembler();
+    handler_->OnClosed(why);
+  });
+}
+
+void FrameConnection::OnReady(SocketPoller::Events events) {
+  const std::weak_ptr alive = alive_;
+  is_readable_ = is_readable_ || events.readable;
+  if (events.writable && !std::exchange(is_writable_, true)) {
+    Write();
+    if (!is_closed_ && unsent_.bytes() == 0) handler_->OnDrained();
+    if (alive.expired()) return;
+  }
+  if (events.peer_closed && !std::exchange(has_peer_closed_, true) && !is_closed_) {
+    handler_->OnHalfClose();
+    if (alive.expired()) return;
+  }
+  Read();
+}
+
+void FrameConnection::SetReading(bool reading) {
+  if (!std::exchange(wants_frames_, reading) && reading) ScheduleRead();
+}
+
+void FrameConnection::ScheduleRead() {
+  if (std::exchange(is_read_scheduled_, true)) return;
+  Later([this] {
+    is_read_scheduled_ = false;
+    Read();
+  });
+}
+
+void FrameConnection::Read() {
+  const std::weak_ptr alive = alive_;
+  size_t bytes = 0;
+  for (int frames = 0; frames < kFramesPerTurn && bytes < kBytesPerTurn;) {
+    if (is_closed_ || is_finishing_) return;
+    // A frame that has begun is received in any case, so that only the client can be too slow.
+    if (!wants_frames_ && received_.Missing().empty()) return;
+    if (!BeginFrame()) return;
+    if (std::optional<Buffer> frame = received_.Take()) {
+      if (std::exchange(memory_, Memory::kNone) != Memory::kNone) shared_.receiving.Release(id_);
+      ++frames;
+      handler_->OnMessage(*std::move(frame));
+      if (alive.expired()) return;
+    } else if (is_readable_) {
+      bytes += Receive();
+    } else {
+      return;
+    }
+  }
+  ScheduleRead();
+}
+
+bool FrameConnection::BeginFrame() {
+  const std::optional<uint32_t> length = received_.NextLength();
+  if (!length) return true;
+  if (*length > shared_.max_frame_bytes) {
+    Close(shared_.explain_length(*length, received_.unassigned()));
+    return false;
+  }
+  if (*length > kReadAheadBytes && memory_ == Memory::kNone) {
+    const auto on_granted = [this] {
+      memory_ = Memory::kReserved;
+      ScheduleRead();
+    };
+    const auto on_too_slow = [this] {
+      // The handler has stopped the delivery, and the client has sent what was read.
+      if (!wants_frames_ && received_.Missing().empty()) return;
+      Close(MakeError(v1::OVERLOADED,
+                      "the client sends its request too slowly, while other clients wait for the "
+                      "memory of that request"));
+    };
+    const bool is_reserved = shared_.receiving.Reserve(id_, *length, {on_granted, on_too_slow});
+    memory_ = is_reserved ? Memory::kReserved : Memory::kAwaited;
+  }
+  if (memory_ == Memory::kAwaited) return false;
+  received_.Begin();
+  return true;
+}
+
+size_t FrameConnection::Receive() {
+  char ahead[kReadAheadBytes];
+  const std::span<char> missing = received_.Missing();
+  const iovec parts[] = {{missing.data(), missing.size()}, {ahead, sizeof ahead}};
+  const ssize_t result = readv(socket_.get(), parts, 2);
+  if (result == 0) Close(absl::CancelledError("the client has closed the connection"));
+  if (result < 0 && errno == EAGAIN) is_readable_ = false;
+  if (result < 0 && errno != EAGAIN && errno != EINTR) {
+    Close(absl::UnavailableError(std::strerror(errno)));
+  }
+  if (result <= 0) return 0;
+  const auto bytes = static_cast<size_t>(result);
+  const size_t into_frame = std::min(bytes, missing.size());
+  received_.Filled(into_frame);
+  received_.Add({ahead, bytes - into_frame});
+  // After a short read the socket is empty, and the poller reports the next bytes.
+  if (bytes < missing.size() + sizeof ahead && !has_peer_closed_) is_readable_ = false;
+  return bytes;
+}
+
+void FrameConnection::Send(Buffer message) {
+  if (is_closed_ || is_finishing_) return;
+  unsent_.Add(message);
+  Write();
+}
+
+void FrameConnection::Write() {
+  if (is_closed_) return;
+  const size_t before = unsent_.bytes();
+  if (is_writable_) {
+    if (const absl::Status sent = unsent_.WriteTo(socket_.get()); !sent.ok()) return Close(sent);
+    is_writable_ = unsent_.bytes() == 0;
+  }
+  shared_.sending.Report(id_, unsent_.bytes(), unsent_.bytes() < before, [this] {
+    Close(MakeError(v1::OVERLOADED,
+                    "the client does not read its responses, and the memory for the responses of "
+                    "all clients is used up"));
+  });
+  if (is_finishing_ && unsent_.bytes() == 0) Close(absl::OkStatus());
+}
+
+void FrameConnection::Finish(absl::Status) {
+  is_finishing_ = true;
+  Write();
+}
+
+}  // namespace conclave

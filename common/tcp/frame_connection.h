@@ -1,0 +1,98 @@
+#ifndef CONCLAVE_COMMON_TCP_FRAME_CONNECTION_H_
+#define CONCLAVE_COMMON_TCP_FRAME_CONNECTION_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "common/buffer/buffer.h"
+#include "common/executor/executor.h"
+#include "common/process/file_descriptor.h"
+#include "common/tcp/frame_assembler.h"
+#include "common/tcp/receive_budget.h"
+#include "common/tcp/send_budget.h"
+#include "common/tcp/send_queue.h"
+#include "common/tcp/socket_poller.h"
+#include "common/transport/transport.h"
+
+namespace conclave {
+
+// The server's end of a TCP connection, as a stream whose messages are frames (see FrameAssembler).
+//
+// OnHalfClose() reports that the client has closed its end, even while reading is stopped. Frames
+// that the client has sent before may follow. After the last of them, OnClosed() gets CANCELLED.
+// Its other errors are UNAVAILABLE for a broken connection, INVALID_REQUEST for bytes that are no
+// frame, and OVERLOADED if the client has kept too much memory. Finish() sends no status.
+//
+// Unlike other streams, it must be used only on its executor.
+class FrameConnection : public ServerStream, private SocketPoller::Watcher {
+ public:
+  // What all connections of an executor share. It must outlive them.
+  struct Shared {
+    Executor& executor;
+    SocketPoller& poller;
+    ReceiveBudget& receiving;
+    SendBudget& sending;
+    size_t max_frame_bytes;
+    // Returns the error for a frame that is too large, from its length and its first bytes.
+    std::function<absl::Status(uint32_t length, std::string_view bytes)> explain_length;
+  };
+
+  // `socket` must be non-blocking.
+  FrameConnection(FileDescriptor socket, const Shared& shared);
+  ~FrameConnection() override;
+
+  void Start(StreamHandler* handler) override;
+  void Send(Buffer message) override;
+  size_t pending_bytes() const override { return unsent_.bytes(); }
+  void SetReading(bool reading) override;
+  void Finish(absl::Status status) override;
+  std::string peer() const override { return peer_; }
+  MonotonicTime deadline() const override { return MonotonicTime::Never(); }
+  std::string caller() const override { return ""; }
+
+ private:
+  void OnReady(SocketPoller::Events events) override;
+
+  // Reads and delivers frames for one turn. The handler may destroy this object.
+  void Read();
+  void ScheduleRead();
+  // Begins the next frame if its length is known. Returns false if reading cannot go on now.
+  bool BeginFrame();
+  // Reads from the socket once, and returns the number of bytes.
+  size_t Receive();
+  void Write();
+  // Drops the unsent bytes, and reports the end to the handler in a later task.
+  void Close(absl::Status why);
+  void ReleaseShared();
+  // Runs `task` later, unless this object has been destroyed.
+  void Later(Executor::Task task);
+
+  const FileDescriptor socket_;
+  const Shared& shared_;
+  const std::string peer_;
+  // Tasks and callers keep a weak pointer to it, in order to notice the destruction.
+  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  StreamHandler* handler_ = nullptr;
+  // The id in the poller and in the budgets.
+  uint64_t id_ = 0;
+  FrameAssembler received_;
+  SendQueue unsent_;
+  enum class Memory { kNone, kAwaited, kReserved } memory_ = Memory::kNone;
+  bool wants_frames_ = true;
+  // True if the socket may have bytes to read, or room for more bytes.
+  bool is_readable_ = false;
+  bool is_writable_ = true;
+  bool is_read_scheduled_ = false;
+  bool has_peer_closed_ = false;
+  bool is_finishing_ = false;
+  bool is_closed_ = false;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_TCP_FRAME_CONNECTION_H_

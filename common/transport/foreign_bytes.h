@@ -1,0 +1,18 @@
+#ifndef CONCLAVE_COMMON_TRANSPORT_FOREIGN_BYTES_H_
+#define CONCLAVE_COMMON_TRANSPORT_FOREIGN_BYTES_H_
+
+#include <string_view>
+
+namespace conclave {
+
+// What the first bytes of a connection look like. Servers use this to explain to operators why a
+// client cannot connect.
+enum class WireProtocol { kUnknown, kTls, kHttp, kGrpc, kKafka };
+
+// Recognizes a protocol from the first bytes that a client has sent. It needs 4 of them, and 8 for
+// Kafka's protocol.
+WireProtocol GuessProtocol(std::string_view first_bytes);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_TRANSPORT_FOREIGN_BYTES_H_
