@@ -43,4 +43,19 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
   return response;
 }
 
+void AddConfiguration(const BrokerConfig& config, bool with_settings,
+                      v1::DescribeBrokerResponse& response) {
+  for (const Endpoint& controller : config.controllers)
+    response.add_controllers(ToString(controller));
+  response.set_data_dir(ToValidUtf8(config.data_dir));
+  if (!with_settings || !config.settings) return;
+  for (const SettingDefinition& definition : config.settings->schema().definitions()) {
+    v1::BrokerSetting& setting = *response.add_settings();
+    setting.set_key(definition.key);
+    setting.set_is_given(config.settings->IsGiven(definition.key));
+    if (const auto text = config.settings->Text(definition.key))
+      setting.set_value(ToValidUtf8(*text));
+  }
+}
+
 }  // namespace conclave::broker

@@ -49,6 +49,16 @@ v1::RegisterBrokerRequest FoundAtStart(const DataDirectory& directory) {
   return request;
 }
 
+// Replaces the addresses of brokers in a controller's response by those for a client's listener.
+void UseListener(const std::string&, google::protobuf::Message&) {}
+void UseListener(const std::string& name, v1::DescribeClusterResponse& response) {
+  if (name.empty() || name == kDefaultListener) return;
+  for (v1::BrokerDescription& broker : *response.mutable_brokers()) {
+    const auto found = std::ranges::find(broker.listeners(), name, &v1::BrokerListener::name);
+    broker.set_endpoint(found == broker.listeners().end() ? "" : found->endpoint());
+  }
+}
+
 // Returns Caller.broker_history.
 std::string SerializeHistory(const HistoryMark& applied, const MetadataImage& image) {
   v1::BrokerHistory history;
@@ -108,7 +118,14 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
       groups_(identity.cluster_id, config.broker_id, config.offsets_retention,
               environment_.random.Fork("groups"), replicas_, partition_controllers_,
               environment_.partitions),
-      unreachable_(std::bind_front(&BrokerNode::Probe, this)) {
+      unreachable_(std::bind_front(&BrokerNode::Probe, this)),
+      auto_creator_(config.default_partitions, [this](v1::CreateTopicsRequest request,
+                                                      const RequestContext& caller,
+                                                      TopicAutoCreator::Done done) {
+        controllers_.Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
+            admin_methods::kCreateTopics, std::move(request), Repeatable::kYes,
+            executor_.clock().Now() + kForwardTimeout, std::move(done), SerializeCaller(caller));
+      }) {
   replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
 }
 
@@ -173,20 +190,29 @@ void BrokerNode::AddMethods(MethodTable& table) {
   groups_.AddMethods(table);
   table.Unary<v1::GetMetadataRequest, v1::GetMetadataResponse>(
       metadata_methods::kGetMetadata, executor_,
-      [this](v1::GetMetadataRequest request, RequestContext,
+      [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
              Responder<v1::GetMetadataResponse> respond) {
-        if (image().position().index == LogIndex()) {
-          return respond(MakeError(v1::NOT_READY,
-                                   "this broker has not received the metadata yet; " +
-                                       (fenced_reason_.empty() ? "try again" : fenced_reason_)));
-        }
-        respond(ClusterMetadata(image(), request, contact_));
+        respond(GetMetadata(request, caller));
       });
 }
 
-void BrokerNode::Start(const std::string& endpoint) {
+absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
+    const v1::GetMetadataRequest& request, const RequestContext& caller) {
+  if (image().position().index == LogIndex()) {
+    return MakeError(v1::NOT_READY, "this broker has not received the metadata yet; " +
+                                        (fenced_reason_.empty() ? "try again" : fenced_reason_));
+  }
+  v1::GetMetadataResponse response = ClusterMetadata(image(), request, contact_, caller.listener);
+  if (request.allow_auto_creation() && config_.auto_create_topics) {
+    auto_creator_.CreateUnknown(response, caller);
+  }
+  return response;
+}
+
+void BrokerNode::Start(const std::string& endpoint,
+                       const std::vector<v1::BrokerListener>& listeners) {
   session_ = std::make_unique<ControllerSession>(
-      ControllerSession::Options{.registration = Registration(endpoint),
+      ControllerSession::Options{.registration = Registration(endpoint, listeners),
                                  .heartbeat_interval = config_.heartbeat_interval},
       ControllerSession::Events{
           .metadata_index = [this] { return image().position().index; },
@@ -246,7 +272,8 @@ void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
       });
 }
 
-v1::RegisterBrokerRequest BrokerNode::Registration(const std::string& endpoint) {
+v1::RegisterBrokerRequest BrokerNode::Registration(
+    const std::string& endpoint, const std::vector<v1::BrokerListener>& listeners) {
   v1::RegisterBrokerRequest registration = found_at_start_;
   registration.set_cluster_id(identity_.cluster_id.ToBytes());
   registration.set_broker_id(config_.broker_id.value());
@@ -254,6 +281,7 @@ v1::RegisterBrokerRequest BrokerNode::Registration(const std::string& endpoint) 
   registration.set_incarnation_id(
       IncarnationId::FromRandom(high, environment_.random.Next()).ToBytes());
   registration.set_endpoint(endpoint);
+  registration.mutable_listeners()->Add(listeners.begin(), listeners.end());
   registration.add_directory_ids(identity_.directory_id.ToBytes());
   registration.set_rack(config_.rack);
   return registration;
@@ -294,7 +322,9 @@ void BrokerNode::Forward(MethodTable& table, const Method<Request, Response>& me
             std::min(context.deadline - kForwardMargin, executor_.clock().Now() + kForwardTimeout);
         controllers_.Call<Request, Response>(
             method, std::move(request), repeatable, deadline,
-            [respond = std::move(respond)](absl::StatusOr<Response> response) mutable {
+            [respond = std::move(respond),
+             listener = context.listener](absl::StatusOr<Response> response) mutable {
+              if (response.ok()) UseListener(listener, *response);
               respond(std::move(response));
             },
             SerializeCaller(context));
@@ -327,9 +357,8 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
         }
         v1::DescribeBrokerResponse response =
             DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now());
-        for (const Endpoint& controller : config_.controllers) {
-          response.add_controllers(ToString(controller));
-        }
+        AddConfiguration(config_, request.with_settings(), response);
+        response.set_disk_total_bytes(environment_.disk_total_bytes);
         respond(std::move(response));
       });
 }
@@ -355,6 +384,7 @@ void BrokerNode::OnVoters() {
 
 void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
   stored_metadata_.Update(metadata_.voters());
+  addresses_.Update(image());
   // The partitions have their own copy of the image, because they run on another executor.
   environment_.partitions.Post([this, update] { replicas_.OnMetadata(update); });
   RenewLease();

@@ -9,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/listener/advertised_addresses.h"
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/sync_runner.h"
@@ -25,6 +26,7 @@
 #include "broker/server/services/delete_records_service.h"
 #include "broker/server/services/produce_service.h"
 #include "broker/server/services/producer_ids.h"
+#include "broker/server/services/topic_auto_creator.h"
 #include "broker/server/unreachable_brokers.h"
 #include "common/config/broker_config.h"
 #include "common/executor/executor.h"
@@ -66,6 +68,8 @@ class BrokerNode {
     // Called on `executor` when the broker becomes active (true), or fenced or cut off (false).
     std::function<void(bool)> on_serving;
     journal::Journal::Options journal = journal::Journal::Options();
+    // The size of the disk of the data directory, for clients that ask.
+    uint64_t disk_total_bytes = 0;
   };
 
   // Opens the data directory. The caller must have checked its identity and locked it. Returns
@@ -77,9 +81,9 @@ class BrokerNode {
 
   void AddMethods(MethodTable& table);
 
-  // Starts the broker. `endpoint` is the address at which clients and other brokers reach it. Must
-  // be called on `executor`.
-  void Start(const std::string& endpoint);
+  // Starts the broker. `endpoint` is the address at which clients and other brokers reach it, and
+  // `listeners` are its further addresses. Must be called on `executor`.
+  void Start(const std::string& endpoint, const std::vector<v1::BrokerListener>& listeners = {});
 
   // Asks the controller to move the leadership of all partitions to other brokers. `done` is called
   // once, when the broker may stop; never if no controller answers, so the caller needs its own
@@ -91,6 +95,8 @@ class BrokerNode {
 
   // Must be used on `executor`.
   const MetadataImage& image() const { return metadata_.image(); }
+  // Thread-safe.
+  const AdvertisedAddresses& addresses() const { return addresses_; }
   // Must be used on `partitions`.
   ReplicaSet& replicas() { return replicas_; }
   // Adds the metrics of the broker's session. Must be called on `executor`.
@@ -111,6 +117,8 @@ class BrokerNode {
   BrokerNode(const BrokerConfig& config, const Identity& identity, Environment environment,
              std::unique_ptr<DataDirectory> directory);
 
+  absl::StatusOr<v1::GetMetadataResponse> GetMetadata(const v1::GetMetadataRequest& request,
+                                                      const RequestContext& caller);
   void AddAdminMethods(MethodTable& table);
   // Returns INCONSISTENT_CLUSTER_ID if a request is for another cluster. Requests without a cluster
   // id are always accepted.
@@ -124,7 +132,8 @@ class BrokerNode {
                                   std::function<std::string()> history) const;
   ReplicaSet::Options ReplicaOptions() const;
   ReplicaSet::Environment ReplicaEnvironment();
-  v1::RegisterBrokerRequest Registration(const std::string& endpoint);
+  v1::RegisterBrokerRequest Registration(const std::string& endpoint,
+                                         const std::vector<v1::BrokerListener>& listeners);
   void OnRegistered();
   void OnOtherHistory(const std::string& why);
   void OnVoters();
@@ -165,6 +174,8 @@ class BrokerNode {
   DeleteRecordsService delete_records_;
   GroupService groups_;
   UnreachableBrokers unreachable_;
+  AdvertisedAddresses addresses_;
+  TopicAutoCreator auto_creator_;
   std::unique_ptr<ControllerSession> session_;
   // True if the image contains the current registration of this broker.
   bool image_has_registration_ = false;

@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <deque>
+#include <filesystem>
 #include <future>
 #include <memory>
 #include <optional>
@@ -11,8 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "absl/cleanup/cleanup.h"
 #include "broker/partition/disk/sync_pool.h"
 #include "broker/server/broker_node.h"
+#include "broker/server/listeners/listeners.h"
 #include "broker/server/metrics/broker_metrics.h"
 #include "broker/server/metrics/partition_metrics.h"
 #include "broker/server/metrics/topic_series.h"
@@ -74,28 +77,36 @@ void CloseLogs(BrokerNode& node) {
 }
 
 Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const PosixFileSystem& fs,
-                        const std::string& data_dir, const std::string& listener,
-                        Executor& executor, Executor& partitions) {
+                        const std::string& data_dir, Listeners& listeners, Executor& executor,
+                        Executor& partitions, Executor& kafka) {
   const auto series = std::make_shared<TopicSeries>(kMaxTopicSeries);
-  return {{{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
-           {partitions, [data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); },
-            [&node, &partitions, series](MetricSamples& samples, std::function<void()> done) {
-              AddBrokerMetrics(node.replicas(), *series, partitions, samples,
-                               [&node, &samples, done = std::move(done)] {
-                                 node.AddGroupMetrics(samples, done);
-                               });
-            },
-            [&node, &partitions](const std::string& topic, MetricSamples& samples,
-                                 std::function<void()> done) {
-              AddPartitionMetrics(node.replicas(), topic, partitions, samples, std::move(done));
-            }}},
-          [&methods, &fs, listener](MetricSamples& samples) {
-            AddProcessMetrics(samples);
-            AddNodeMetrics(listener, samples);
-            AddSyncMetrics("partition", fs.sync_durations(), samples);
-            AddRequestMetrics(methods, samples);
-          },
-          [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
+  return {
+      {{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
+       {partitions, [data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); },
+        [&node, &partitions, series](MetricSamples& samples, std::function<void()> done) {
+          AddBrokerMetrics(
+              node.replicas(), *series, partitions, samples,
+              [&node, &samples, done = std::move(done)] { node.AddGroupMetrics(samples, done); });
+        },
+        [&node, &partitions](const std::string& topic, MetricSamples& samples,
+                             std::function<void()> done) {
+          AddPartitionMetrics(node.replicas(), topic, partitions, samples, std::move(done));
+        }},
+       {kafka, [&listeners](MetricSamples& samples) { listeners.AddMetrics(samples); }}},
+      [&methods, &fs, listener = listeners.default_server().endpoint()](MetricSamples& samples) {
+        AddProcessMetrics(samples);
+        AddNodeMetrics(listener, samples);
+        AddSyncMetrics("partition", fs.sync_durations(), samples);
+        AddRequestMetrics(methods, samples);
+      },
+      [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
+}
+
+// Returns 0 if the size is not known.
+uint64_t DiskSizeOf(const std::string& directory) {
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(directory, error);
+  return error ? 0 : space.capacity;
 }
 
 absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
@@ -110,6 +121,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "broker", .takes_lent_threads = true});
   ThreadExecutor partitions(clock, {.name = "partitions", .takes_lent_threads = true});
+  ThreadExecutor kafka(clock, {.name = "kafka", .takes_lent_threads = true});
   ThreadExecutor background(clock, {.name = "background"});
   std::deque<ThreadExecutor> read_threads;
   std::vector<Executor*> readers;
@@ -125,7 +137,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport;
   std::optional<SyncPool> syncs(std::in_place, config.sync_threads);
-  Server* health = nullptr;
+  Listeners* health = nullptr;
   auto created =
       BrokerNode::Create(config, identity,
                          {.transport = transport,
@@ -138,37 +150,38 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
                           .file_workers = {&append_files, &removal_files, &other_files},
                           .random = Random(EntropySeed()),
                           .on_fatal = [](const absl::Status& why) { EndProcess(why); },
-                          .on_serving = [&health](bool serving) { health->SetServing(serving); }});
+                          .on_serving = [&health](bool serving) { health->SetServing(serving); },
+                          .disk_total_bytes = DiskSizeOf(config.data_dir)});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods;
   node.AddMethods(methods);
-  ASSIGN_OR_RETURN(auto server,
-                   transport.Listen(ToString(config.listener), methods.ServerMethods()));
-  health = server.get();
-  health->SetServing(false);
-  const Monitoring monitoring =
-      MonitoringOf(node, methods, fs, config.data_dir, server->endpoint(), executor, partitions);
-  ASSIGN_OR_RETURN(auto http,
-                   ServeMonitoring(config.http_listener, config.requires_http, monitoring));
-  const std::string endpoint = AdvertisedEndpoint(config.advertised_listener, *server);
-  executor.Post([&node, endpoint] { node.Start(endpoint); });
+  Listeners listeners(config, methods, node.addresses(), transport, kafka);
+  health = &listeners;
+  std::optional<Monitoring> monitoring;
+  std::unique_ptr<HttpServer> http;
+  // No task may run while the objects above are destroyed, also after an error.
+  const absl::Cleanup stop_threads = [&] {
+    for (ThreadExecutor* each : {&kafka, &executor, &partitions, &background}) each->Stop();
+    for (ThreadExecutor& reader : read_threads) reader.Stop();
+    for (ThreadExecutor* worker : {&append_files, &removal_files, &other_files}) worker->Stop();
+    // If the broker stops during its recovery, these threads are still opening logs.
+    syncs.reset();
+    http.reset();
+  };
+  RETURN_IF_ERROR(listeners.Start());
+  monitoring.emplace(
+      MonitoringOf(node, methods, fs, config.data_dir, listeners, executor, partitions, kafka));
+  ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, *monitoring));
+  const std::string endpoint =
+      AdvertisedEndpoint(config.advertised_listener, listeners.default_server());
+  executor.Post([&node, &listeners, endpoint] { node.Start(endpoint, listeners.further()); });
   LOG(INFO) << "broker " << config.broker_id << " of cluster " << identity.cluster_id
             << " starts with the data directory " << config.data_dir << " (id "
             << identity.directory_id << ")";
-  AnnounceAndWait(*server, signals);
+  AnnounceAndWait(listeners.default_server(), signals);
   MoveLeaderships(node, executor);
   CloseLogs(node);
-  executor.Stop();
-  partitions.Stop();
-  background.Stop();
-  for (ThreadExecutor& reader : read_threads) reader.Stop();
-  for (ThreadExecutor* worker : {&append_files, &removal_files, &other_files}) worker->Stop();
-  // Wait for the threads of the pool before the node is destroyed. If the broker stops during its
-  // recovery, they are still opening logs and use memory of the node.
-  syncs.reset();
-  http.reset();
-  server.reset();
   return absl::OkStatus();
 }
 

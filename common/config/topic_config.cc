@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/config/kafka_only_settings.h"
 #include "common/error/status_macros.h"
 
 namespace conclave {
@@ -15,8 +16,8 @@ namespace {
 constexpr int64_t kMiB = 1024 * 1024;
 constexpr int64_t kWeekMs = 7LL * 24 * 60 * 60 * 1000;
 constexpr int64_t kHourMs = 60LL * 60 * 1000;
-// The maximum of all time settings: 100 years. Greater values could overflow when they are
-// converted to nanoseconds.
+// Greater values of time settings count as 100 years. They could overflow when they are converted
+// to nanoseconds.
 constexpr int64_t kMaxSpanMs = 36525LL * 24 * 60 * 60 * 1000;
 
 SettingDefinition Integer(const char* key, const char* unit, int64_t default_value, int64_t min,
@@ -107,40 +108,38 @@ SettingDefinition TimestampType() {
 }
 
 SettingDefinition CompressionType() {
-  std::map<std::string, std::string> refused;
-  for (const char* codec : {"gzip", "snappy", "lz4", "zstd", "uncompressed"}) {
-    refused[codec] =
-        "brokers store batches as the producer has compressed them; set the codec at the producer "
-        "and leave compression.type at producer";
-  }
-  return Choice("compression.type", "producer", std::move(refused),
-                "How batches are stored. producer: as the producer has compressed them.");
+  SettingDefinition definition =
+      Choice("compression.type", "producer", {},
+             "Has no effect: brokers store batches as the producer has compressed them. Set the "
+             "codec at the producer.");
+  definition.choices = {"producer", "gzip", "snappy", "lz4", "zstd", "uncompressed"};
+  return definition;
 }
 
 std::vector<SettingDefinition> Definitions() {
-  return {
+  std::vector<SettingDefinition> definitions = {
       MinInsyncReplicas(),
       FlushPolicy(),
       Integer("segment.bytes", "bytes", 1024 * kMiB, 1024, INT32_MAX,
               "Size at which a partition's log starts a new segment."),
-      Integer("segment.ms", "ms", kWeekMs, 1, kMaxSpanMs,
+      Integer("segment.ms", "ms", kWeekMs, 1, INT64_MAX,
               "Age at which a partition's log starts a new segment."),
-      Integer("flush.ms", "ms", 1000, 1, kMaxSpanMs,
+      Integer("flush.ms", "ms", 1000, 0, INT64_MAX,
               "With flush.policy=replicated: how long records may stay unsynced, if the disk keeps "
               "up."),
       Integer("index.interval.bytes", "bytes", 4096, 1, INT32_MAX,
               "Bytes of records between two entries of a segment's index."),
-      Integer("retention.ms", "ms", kWeekMs, -1, kMaxSpanMs,
+      Integer("retention.ms", "ms", kWeekMs, -1, INT64_MAX,
               "Segments whose newest record is older than this are deleted. -1: no limit."),
       Integer("retention.bytes", "bytes", -1, -1, INT64_MAX,
               "While the log of a partition is larger than this, its oldest segment is deleted. "
               "-1: no limit."),
       // Like Kafka's default, this allows 1 MiB after the offset and the length of a batch.
-      Integer("max.message.bytes", "bytes", kMiB + 12, 1024, 32 * kMiB,
+      Integer("max.message.bytes", "bytes", kMiB + 12, 0, 32 * kMiB,
               "Maximum size of a record batch that a producer sends, after compression."),
-      Integer("message.timestamp.after.max.ms", "ms", kHourMs, -1, kMaxSpanMs,
+      Integer("message.timestamp.after.max.ms", "ms", kHourMs, -1, INT64_MAX,
               "How far a record's timestamp may be ahead of the broker's clock. -1: no limit."),
-      Integer("message.timestamp.before.max.ms", "ms", -1, -1, kMaxSpanMs,
+      Integer("message.timestamp.before.max.ms", "ms", -1, -1, INT64_MAX,
               "How far a record's timestamp may be behind the broker's clock. -1: no limit."),
       TimestampType(),
       CleanupPolicy(),
@@ -158,6 +157,8 @@ std::vector<SettingDefinition> Definitions() {
       UncleanLeaderElection(),
       CompressionType(),
   };
+  for (SettingDefinition& other : KafkaOnlyTopicSettings()) definitions.push_back(std::move(other));
+  return definitions;
 }
 
 std::string DefaultOf(const SettingDefinition& definition, size_t replicas) {
@@ -180,14 +181,15 @@ std::optional<int64_t> UnlessNegative(int64_t value) {
   return value < 0 ? std::nullopt : std::optional<int64_t>(value);
 }
 
+Duration SpanOf(int64_t ms) { return Duration::Milliseconds(std::min(ms, kMaxSpanMs)); }
+
+// Kafka's users write the greatest integer for "no limit".
 std::optional<Duration> SpanUnlessNegative(int64_t ms) {
-  return ms < 0 ? std::nullopt : std::optional<Duration>(Duration::Milliseconds(ms));
+  return ms < 0 || ms > kMaxSpanMs ? std::nullopt : std::optional<Duration>(SpanOf(ms));
 }
 
 CompactionConfig CompactionOf(const Settings& settings) {
-  const auto span = [&settings](const char* key) {
-    return Duration::Milliseconds(std::min(settings.Integer(key), kMaxSpanMs));
-  };
+  const auto span = [&settings](const char* key) { return SpanOf(settings.Integer(key)); };
   CompactionConfig config;
   config.min_dirty_ratio = settings.Ratio("min.cleanable.dirty.ratio");
   config.min_lag = span("min.compaction.lag.ms");
@@ -240,7 +242,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
   TopicConfig config;
   config.min_insync_replicas = EffectiveMinInsyncReplicas(given, replicas);
   config.segment_bytes = settings.Integer("segment.bytes");
-  config.segment_age = settings.Milliseconds("segment.ms");
+  config.segment_age = SpanOf(settings.Integer("segment.ms"));
   config.index_interval_bytes = settings.Integer("index.interval.bytes");
   const std::string policy = *settings.Text("cleanup.policy");
   if (policy != "compact") {
@@ -256,14 +258,15 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
       SpanUnlessNegative(settings.Integer("message.timestamp.before.max.ms"));
   config.unclean_leader_election = IsUncleanElectionEnabled(given);
   config.acknowledge_unsynced = IsUnsyncedAcknowledged(given);
-  config.flush_age = settings.Milliseconds("flush.ms");
+  config.flush_age = SpanOf(std::max<int64_t>(settings.Integer("flush.ms"), 1));
   return config;
 }
 
 std::vector<EffectiveSetting> DescribeTopicConfig(const std::map<std::string, std::string>& given,
-                                                  size_t replicas) {
+                                                  size_t replicas, bool with_all_of_kafka) {
   std::vector<EffectiveSetting> settings;
   for (const SettingDefinition& definition : TopicSettings().definitions()) {
+    if (!definition.has_effect && !with_all_of_kafka && !given.contains(definition.key)) continue;
     const std::string default_value = DefaultOf(definition, replicas);
     EffectiveSetting setting{&definition, default_value, SettingOrigin::kDefault, default_value};
     if (auto value = EffectiveValue(definition, given)) {

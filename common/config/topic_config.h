@@ -91,9 +91,10 @@ struct EffectiveSetting {
   std::string default_value;
 };
 
-// Returns all topic settings in the order in which they are documented.
+// Returns the settings of a topic in the order in which they are documented. The settings of Kafka
+// that have no effect here are left out, unless they are in `given` or `with_all_of_kafka` is set.
 std::vector<EffectiveSetting> DescribeTopicConfig(const std::map<std::string, std::string>& given,
-                                                  size_t replicas);
+                                                  size_t replicas, bool with_all_of_kafka = false);
 
 }  // namespace conclave
 

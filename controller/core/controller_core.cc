@@ -360,7 +360,7 @@ absl::StatusOr<Change<v1::AlterPartitionResponse>> ControllerCore::AlterPartitio
 absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> ControllerCore::AllocateProducerIds(
     const v1::AllocateProducerIdsRequest& request, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::AllocateProducerIds(speculative_, request, now);
+  return controller::AllocateProducerIds(speculative_, request, random_, now);
 }
 
 absl::StatusOr<Change<v1::CreateTopicsResponse>> ControllerCore::CreateTopics(

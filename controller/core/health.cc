@@ -11,6 +11,7 @@
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "controller/core/full_disk_advice.h"
+#include "controller/core/listener_health.h"
 
 namespace conclave::controller {
 namespace {
@@ -76,6 +77,9 @@ class HealthAssessment {
     AssessPartitions();
     for (const auto& [id, broker] : in_.image.brokers()) AssessBroker(broker);
     for (const auto& [id, why] : in_.other_histories) AddOtherHistory(id, why);
+    for (v1::HealthFinding& finding : FindListenerProblems(in_.image)) {
+      *response_.add_findings() = std::move(finding);
+    }
     for (v1::HealthFinding& finding :
          FindQuorumProblems(in_.quorum, in_.voter_silence, in_.controller_answers)) {
       *response_.add_findings() = std::move(finding);

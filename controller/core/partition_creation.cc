@@ -1,5 +1,6 @@
 #include "controller/core/partition_creation.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -56,6 +57,35 @@ Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& 
   return partition;
 }
 
+absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
+                                                     const v1::ReplicaAssignment& given,
+                                                     size_t index, size_t replicas) {
+  const auto invalid = [index](std::string why) {
+    return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
+                     absl::StrCat("the assignment of partition ", index, " ", std::move(why)));
+  };
+  if (given.broker_ids().empty()) return invalid("is empty");
+  if (static_cast<size_t>(given.broker_ids_size()) != replicas) {
+    return invalid(
+        absl::StrCat("has ", given.broker_ids_size(), " replicas, but partition 0 has ", replicas));
+  }
+  std::vector<BrokerId> brokers;
+  bool any_live = false;
+  for (const int32_t id : given.broker_ids()) {
+    const Broker* broker = image.FindBroker(BrokerId(id));
+    if (broker == nullptr) {
+      return invalid(absl::StrCat("contains broker ", id, ", which is not registered"));
+    }
+    if (std::ranges::count(brokers, broker->id) > 0) {
+      return invalid(absl::StrCat("contains broker ", id, " twice"));
+    }
+    brokers.push_back(broker->id);
+    any_live |= broker->IsEligible();
+  }
+  if (!any_live) return invalid("contains no active broker");
+  return brokers;
+}
+
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
     const MetadataImage& image, const v1::CreatePartitionsRequest& request, Random& random,
     Now now) {
@@ -83,9 +113,19 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
   if (placement.broker_count() == 0) {
     return MakeError(v1::INVALID_REPLICATION_FACTOR, "no broker is active; start one and retry");
   }
+  std::vector<std::vector<BrokerId>> placed;
+  for (const v1::ReplicaAssignment& given : request.assignments()) {
+    ASSIGN_OR_RETURN(auto brokers, ReadAssignment(image, given, present + placed.size(), replicas));
+    placed.push_back(std::move(brokers));
+  }
+  if (!placed.empty() && placed.size() != added) {
+    return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
+                     absl::StrCat("the request adds ", added,
+                                  " partitions, but has assignments for ", placed.size()));
+  }
   if (request.validate_only()) return change;
+  if (placed.empty()) placed = placement.Place(added, replicas, random, topic);
   BatchBuilder builder(now.wall);
-  const auto placed = placement.Place(added, replicas, random, topic);
   for (size_t i = 0; i < added; ++i) {
     v1::MetadataRecord record;
     *record.mutable_partition() =

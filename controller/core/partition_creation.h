@@ -19,6 +19,12 @@ namespace conclave::controller {
 Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
                        const ConfigMap& configs, Random& random);
 
+// Checks the brokers that a request gives for partition `index`, which must have `replicas` of
+// them. Returns INVALID_REPLICA_ASSIGNMENT unless NewPartition() accepts them.
+absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
+                                                     const v1::ReplicaAssignment& given,
+                                                     size_t index, size_t replicas);
+
 // Adds partitions to a topic until it has the requested number (KIP-195). They get as many replicas
 // as the existing partitions.
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(

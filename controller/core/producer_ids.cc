@@ -10,11 +10,14 @@
 namespace conclave::controller {
 
 absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> AllocateProducerIds(
-    const MetadataImage& image, const v1::AllocateProducerIdsRequest& request, Now now) {
+    const MetadataImage& image, const v1::AllocateProducerIdsRequest& request, Random& random,
+    Now now) {
   const auto broker =
       FindIncarnation(image, BrokerId(request.broker_id()), BrokerEpoch(request.broker_epoch()));
   if (!broker.ok()) return broker.status();
-  const int64_t first = image.next_producer_id().value();
+  constexpr uint64_t kLowestFirstId = uint64_t{1} << 61;
+  int64_t first = image.next_producer_id().value();
+  if (first == 0) first = static_cast<int64_t>(kLowestFirstId + random.Below(kLowestFirstId));
   if (first > INT64_MAX - kProducerIdBlock) {
     return MakeError(v1::UNKNOWN_SERVER_ERROR,
                      "all producer ids of this cluster are used; producers need a new cluster");

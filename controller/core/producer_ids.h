@@ -5,6 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/metadata/image.h"
+#include "common/random/random.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/change.h"
 
@@ -14,9 +15,12 @@ namespace conclave::controller {
 inline constexpr int32_t kProducerIdBlock = 1000;
 
 // Reserves a block of producer ids for a broker. No id is ever allocated twice. Ids that the broker
-// does not use are lost.
+// does not use are lost. The first id of a cluster is random and at least 2^61. So its producers
+// never get an id that is in batches copied from Kafka, which counts from 0, or from another
+// cluster.
 absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> AllocateProducerIds(
-    const MetadataImage& image, const v1::AllocateProducerIdsRequest& request, Now now);
+    const MetadataImage& image, const v1::AllocateProducerIdsRequest& request, Random& random,
+    Now now);
 
 }  // namespace conclave::controller
 

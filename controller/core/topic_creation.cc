@@ -203,42 +203,12 @@ class TopicCreation {
     }
     RETURN_IF_ERROR(CheckPartitionCount(topic.assignments_size()));
     Assignments assignments;
+    const auto replicas = static_cast<size_t>(topic.assignments(0).broker_ids_size());
     for (const v1::ReplicaAssignment& given : topic.assignments()) {
-      std::vector<BrokerId> brokers;
-      for (int32_t id : given.broker_ids()) brokers.emplace_back(id);
-      RETURN_IF_ERROR(CheckAssignment(assignments, brokers));
+      ASSIGN_OR_RETURN(auto brokers, ReadAssignment(image_, given, assignments.size(), replicas));
       assignments.push_back(std::move(brokers));
     }
     return assignments;
-  }
-
-  // Checks the brokers of the next partition after those in `before`.
-  absl::Status CheckAssignment(const Assignments& before,
-                               const std::vector<BrokerId>& brokers) const {
-    const auto invalid = [&](std::string why) {
-      return MakeError(
-          v1::INVALID_REPLICA_ASSIGNMENT,
-          absl::StrCat("the assignment of partition ", before.size(), " ", std::move(why)));
-    };
-    if (brokers.empty()) return invalid("is empty");
-    if (!before.empty() && before.front().size() != brokers.size()) {
-      return invalid(absl::StrCat("has ", brokers.size(), " replicas, but partition 0 has ",
-                                  before.front().size()));
-    }
-    std::set<BrokerId> seen;
-    bool any_live = false;
-    for (BrokerId id : brokers) {
-      const Broker* broker = image_.FindBroker(id);
-      if (broker == nullptr) {
-        return invalid(absl::StrCat("contains broker ", id.value(), ", which is not registered"));
-      }
-      if (!seen.insert(id).second) {
-        return invalid(absl::StrCat("contains broker ", id.value(), " twice"));
-      }
-      any_live |= broker->IsEligible();
-    }
-    if (!any_live) return invalid("contains no active broker");
-    return absl::OkStatus();
   }
 
   TopicId NewTopicId() {

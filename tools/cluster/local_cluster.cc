@@ -28,6 +28,8 @@ namespace {
 
 constexpr int kFirstControllerPort = 7301;
 constexpr int kFirstBrokerPort = 7401;
+constexpr int kFirstKafkaPort = 9092;
+constexpr int kFirstPrivateKafkaPort = 9401;
 // The usual port for monitoring is this much greater than that of the same node's listener.
 constexpr int kHttpPortDistance = 1000;
 // How long a start waits for a port that is in use. After a process was killed, the kernel needs a
@@ -53,6 +55,13 @@ bool IsSameFile(const std::string& a, const std::string& b) {
 bool UsesHost(const Endpoint& endpoint, const std::string& host) {
   return endpoint.host == host || IsWildcard(endpoint) ||
          (endpoint.host == "localhost" && host == LocalCluster::kDefaultHost);
+}
+
+// Tests run their clusters on other loopback addresses than the default one. They must not use
+// Kafka's usual ports, because a Kafka broker that starts later listens there on all addresses.
+int FirstKafkaPort(const std::string& host) {
+  const bool is_private = host.starts_with("127.") && host != LocalCluster::kDefaultHost;
+  return is_private ? kFirstPrivateKafkaPort : kFirstKafkaPort;
 }
 
 // The processes that cluster.json names and that run as nodes.
@@ -165,6 +174,7 @@ absl::Status CheckListener(const LocalNode& node, const Clock& clock, MonotonicT
   for (;;) {
     auto listening = Listen(*node.listener);
     if (listening.ok() && node.http) listening = Listen(*node.http);
+    if (listening.ok() && node.kafka) listening = Listen(*node.kafka);
     if (listening.ok()) return absl::OkStatus();
     if (clock.Now() >= deadline) {
       return MakeError(
@@ -202,8 +212,9 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
     // Skips a cluster that cannot be read. Commands that use that cluster report the error.
     if (!cluster.ok()) continue;
     for (const LocalNode& node : cluster->nodes_) {
-      if (node.listener && UsesHost(*node.listener, host)) ports.insert(node.listener->port);
-      if (node.http && UsesHost(*node.http, host)) ports.insert(node.http->port);
+      for (const std::optional<Endpoint>& address : {node.listener, node.http, node.kafka}) {
+        if (address && UsesHost(*address, host)) ports.insert(address->port);
+      }
     }
   }
   return ports;
@@ -232,6 +243,10 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
     node.listener = Endpoint{host, port};
     ASSIGN_OR_RETURN(const auto http, ports.Choose(UsualPort(node) + kHttpPortDistance));
     node.http = Endpoint{host, http};
+    if (!controller) {
+      ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
+      node.kafka = Endpoint{host, kafka};
+    }
     cluster.nodes_.push_back(std::move(node));
   }
   RETURN_IF_ERROR(cluster.Format(fs, random));
@@ -373,6 +388,14 @@ std::string LocalCluster::Bootstrap() const {
   if (endpoints.empty()) endpoints = Endpoints(NodeRole::kController);
   for (const std::string& endpoint : endpoints) {
     absl::StrAppend(&text, text.empty() ? "" : ",", endpoint);
+  }
+  return text;
+}
+
+std::string LocalCluster::KafkaBootstrap() const {
+  std::string text;
+  for (const LocalNode& node : nodes_) {
+    if (node.kafka) absl::StrAppend(&text, text.empty() ? "" : ",", node.kafka_endpoint());
   }
   return text;
 }

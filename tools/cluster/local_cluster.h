@@ -66,6 +66,8 @@ class LocalCluster {
   std::vector<const LocalNode*> Running() const;
   // "host:port,host:port" of the brokers, or of the controllers if there are no brokers.
   std::string Bootstrap() const;
+  // "host:port,host:port" of the Kafka listeners; empty if there are none.
+  std::string KafkaBootstrap() const;
   // The directories of other, stopped copies of this cluster. Known only if no node of this cluster
   // runs.
   const std::vector<std::string>& copies() const { return copies_; }

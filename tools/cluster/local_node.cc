@@ -14,13 +14,18 @@ namespace {
 constexpr char kDataFolder[] = "data";
 constexpr uint64_t kMaxConfigBytes = 1 << 20;
 
-}  // namespace
-
-std::string LocalNode::endpoint() const {
+std::string AddressToConnect(const std::optional<Endpoint>& listener,
+                             const std::optional<Endpoint>& advertised) {
   if (!listener) return "";
   // A wildcard is an address to listen on, not one to connect to.
   return ToString(IsWildcard(*listener) ? advertised.value_or(*listener) : *listener);
 }
+
+}  // namespace
+
+std::string LocalNode::endpoint() const { return AddressToConnect(listener, advertised); }
+
+std::string LocalNode::kafka_endpoint() const { return AddressToConnect(kafka, kafka_advertised); }
 
 LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_file) {
   LocalNode node;
@@ -40,6 +45,10 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   node.listener = settings->EndpointOf("listener");
   if (settings->IsGiven("http.listener")) node.http = settings->EndpointOf("http.listener");
   node.advertised = settings->EndpointOf("advertised.listener");
+  if (node.role == NodeRole::kBroker) {
+    node.kafka = settings->EndpointOf("kafka.listener");
+    node.kafka_advertised = settings->EndpointOf("kafka.advertised.listener");
+  }
   const std::string data_dir = *settings->Text("data.dir");
   if (data_dir == in_file.former_data_dir) {
     node.former_data_dir = data_dir;
@@ -58,6 +67,10 @@ absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
       "\"\n# Relative to the directory of this file.\ndata.dir = \"", kDataFolder, "\"\n");
   if (node.role == NodeRole::kBroker) {
     absl::StrAppend(&text, "controllers = [\"", absl::StrJoin(controllers, "\", \""), "\"]\n");
+  }
+  if (node.kafka) {
+    absl::StrAppend(&text, "kafka.listener = \"", ToString(*node.kafka),
+                    "\"\nauto.create.topics.enable = true\n");
   }
   return WriteFileAtomically(fs, node.config_file, text);
 }

@@ -34,6 +34,9 @@ struct LocalNode {
   std::optional<Endpoint> http;
   // The address that the node advertises to others; nullopt if it is the listener.
   std::optional<Endpoint> advertised;
+  // The settings kafka.listener and kafka.advertised.listener of a broker, if it has them.
+  std::optional<Endpoint> kafka;
+  std::optional<Endpoint> kafka_advertised;
   // The process that was started last; it may have ended.
   ProcessId process;
   // True if a command has asked this process to stop.
@@ -43,6 +46,8 @@ struct LocalNode {
 
   // Returns the host:port that programs on this machine connect to; empty without a listener.
   std::string endpoint() const;
+  // Returns the host:port for Kafka clients on this machine; empty without a Kafka listener.
+  std::string kafka_endpoint() const;
 };
 
 // Returns a node of the cluster in the directory `cluster`, an absolute path. Reads the node's

@@ -49,6 +49,19 @@ absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsReq
   return absl::OkStatus();
 }
 
+// Replaces the default address of the coordinator by its address for a client's listener.
+absl::StatusOr<v1::FindCoordinatorResponse> AtListener(
+    absl::StatusOr<v1::FindCoordinatorResponse> found, const MetadataImage& image,
+    const std::string& listener) {
+  if (!found.ok()) return found;
+  found->set_endpoint(image.FindBroker(BrokerId(found->broker_id()))->EndpointOf(listener));
+  if (!found->endpoint().empty()) return found;
+  return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
+                   absl::StrCat("broker ", found->broker_id(),
+                                " coordinates the group, but has no listener with the name ",
+                                listener, "; add it to the settings of that broker"));
+}
+
 template <class Request>
 absl::Status CheckRequest(const MetadataImage&, const Request&) {
   return absl::OkStatus();
@@ -460,7 +473,7 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request,
 void GroupService::AddMethods(MethodTable& table) {
   table.Unary<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
       group_methods::kFindCoordinator, executor_,
-      [this](const v1::FindCoordinatorRequest& request, RequestContext,
+      [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,
              Responder<v1::FindCoordinatorResponse> respond) {
         if (!request.cluster_id().empty() && request.cluster_id() != cluster_id_.ToBytes()) {
           return respond(MakeError(
@@ -468,7 +481,7 @@ void GroupService::AddMethods(MethodTable& table) {
               absl::StrCat("broker ", self_.value(), " belongs to cluster ", cluster_id_.ToString(),
                            ", but the request is for another cluster")));
         }
-        respond(FindCoordinator(request.group()));
+        respond(AtListener(FindCoordinator(request.group()), replicas_.image(), caller.listener));
       });
   table.Stream<v1::MemberMessage, v1::CoordinatorMessage>(
       group_methods::kMember, executor_, [this](std::unique_ptr<MemberStream::Stream> stream) {

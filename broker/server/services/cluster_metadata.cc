@@ -32,6 +32,12 @@ absl::Status TopicNotInMetadata(const std::string& topic) {
                                 "yet; 'conclave topic create' creates a topic"));
 }
 
+absl::Status IdNotInMetadata(TopicId id) {
+  return MakeError(v1::UNKNOWN_TOPIC_ID,
+                   absl::StrCat("no topic has the id ", id.ToString(),
+                                ". It was deleted, or this broker does not know it yet"));
+}
+
 void FillTopic(const Topic& topic, const std::set<PartitionId>& unconfirmed,
                v1::TopicMetadata* metadata) {
   metadata->set_name(topic.name);
@@ -62,7 +68,7 @@ bool IsCutOff(const MetadataImage& image, const BrokerContact& contact) {
 
 v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
                                         const v1::GetMetadataRequest& request,
-                                        const BrokerContact& contact) {
+                                        const BrokerContact& contact, std::string_view listener) {
   v1::GetMetadataResponse response;
   response.set_cluster_id(image.cluster_id().ToBytes());
   response.set_metadata_index(image.position().index.value());
@@ -70,9 +76,11 @@ v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
   const std::set<TopicId> served = is_cut_off ? ServedTopics(image, contact) : std::set<TopicId>();
   for (const auto& [id, broker] : image.brokers()) {
     if (broker.fenced || (id == contact.self && is_cut_off && served.empty())) continue;
+    if (broker.EndpointOf(listener).empty()) continue;
     v1::BrokerEndpoint* endpoint = response.add_brokers();
     endpoint->set_broker_id(id.value());
-    endpoint->set_endpoint(broker.endpoint);
+    endpoint->set_endpoint(broker.EndpointOf(listener));
+    endpoint->set_rack(broker.rack);
   }
   const auto add = [&](const std::string& name, const Topic* topic) {
     v1::TopicMetadata* metadata = response.add_topics();
@@ -88,6 +96,15 @@ v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
   } else {
     for (const std::string& name : request.topics())
       add(name, image.FindTopic(std::string_view(name)));
+  }
+  for (const std::string& bytes : request.topic_ids()) {
+    const TopicId id = TopicId::FromBytes(bytes).value_or(TopicId());
+    const Topic* topic = image.FindTopic(id);
+    add(topic == nullptr ? "" : topic->name, topic);
+    v1::TopicMetadata& added = *response.mutable_topics()->rbegin();
+    added.set_topic_id(bytes);
+    if (topic == nullptr && !is_cut_off)
+      *added.mutable_error() = ErrorFromStatus(IdNotInMetadata(id));
   }
   return response;
 }

@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_SERVER_SERVICES_CLUSTER_METADATA_H_
 
 #include <set>
+#include <string_view>
 
 #include "common/metadata/image.h"
 #include "common/metadata/partition.h"
@@ -23,8 +24,9 @@ struct BrokerContact {
 // its leaderships. Its metadata may then be outdated.
 bool IsCutOff(const MetadataImage& image, const BrokerContact& contact);
 
-// Returns the metadata that a client has requested: the brokers that are not fenced, and the
-// partitions of the requested topics. A topic that does not exist gets an error of its own.
+// Returns the metadata that a client has requested: the brokers that are not fenced and have the
+// client's `listener`, and the partitions of the requested topics. A topic that does not exist gets
+// an error of its own.
 //
 // The answer names no leader for unconfirmed partitions. A broker that is cut off describes only
 // the topics of which it still serves a partition, and answers NOT_READY for the others. If it
@@ -32,7 +34,8 @@ bool IsCutOff(const MetadataImage& image, const BrokerContact& contact);
 // on.
 v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
                                         const v1::GetMetadataRequest& request,
-                                        const BrokerContact& contact = {});
+                                        const BrokerContact& contact = {},
+                                        std::string_view listener = {});
 
 }  // namespace conclave::broker
 

@@ -69,19 +69,23 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
                {"state", StateName(state)},
                {"endpoint", node.listener ? Json(node.endpoint()) : Json(nullptr)},
                {"http", node.http ? Json(ToString(*node.http)) : Json(nullptr)},
+               {"kafka", node.kafka ? Json(node.kafka_endpoint()) : Json(nullptr)},
                {"data_dir", node.data_dir},
                {"log_file", node.log_file}});
     rows.push_back({node.name, StateName(state),
                     state == ProcessState::kGone ? "-" : std::to_string(node.process.pid),
                     node.listener ? node.endpoint() : "-", node.log_file});
   }
+  const std::string kafka = cluster.KafkaBootstrap();
   if (globals.json()) {
     PrintJson({{"bootstrap", cluster.Bootstrap()},
+               {"kafka_bootstrap", kafka.empty() ? Json(nullptr) : Json(kafka)},
                {"cluster_id", cluster.cluster_id()},
                {"nodes", nodes}});
     return;
   }
   PrintTable({"NODE", "STATE", "PID", "ENDPOINT", "LOG"}, rows);
+  if (!kafka.empty()) std::cout << "\nKafka clients: bootstrap.servers=" << kafka << "\n";
   std::cout << "\nexport CONCLAVE_BOOTSTRAP=" << cluster.Bootstrap() << std::endl;
 }
 

@@ -1,0 +1,135 @@
+#include "broker/kafka/admin/alter_configs.h"
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "broker/kafka/admin/config_resources.h"
+#include "broker/kafka/admin/topic_settings.h"
+#include "broker/kafka/exchange/conversions.h"
+#include "common/bytes/utf8.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/rpc/admin_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+enum ConfigOperation : int8_t { kSet = 0, kDelete = 1, kAppend = 2, kSubtract = 3 };
+
+absl::Status CheckAlterable(int8_t resource_type) {
+  if (resource_type == kTopicResource) return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   resource_type == kBrokerResource
+                       ? "the settings of a broker cannot be changed while it runs; change its "
+                         "configuration file and restart it"
+                       : "Conclave can change only the settings of topics");
+}
+
+template <class Config>
+absl::Status CheckDistinctKeys(const std::vector<Config>& configs) {
+  std::set<std::string> keys;
+  for (const Config& config : configs) {
+    if (keys.insert(config.name).second) continue;
+    return MakeError(v1::INVALID_REQUEST, absl::StrCat("the request names the setting ",
+                                                       ToValidUtf8(config.name), " twice"));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status AddChanges(const std::vector<AlterConfigsRequest::Config>& configs,
+                        const v1::TopicDescription& topic, v1::AlterConfigsRequest& native) {
+  for (const AlterConfigsRequest::Config& config : configs) {
+    if (!config.value) continue;
+    ASSIGN_OR_RETURN((*native.mutable_set())[ToValidUtf8(config.name)],
+                     NativeSettingValue(config.name, config.value));
+  }
+  for (const auto& [key, value] : OwnSettings(topic)) {
+    if (!native.set().contains(key)) native.add_unset(key);
+  }
+  return absl::OkStatus();
+}
+
+absl::Status AddChanges(const std::vector<IncrementalAlterConfigsRequest::Config>& configs,
+                        const v1::TopicDescription& topic, v1::AlterConfigsRequest& native) {
+  std::map<std::string, std::string> current;
+  for (const v1::ConfigEntry& entry : topic.configs()) current[entry.key()] = entry.value();
+  for (const IncrementalAlterConfigsRequest::Config& config : configs) {
+    const std::string key = ToValidUtf8(config.name);
+    const int8_t operation = config.config_operation;
+    if (operation == kDelete) {
+      native.add_unset(key);
+      continue;
+    }
+    if (!config.value || (operation != kSet && operation != kAppend && operation != kSubtract)) {
+      return MakeError(v1::INVALID_REQUEST, absl::StrCat("the change of ", key,
+                                                         " has no value or an unknown operation"));
+    }
+    ASSIGN_OR_RETURN(std::string value, NativeSettingValue(key, config.value));
+    if (operation != kSet) {
+      ASSIGN_OR_RETURN(value, ChangedList(key, current[key], value, operation == kAppend));
+    }
+    (*native.mutable_set())[key] = value;
+  }
+  return absl::OkStatus();
+}
+
+template <class Resource>
+Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
+                                   Exchange& exchange) {
+  absl::Status status = CheckAlterable(resource.resource_type);
+  status.Update(CheckDistinctKeys(resource.configs));
+  if (!status.ok()) co_return status;
+  v1::DescribeTopicsRequest describe;
+  describe.add_names(NativeTopicName(resource.resource_name));
+  const auto found = co_await exchange.Call(admin_methods::kDescribeTopics, std::move(describe));
+  if (!found.ok()) co_return found.status();
+  if (found->topics(0).has_error()) co_return StatusFromError(found->topics(0).error());
+
+  v1::AlterConfigsRequest native;
+  native.set_resource(v1::CONFIG_RESOURCE_TOPIC);
+  native.set_name(resource.resource_name);
+  native.set_validate_only(validate_only);
+  native.set_allow_deletion(true);
+  status = AddChanges(resource.configs, found->topics(0), native);
+  if (!status.ok() || (native.set().empty() && native.unset().empty())) co_return status;
+  const auto result = co_await exchange.Call(admin_methods::kAlterConfigs, std::move(native));
+  co_return result.status();
+}
+
+template <class Request>
+Future<typename Request::Response> AlterResources(Request request, Exchange& exchange) {
+  typename Request::Response response;
+  std::map<std::pair<int8_t, std::string>, int> times_named;
+  for (const auto& asked : request.resources) {
+    ++times_named[std::pair(asked.resource_type, asked.resource_name)];
+  }
+  for (const auto& asked : request.resources) {
+    absl::Status status =
+        MakeError(v1::INVALID_REQUEST, "the request names this resource more than once");
+    if (times_named[std::pair(asked.resource_type, asked.resource_name)] == 1) {
+      status = co_await AlterResource(asked, request.validate_only, exchange);
+    }
+    auto& result = response.responses.emplace_back();
+    result.resource_type = asked.resource_type;
+    result.resource_name = asked.resource_name;
+    exchange.SetError(result, status);
+  }
+  co_return response;
+}
+
+}  // namespace
+
+Future<AlterConfigsResponse> HandleAlterConfigs(AlterConfigsRequest request, Exchange& exchange) {
+  return AlterResources(std::move(request), exchange);
+}
+
+Future<IncrementalAlterConfigsResponse> HandleIncrementalAlterConfigs(
+    IncrementalAlterConfigsRequest request, Exchange& exchange) {
+  return AlterResources(std::move(request), exchange);
+}
+
+}  // namespace conclave::kafka

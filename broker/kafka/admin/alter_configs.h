@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_BROKER_KAFKA_ADMIN_ALTER_CONFIGS_H_
+#define CONCLAVE_BROKER_KAFKA_ADMIN_ALTER_CONFIGS_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/alter_configs.h"
+#include "common/kafka/messages/incremental_alter_configs.h"
+
+namespace conclave::kafka {
+
+// Both change the settings of topics, and refuse other resources. Like Kafka, they do not ask for a
+// confirmation if a change deletes records. AlterConfigs resets the settings that it does not name.
+Future<AlterConfigsResponse> HandleAlterConfigs(AlterConfigsRequest request, Exchange& exchange);
+Future<IncrementalAlterConfigsResponse> HandleIncrementalAlterConfigs(
+    IncrementalAlterConfigsRequest request, Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_ADMIN_ALTER_CONFIGS_H_

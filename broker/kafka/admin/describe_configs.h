@@ -1,0 +1,21 @@
+#ifndef CONCLAVE_BROKER_KAFKA_ADMIN_DESCRIBE_CONFIGS_H_
+#define CONCLAVE_BROKER_KAFKA_ADMIN_DESCRIBE_CONFIGS_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/describe_configs.h"
+#include "common/kafka/messages/list_config_resources.h"
+
+namespace conclave::kafka {
+
+// Describes the settings of topics, and those of this broker.
+Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest request,
+                                                      Exchange& exchange);
+
+// Lists the topics and the brokers, which are the resources that have settings here (KIP-1142).
+Future<ListConfigResourcesResponse> HandleListConfigResources(ListConfigResourcesRequest request,
+                                                              Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_ADMIN_DESCRIBE_CONFIGS_H_

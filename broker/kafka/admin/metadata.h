@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_BROKER_KAFKA_ADMIN_METADATA_H_
+#define CONCLAVE_BROKER_KAFKA_ADMIN_METADATA_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/describe_cluster.h"
+#include "common/kafka/messages/metadata.h"
+
+namespace conclave::kafka {
+
+// Both name this broker as the controller, because it forwards administrative requests. They list
+// only brokers that have a listener with the name of the client's listener.
+Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& exchange);
+Future<DescribeClusterResponse> HandleDescribeCluster(DescribeClusterRequest request,
+                                                      Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_ADMIN_METADATA_H_

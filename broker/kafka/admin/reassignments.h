@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_BROKER_KAFKA_ADMIN_REASSIGNMENTS_H_
+#define CONCLAVE_BROKER_KAFKA_ADMIN_REASSIGNMENTS_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/alter_partition_reassignments.h"
+#include "common/kafka/messages/list_partition_reassignments.h"
+
+namespace conclave::kafka {
+
+// Start, cancel and list moves of partitions to other brokers (KIP-455).
+Future<AlterPartitionReassignmentsResponse> HandleAlterPartitionReassignments(
+    AlterPartitionReassignmentsRequest request, Exchange& exchange);
+Future<ListPartitionReassignmentsResponse> HandleListPartitionReassignments(
+    ListPartitionReassignmentsRequest request, Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_ADMIN_REASSIGNMENTS_H_

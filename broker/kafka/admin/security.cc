@@ -1,0 +1,48 @@
+#include "broker/kafka/admin/security.h"
+
+namespace conclave::kafka {
+namespace {
+
+template <class Result>
+void SetSecurityDisabled(Result& result, Exchange& exchange) {
+  result.error_code = exchange.Report(ErrorCode::kSecurityDisabled);
+  result.error_message = "Conclave has no ACLs yet";
+}
+
+}  // namespace
+
+Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest, Exchange& exchange) {
+  DescribeAclsResponse response;
+  SetSecurityDisabled(response, exchange);
+  co_return response;
+}
+
+Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, Exchange& exchange) {
+  CreateAclsResponse response;
+  response.results.resize(request.creations.size());
+  for (auto& result : response.results) SetSecurityDisabled(result, exchange);
+  co_return response;
+}
+
+Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, Exchange& exchange) {
+  DeleteAclsResponse response;
+  response.filter_results.resize(request.filters.size());
+  for (auto& result : response.filter_results) SetSecurityDisabled(result, exchange);
+  co_return response;
+}
+
+Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest, Exchange& exchange) {
+  SaslHandshakeResponse response;
+  response.error_code = exchange.Report(ErrorCode::kIllegalSaslState);
+  co_return response;
+}
+
+Future<SaslAuthenticateResponse> HandleSaslAuthenticate(SaslAuthenticateRequest,
+                                                        Exchange& exchange) {
+  SaslAuthenticateResponse response;
+  response.error_code = exchange.Report(ErrorCode::kIllegalSaslState);
+  response.error_message = "this listener has no SASL; set security.protocol=PLAINTEXT";
+  co_return response;
+}
+
+}  // namespace conclave::kafka

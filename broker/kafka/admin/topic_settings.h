@@ -1,0 +1,49 @@
+#ifndef CONCLAVE_BROKER_KAFKA_ADMIN_TOPIC_SETTINGS_H_
+#define CONCLAVE_BROKER_KAFKA_ADMIN_TOPIC_SETTINGS_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/config/setting.h"
+
+namespace conclave::kafka {
+
+// Where the value of a setting comes from, with the numbers of Kafka's protocol.
+enum class ConfigSource : int8_t { kTopic = 1, kBrokerFile = 4, kDefault = 5 };
+
+struct DescribedSetting {
+  std::string key;
+  std::optional<std::string> value;
+  ConfigSource source = ConfigSource::kDefault;
+  // Kafka's number for the type of the value.
+  int8_t type = 0;
+  std::string documentation;
+  // The default, if the value does not come from it.
+  std::optional<std::string> default_value = std::nullopt;
+};
+
+// Returns Kafka's number for the type of a setting.
+int8_t KafkaTypeOf(const SettingDefinition& definition);
+
+// Returns all settings of a topic, also those of Kafka that have no effect here. `given` holds the
+// settings that the topic has itself.
+std::vector<DescribedSetting> DescribeTopicSettings(const std::map<std::string, std::string>& given,
+                                                    size_t replicas);
+
+// Returns the value for a native request. Kafka ignores spaces around a value and around the items
+// of a list, and the case of a boolean. Returns INVALID_CONFIG for null.
+absl::StatusOr<std::string> NativeSettingValue(const std::string& key,
+                                               const std::optional<std::string>& value);
+
+// Adds the items of `change` to a list such as "compact,delete", or removes them from it. Returns
+// INVALID_CONFIG if the setting is no list.
+absl::StatusOr<std::string> ChangedList(const std::string& key, const std::string& list,
+                                        const std::string& change, bool add);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_ADMIN_TOPIC_SETTINGS_H_

@@ -1,0 +1,20 @@
+#ifndef CONCLAVE_BROKER_KAFKA_ADMIN_TOPICS_H_
+#define CONCLAVE_BROKER_KAFKA_ADMIN_TOPICS_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/create_partitions.h"
+#include "common/kafka/messages/create_topics.h"
+#include "common/kafka/messages/delete_topics.h"
+
+namespace conclave::kafka {
+
+// The requests that create, extend and delete topics. The broker forwards them to the controller.
+Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exchange& exchange);
+Future<DeleteTopicsResponse> HandleDeleteTopics(DeleteTopicsRequest request, Exchange& exchange);
+Future<CreatePartitionsResponse> HandleCreatePartitions(CreatePartitionsRequest request,
+                                                        Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_ADMIN_TOPICS_H_

@@ -1,0 +1,16 @@
+#ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_API_VERSIONS_H_
+#define CONCLAVE_BROKER_KAFKA_CONNECTION_API_VERSIONS_H_
+
+#include "broker/kafka/exchange/api_table.h"
+#include "common/buffer/buffer.h"
+#include "common/kafka/frame.h"
+
+namespace conclave::kafka {
+
+// Returns the response to an ApiVersions request of any version. It lists the APIs of `apis`. If
+// the version is too new, it has the layout of version 0 and UNSUPPORTED_VERSION (KIP-511).
+Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_CONNECTION_API_VERSIONS_H_

@@ -1,0 +1,168 @@
+#include "broker/kafka/connection/kafka_connection.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/kafka/connection/api_versions.h"
+#include "common/bytes/printable.h"
+#include "common/bytes/utf8.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/kafka/api.h"
+
+namespace conclave::kafka {
+namespace {
+
+constexpr size_t kMaxClientIdBytes = 256;
+// The memory that a request needs in addition to its frame, roughly.
+constexpr size_t kRequestOverheadBytes = 1024;
+
+CloseReason ReasonOf(const absl::Status& why) {
+  switch (ErrorCodeOf(why)) {
+    case v1::INVALID_REQUEST:
+    case v1::UNSUPPORTED_VERSION:
+      return CloseReason::kInvalidRequest;
+    case v1::OVERLOADED:
+      return CloseReason::kLimit;
+    default:
+      return CloseReason::kFailedRequest;
+  }
+}
+
+}  // namespace
+
+KafkaConnection::Running::Running(ConnectionState& state, RequestContext context,
+                                  const Arrived& request, MonotonicTime now)
+    : key(static_cast<ApiKey>(request.header.api_key)),
+      order(request.api->order),
+      start(now),
+      exchange(state, std::move(context), request.header.api_version, request.bytes) {}
+
+KafkaConnection::KafkaConnection(const Shared& shared, std::string listener,
+                                 std::unique_ptr<ServerStream> stream, OnEnd on_end)
+    : shared_(shared),
+      stream_(std::move(stream)),
+      on_end_(std::move(on_end)),
+      context_{.listener = std::move(listener), .peer = stream_->peer()},
+      state_(shared.environment),
+      last_request_ended_(Now()) {}
+
+MonotonicTime KafkaConnection::idle_since() const {
+  return running_.empty() ? last_request_ended_ : MonotonicTime::Never();
+}
+
+std::string KafkaConnection::DescribeClient() const {
+  if (context_.client_id.empty()) return absl::StrCat("the client at ", context_.peer);
+  return absl::StrCat("the client \"", Printable(context_.client_id), "\" at ", context_.peer);
+}
+
+void KafkaConnection::OnMessage(Buffer frame) {
+  Arrived request;
+  request.bytes = frame.size();
+  request.reader = std::make_unique<Reader>(std::move(frame));
+  const absl::Status readable = ReadHeader(request);
+  if (const auto& id = request.header.client_id; id && *id != context_.client_id) {
+    context_.client_id = ToValidUtf8(id->substr(0, kMaxClientIdBytes));
+  }
+  if (!readable.ok()) return End(CloseReason::kInvalidRequest, readable);
+  held_bytes_ += request.bytes;
+  arrived_.push_back(std::move(request));
+  Advance();
+}
+
+absl::Status KafkaConnection::ReadHeader(Arrived& request) const {
+  RETURN_IF_ERROR(ReadRequestHeader(*request.reader, request.header));
+  const RequestHeader& header = request.header;
+  const auto key = static_cast<ApiKey>(header.api_key);
+  if (key == ApiKey::kApiVersions) return absl::OkStatus();
+  request.api = shared_.apis.Find(key);
+  const std::string name = absl::StrCat(ApiName(key), " (API key ", header.api_key, ")");
+  if (request.api == nullptr) {
+    return MakeError(v1::UNSUPPORTED_VERSION,
+                     absl::StrCat("Conclave does not serve the request ", name,
+                                  "; docs/kafka.md lists the features that are missing"));
+  }
+  const Api& api = *FindApi(header.api_key);
+  if (api.HasVersion(header.api_version)) return absl::OkStatus();
+  return MakeError(
+      v1::UNSUPPORTED_VERSION,
+      absl::StrCat("the client has sent version ", header.api_version, " of ", name,
+                   ", but the broker serves the versions ", api.min_version, " to ",
+                   api.max_version, ". Let the client ask for the versions, or upgrade it"));
+}
+
+void KafkaConnection::OnHalfClose() {
+  has_client_closed_ = true;
+  Advance();
+}
+
+void KafkaConnection::OnClosed(absl::Status status) {
+  const bool is_by_client = status.ok() || ErrorCodeOf(status) == v1::NETWORK_EXCEPTION;
+  End(is_by_client ? std::nullopt : std::optional(ReasonOf(status)), status);
+}
+
+void KafkaConnection::End(std::optional<CloseReason> reason, const absl::Status& why) {
+  std::exchange(on_end_, nullptr)(reason, why);
+}
+
+void KafkaConnection::Advance() {
+  for (;;) {
+    if (!running_.empty() && running_.front().response->is_ready()) {
+      if (const absl::Status why = FinishFirst(); !why.ok()) return End(ReasonOf(why), why);
+    } else if (!arrived_.empty() && MayStart(arrived_.front())) {
+      Arrived request = std::move(arrived_.front());
+      arrived_.pop_front();
+      held_bytes_ -= request.bytes;
+      StartRequest(std::move(request));
+    } else {
+      break;
+    }
+  }
+  // Other requests are finished, because a producer with acks=0 closes its connection at once.
+  if (has_client_closed_ && state_.fetches.is_waiting()) return End(std::nullopt, absl::OkStatus());
+  UpdateReading();
+  if (held_bytes_ != reported_bytes_)
+    shared_.on_held(*this, std::exchange(reported_bytes_, held_bytes_));
+}
+
+absl::Status KafkaConnection::FinishFirst() {
+  Running& first = running_.front();
+  const Exchange& exchange = first.exchange;
+  last_request_ended_ = Now();
+  shared_.statistics.Finished(first.key, last_request_ended_ - first.start, exchange.first_error());
+  RETURN_IF_ERROR(exchange.close_reason());
+  if (exchange.has_response()) stream_->Send(first.response->Take());
+  running_bytes_ -= exchange.request_bytes();
+  running_.pop_front();
+  return absl::OkStatus();
+}
+
+bool KafkaConnection::MayStart(const Arrived& request) const {
+  if (stream_->pending_bytes() > 0) return false;
+  if (running_.empty()) return true;
+  return request.api != nullptr && request.api->order == ApiTable::Order::kPipelined &&
+         running_.back().order == ApiTable::Order::kPipelined && running_.size() < kMaxRequests &&
+         running_bytes_ + request.bytes <= kMaxRequestBytes;
+}
+
+void KafkaConnection::StartRequest(Arrived request) {
+  if (request.api == nullptr) {
+    last_request_ended_ = Now();
+    shared_.statistics.Finished(ApiKey::kApiVersions, Duration(), ErrorCode::kNone);
+    return stream_->Send(AnswerApiVersions(shared_.apis, request.header));
+  }
+  RequestContext context = context_;
+  context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);
+  Running& running = running_.emplace_back(state_, std::move(context), request, Now());
+  running_bytes_ += request.bytes;
+  running.response.emplace(
+      request.api->start(*request.reader, request.header.correlation_id, running.exchange));
+  if (!running.response->is_ready()) running.response->OnReady([this] { Advance(); });
+}
+
+void KafkaConnection::UpdateReading() {
+  const bool reading = arrived_.empty() && !shared_.memory.is_full();
+  if (std::exchange(is_reading_, reading) != reading) stream_->SetReading(reading);
+}
+
+}  // namespace conclave::kafka

@@ -1,0 +1,118 @@
+#ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_CONNECTION_H_
+#define CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_CONNECTION_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+#include "broker/kafka/connection/kafka_statistics.h"
+#include "broker/kafka/connection/request_memory.h"
+#include "broker/kafka/exchange/api_table.h"
+#include "broker/kafka/exchange/exchange.h"
+#include "common/buffer/buffer.h"
+#include "common/kafka/frame.h"
+#include "common/kafka/reader.h"
+#include "common/transport/transport.h"
+
+namespace conclave::kafka {
+
+// The connection of one Kafka client. It starts a handler for each request, and sends the responses
+// in the order of the requests. It stops reading while a request must wait for earlier ones, while
+// too many are in progress, and while the client does not read its responses.
+//
+// Not thread-safe; use it on the executor of the environment.
+class KafkaConnection : private StreamHandler {
+ public:
+  // The limits for the requests of a connection that have no response yet. A single request may be
+  // larger.
+  static constexpr size_t kMaxRequests = 64;
+  static constexpr size_t kMaxRequestBytes = size_t{16} << 20;
+
+  // The references must outlive the connection.
+  struct Shared {
+    Environment& environment;
+    const ApiTable& apis;
+    RequestMemory& memory;
+    KafkaStatistics& statistics;
+    // Called after held_bytes() has changed, with its previous value. May destroy any connection.
+    std::function<void(const KafkaConnection&, size_t before)> on_held;
+  };
+  // Called once; it must destroy the connection. The reason is absent if the client has closed it.
+  using OnEnd = std::function<void(std::optional<CloseReason>, const absl::Status& why)>;
+
+  // The messages of `stream` are frames without their lengths.
+  KafkaConnection(const Shared& shared, std::string listener, std::unique_ptr<ServerStream> stream,
+                  OnEnd on_end);
+
+  void Start() { stream_->Start(this); }
+  // Call this after RequestMemory::is_full() has changed.
+  void UpdateReading();
+  // Returns since when the connection has had no request in progress; Never() if it has one.
+  MonotonicTime idle_since() const;
+  const std::string& listener() const { return context_.listener; }
+  // The size of the requests that wait for earlier requests of this connection, as `on_held` was
+  // last told.
+  size_t held_bytes() const { return reported_bytes_; }
+  // Returns the client's address and id, for the log.
+  std::string DescribeClient() const;
+
+ private:
+  struct Arrived {
+    RequestHeader header;
+    // Is at the start of the request's body.
+    std::unique_ptr<Reader> reader;
+    size_t bytes = 0;
+    // Is nullptr for ApiVersions, which the connection answers itself.
+    const ApiTable::Entry* api = nullptr;
+  };
+  struct Running {
+    Running(ConnectionState& state, RequestContext context, const Arrived& request,
+            MonotonicTime now);
+
+    const ApiKey key;
+    const ApiTable::Order order;
+    const MonotonicTime start;
+    Exchange exchange;
+    std::optional<Future<Buffer>> response;
+  };
+
+  void OnMessage(Buffer frame) override;
+  void OnHalfClose() override;
+  void OnDrained() override { Advance(); }
+  void OnClosed(absl::Status status) override;
+
+  absl::Status ReadHeader(Arrived& request) const;
+  // Sends the responses that are due, and starts the requests that may start. May destroy this
+  // object.
+  void Advance();
+  // Returns the reason to close the connection, if the first running request has one.
+  absl::Status FinishFirst();
+  bool MayStart(const Arrived& request) const;
+  void StartRequest(Arrived request);
+  void End(std::optional<CloseReason> reason, const absl::Status& why);
+  MonotonicTime Now() const { return shared_.environment.executor.clock().Now(); }
+
+  const Shared& shared_;
+  const std::unique_ptr<ServerStream> stream_;
+  OnEnd on_end_;
+  RequestContext context_;
+  ConnectionState state_;
+  std::deque<Arrived> arrived_;
+  size_t held_bytes_ = 0;
+  size_t reported_bytes_ = 0;
+  std::list<Running> running_;
+  size_t running_bytes_ = 0;
+  MonotonicTime last_request_ended_;
+  bool is_reading_ = true;
+  bool has_client_closed_ = false;
+};
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_CONNECTION_H_

@@ -1,0 +1,131 @@
+#include "broker/kafka/connection/kafka_server.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/bytes/printable.h"
+#include "common/error/error.h"
+#include "common/transport/foreign_bytes.h"
+
+namespace conclave::kafka {
+namespace {
+
+constexpr Duration kWarningInterval = Duration::Seconds(1);
+constexpr int kWarningBurst = 30;
+
+}  // namespace
+
+KafkaServer::KafkaServer(Environment environment, ApiTable apis, KafkaLimits limits)
+    : environment_(environment),
+      apis_(std::move(apis)),
+      limits_(limits),
+      memory_(limits.buffer_bytes / 2, environment.executor,
+              [this] {
+                for (const auto& [id, connection] : connections_) connection->UpdateReading();
+              }),
+      shared_{environment_, apis_, memory_, statistics_,
+              std::bind_front(&KafkaServer::OnHeld, this)},
+      warnings_paid_at_(environment.executor.clock().Now()) {
+  environment_.buffer_bytes = limits.buffer_bytes;
+}
+
+void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStream> stream) {
+  if (connections_.size() >= limits_.max_connections) {
+    statistics_.Closed(CloseReason::kLimit);
+    return Warn(absl::StrCat("refused the Kafka client at ", stream->peer(), ", because there are ",
+                             connections_.size(),
+                             " connections already; raise kafka.max.connections"));
+  }
+  const uint64_t id = ++last_id_;
+  auto& connection = connections_[id] = std::make_unique<KafkaConnection>(
+      shared_, listener, std::move(stream), std::bind_front(&KafkaServer::Close, this, id));
+  ++counts_[listener];
+  connection->Start();
+  connection->UpdateReading();
+  if (!std::exchange(watches_idle_connections_, true)) CloseIdleConnectionsLater();
+}
+
+void KafkaServer::Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why) {
+  const std::unique_ptr<KafkaConnection> connection = std::move(connections_.extract(id).mapped());
+  --counts_[connection->listener()];
+  held_bytes_ -= connection->held_bytes();
+  if (!reason) return;
+  statistics_.Closed(*reason);
+  if (*reason == CloseReason::kIdle) return;
+  Warn(absl::StrCat("closed the connection of ", connection->DescribeClient(),
+                    " to the Kafka listener \"", connection->listener(),
+                    "\": ", Printable(std::string(why.message()))));
+}
+
+// A request can wait for minutes behind a long poll, or behind a response that its client does not
+// read. Other clients must not wait for its memory, so the broker closes that connection instead.
+void KafkaServer::OnHeld(const KafkaConnection& connection, size_t before) {
+  const size_t now_held = connection.held_bytes();
+  held_bytes_ = held_bytes_ - before + now_held;
+  // A single request may exceed the limit.
+  while (now_held > before && held_bytes_ > std::max(limits_.buffer_bytes / 2, now_held)) {
+    const auto largest = std::ranges::max_element(
+        connections_, {}, [](const auto& entry) { return entry.second->held_bytes(); });
+    Close(largest->first, CloseReason::kLimit,
+          MakeError(v1::OVERLOADED,
+                    "too many bytes wait behind the earlier requests of their connections, and "
+                    "this connection had the most. Raise kafka.buffer.bytes if the client works "
+                    "correctly"));
+  }
+}
+
+void KafkaServer::CloseIdleConnectionsLater() {
+  environment_.executor.PostAfter(limits_.max_idle / 4, [this] {
+    const MonotonicTime now = environment_.executor.clock().Now();
+    std::vector<uint64_t> idle;
+    for (const auto& [id, connection] : connections_) {
+      if (connection->idle_since() + limits_.max_idle <= now) idle.push_back(id);
+    }
+    for (const uint64_t id : idle) Close(id, CloseReason::kIdle, absl::OkStatus());
+    watches_idle_connections_ = !connections_.empty();
+    if (watches_idle_connections_) CloseIdleConnectionsLater();
+  });
+}
+
+void KafkaServer::Warn(const std::string& text) {
+  const MonotonicTime now = environment_.executor.clock().Now();
+  if (warnings_paid_at_ > now + kWarningInterval * kWarningBurst) return;
+  warnings_paid_at_ = std::max(warnings_paid_at_, now) + kWarningInterval;
+  LOG(WARNING) << text;
+}
+
+void KafkaServer::AddMetrics(MetricSamples& samples) const {
+  statistics_.AddTo(samples);
+  for (const auto& [listener, count] : counts_) AddKafkaConnections(listener, count, samples);
+  AddKafkaBuffer("waiting", memory_.used_bytes() + held_bytes_, samples);
+}
+
+absl::Status KafkaServer::ExplainLength(uint32_t length, std::string_view bytes) {
+  const auto invalid = [](std::string why) {
+    return MakeError(v1::INVALID_REQUEST, std::move(why));
+  };
+  switch (GuessProtocol(bytes)) {
+    case WireProtocol::kTls:
+      return invalid(
+          "the client uses TLS, but this listener does not. Set security.protocol=PLAINTEXT at the "
+          "client");
+    case WireProtocol::kGrpc:
+      return invalid(
+          "the client uses gRPC, but this listener serves Kafka's protocol. Give that client the "
+          "address in the broker's setting listener");
+    case WireProtocol::kHttp:
+      return invalid(
+          "the client uses HTTP, but this listener serves Kafka's protocol. The broker serves HTTP "
+          "at the address in its setting http.listener");
+    default:
+      return invalid(absl::StrCat("the client has announced a request of ", length,
+                                  " bytes, which exceeds kafka.request.max.bytes. It may not be a "
+                                  "Kafka client"));
+  }
+}
+
+}  // namespace conclave::kafka

@@ -1,0 +1,67 @@
+#ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_
+#define CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "broker/kafka/connection/kafka_connection.h"
+#include "broker/kafka/connection/kafka_statistics.h"
+#include "broker/kafka/connection/request_memory.h"
+#include "broker/kafka/exchange/api_table.h"
+#include "broker/kafka/exchange/environment.h"
+#include "common/config/broker_config.h"
+#include "common/metrics/metric_samples.h"
+#include "common/transport/transport.h"
+
+namespace conclave::kafka {
+
+// Owns the connections of all Kafka listeners of a broker, and enforces the limits that concern
+// them together. It knows no sockets, so simulations can run it.
+//
+// Use it on the executor of the environment, and destroy it after all executors have stopped.
+class KafkaServer {
+ public:
+  KafkaServer(Environment environment, ApiTable apis, KafkaLimits limits);
+
+  // Serves a new connection. The messages of `stream` are frames without their lengths.
+  void Accept(const std::string& listener, std::unique_ptr<ServerStream> stream);
+
+  void AddMetrics(MetricSamples& samples) const;
+
+  // Returns the error for a frame whose length exceeds the limit. Such bytes usually belong to
+  // another protocol, which the error names. `bytes` begin with the length.
+  static absl::Status ExplainLength(uint32_t length, std::string_view bytes);
+
+ private:
+  void Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why);
+  void OnHeld(const KafkaConnection& connection, size_t before);
+  void CloseIdleConnectionsLater();
+  // Logs a warning, unless there were too many recently.
+  void Warn(const std::string& text);
+
+  Environment environment_;
+  const ApiTable apis_;
+  const KafkaLimits limits_;
+  RequestMemory memory_;
+  KafkaStatistics statistics_;
+  const KafkaConnection::Shared shared_;
+  uint64_t last_id_ = 0;
+  std::map<uint64_t, std::unique_ptr<KafkaConnection>> connections_;
+  // The number of connections of each listener that has had one.
+  std::map<std::string, size_t> counts_;
+  // The sum of KafkaConnection::held_bytes().
+  size_t held_bytes_ = 0;
+  bool watches_idle_connections_ = false;
+  // Each warning moves this time forward by a second, from the present at the earliest.
+  MonotonicTime warnings_paid_at_;
+};
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_

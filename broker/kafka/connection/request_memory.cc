@@ -1,0 +1,28 @@
+#include "broker/kafka/connection/request_memory.h"
+
+#include <utility>
+
+namespace conclave::kafka {
+
+RequestMemory::RequestMemory(size_t limit_bytes, Executor& executor,
+                             std::function<void()> on_change)
+    : limit_(limit_bytes), executor_(executor), on_change_(std::move(on_change)) {}
+
+std::shared_ptr<void> RequestMemory::Share(size_t bytes) {
+  if ((*used_ += bytes) >= limit_ && !std::exchange(is_full_, true)) {
+    on_change_();
+    CheckLater();
+  }
+  return {used_.get(), [used = used_, bytes](void*) { *used -= bytes; }};
+}
+
+// Polls, so that the end of a share needs no executor.
+void RequestMemory::CheckLater() {
+  executor_.PostAfter(Duration::Milliseconds(1), [this] {
+    if (*used_ > limit_ / 2) return CheckLater();
+    is_full_ = false;
+    on_change_();
+  });
+}
+
+}  // namespace conclave::kafka

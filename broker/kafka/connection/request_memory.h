@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_REQUEST_MEMORY_H_
+#define CONCLAVE_BROKER_KAFKA_CONNECTION_REQUEST_MEMORY_H_
+
+#include <atomic>
+#include <cstddef>
+#include <functional>
+#include <memory>
+
+#include "common/executor/executor.h"
+
+namespace conclave::kafka {
+
+// Counts the bytes of the requests that have arrived, but whose operations have not started. They
+// pile up if the executor of the partitions is slower than the network.
+//
+// Use it on `executor`, and destroy it after that has stopped. Shares may end on any thread, and
+// may outlive it.
+class RequestMemory {
+ public:
+  // `on_change` is called on `executor` after is_full() has changed.
+  RequestMemory(size_t limit_bytes, Executor& executor, std::function<void()> on_change);
+
+  // Counts `bytes` until the result is destroyed; see RequestContext::memory_share.
+  std::shared_ptr<void> Share(size_t bytes);
+
+  // Becomes true at the limit, and false again at half of it. Meanwhile no requests should be read.
+  bool is_full() const { return is_full_; }
+  size_t used_bytes() const { return *used_; }
+
+ private:
+  void CheckLater();
+
+  const size_t limit_;
+  Executor& executor_;
+  const std::function<void()> on_change_;
+  const std::shared_ptr<std::atomic<size_t>> used_ = std::make_shared<std::atomic<size_t>>(0);
+  bool is_full_ = false;
+};
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_CONNECTION_REQUEST_MEMORY_H_

@@ -1,0 +1,59 @@
+#ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_CONNECTION_FETCHES_H_
+#define CONCLAVE_BROKER_KAFKA_EXCHANGE_CONNECTION_FETCHES_H_
+
+#include <cstdint>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/kafka/exchange/environment.h"
+#include "broker/kafka/exchange/future.h"
+#include "broker/kafka/exchange/local_stream.h"
+#include "common/kafka/error_code.h"
+#include "common/rpc/client.h"
+#include "common/rpc/fetch_methods.h"
+#include "common/rpc/request_context.h"
+#include "conclave/v1/fetch.pb.h"
+
+namespace conclave::kafka {
+
+// The fetches of one connection, with or without a session (KIP-227). They all use one native
+// FetchSession stream. A connection has at most one session, which ends with the connection. So
+// the broker needs no cache of sessions, and a closed connection ends its long poll.
+//
+// Not thread-safe; use it on the executor of the connection.
+class ConnectionFetches : private MessageHandler<fetch_methods::FetchResponse> {
+ public:
+  using Result = absl::StatusOr<fetch_methods::FetchResponse>;
+
+  // `environment` must outlive this object.
+  explicit ConnectionFetches(Environment& environment) : environment_(environment) {}
+  ~ConnectionFetches() override;
+
+  // Checks the session fields of a request, and updates the session. `uses_topic_ids` says whether
+  // the version of the request names topics by their ids.
+  ErrorCode BeginRequest(int32_t session_id, int32_t epoch, bool uses_topic_ids);
+  // The id for the response; 0 if there is no session.
+  int32_t session_id() const { return session_id_; }
+
+  // Starts a fetch; the previous one must have ended. Lowers `max_bytes` to the share that this
+  // connection has of the memory for responses. After an error there is no session.
+  Future<Result> Fetch(v1::FetchSessionRequest request, const RequestContext& caller);
+  bool is_waiting() const { return waiting_.has_value(); }
+
+ private:
+  void OnMessage(fetch_methods::FetchResponse response) override;
+  void OnClosed(absl::Status status) override;
+
+  Environment& environment_;
+  std::optional<LocalStream<v1::FetchSessionRequest, fetch_methods::FetchResponse>> stream_;
+  std::optional<Future<Result>::Promise> waiting_;
+  int32_t session_id_ = 0;
+  int32_t last_session_id_ = 0;
+  int32_t next_epoch_ = 0;
+  bool uses_topic_ids_ = false;
+};
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_EXCHANGE_CONNECTION_FETCHES_H_

@@ -1,0 +1,31 @@
+#ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_ENVIRONMENT_H_
+#define CONCLAVE_BROKER_KAFKA_EXCHANGE_ENVIRONMENT_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "broker/listener/advertised_addresses.h"
+#include "common/executor/executor.h"
+#include "common/rpc/server.h"
+#include "common/types/ids.h"
+
+namespace conclave::kafka {
+
+// What all Kafka connections of a broker share. The references must outlive the connections.
+struct Environment {
+  // The operations of the broker. Every Kafka request is translated into calls of them.
+  const MethodTable& methods;
+  const broker::AdvertisedAddresses& addresses;
+  // The executor of the connections and their handlers.
+  Executor& executor;
+  BrokerId self;
+  // The settings `num.partitions` and `kafka.buffer.bytes`.
+  int32_t default_partitions = 1;
+  size_t buffer_bytes = 0;
+  // The number of connections that have fetched. They share the memory for responses.
+  size_t fetching_connections = 0;
+};
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_EXCHANGE_ENVIRONMENT_H_

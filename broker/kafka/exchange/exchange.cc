@@ -1,0 +1,22 @@
+#include "broker/kafka/exchange/exchange.h"
+
+#include "broker/kafka/exchange/errors.h"
+
+namespace conclave::kafka {
+
+ErrorCode Exchange::Report(ErrorCode code) {
+  if (first_error_ == ErrorCode::kNone) first_error_ = code;
+  return code;
+}
+
+ErrorCode Exchange::Report(const v1::Error& error) { return Report(ToKafka(error.code())); }
+
+ErrorCode Exchange::Report(const absl::Status& status) {
+  return Report(ToKafka(ErrorCodeOf(status)));
+}
+
+Duration TimeoutOf(int32_t timeout_ms) {
+  return timeout_ms > 0 ? Duration::Milliseconds(timeout_ms) : Exchange::kDefaultTimeout;
+}
+
+}  // namespace conclave::kafka

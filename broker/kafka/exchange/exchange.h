@@ -1,0 +1,122 @@
+#ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_EXCHANGE_H_
+#define CONCLAVE_BROKER_KAFKA_EXCHANGE_EXCHANGE_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/kafka/exchange/connection_fetches.h"
+#include "broker/kafka/exchange/environment.h"
+#include "broker/kafka/exchange/first_batches.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/error/error.h"
+#include "common/executor/executor.h"
+#include "common/kafka/error_code.h"
+#include "common/rpc/method.h"
+#include "common/rpc/request_context.h"
+#include "common/types/time.h"
+#include "conclave/v1/errors.pb.h"
+
+namespace conclave::kafka {
+
+// What the requests of one connection share.
+struct ConnectionState {
+  explicit ConnectionState(Environment& shared) : environment(shared), fetches(shared) {}
+
+  Environment& environment;
+  ConnectionFetches fetches;
+  FirstBatches first_batches;
+};
+
+// One Kafka request, as its handler sees it. It exists until the handler has returned.
+//
+// Not thread-safe; use it on the executor of the connection.
+class Exchange {
+ public:
+  static constexpr Duration kDefaultTimeout = Duration::Seconds(30);
+
+  // `connection` must outlive this object.
+  Exchange(ConnectionState& connection, RequestContext context, int16_t version,
+           size_t request_bytes)
+      : connection_(connection),
+        context_(std::move(context)),
+        version_(version),
+        request_bytes_(request_bytes) {}
+
+  int16_t version() const { return version_; }
+  size_t request_bytes() const { return request_bytes_; }
+  const RequestContext& context() const { return context_; }
+  ConnectionState& connection() { return connection_; }
+  const Environment& environment() const { return connection_.environment; }
+
+  // Starts a native operation at once, in the name of the client. Operations that run on the same
+  // executor start in the order of the calls.
+  template <class Request, class Response>
+  Future<absl::StatusOr<Response>> Call(const Method<Request, Response>& method, Request request,
+                                        Duration timeout = kDefaultTimeout) {
+    const typename Future<absl::StatusOr<Response>>::Promise promise;
+    Executor& executor = environment().executor;
+    RequestContext context = TakeContext();
+    context.deadline = executor.clock().Now() + timeout;
+    environment().methods.Call(method, std::move(request), std::move(context),
+                               [&executor, promise](absl::StatusOr<Response> response) {
+                                 executor.Post([promise, response = std::move(response)]() mutable {
+                                   promise.Set(std::move(response));
+                                 });
+                               });
+    return promise.future();
+  }
+  // Returns the context for an operation. The first one also gets the request's share of memory.
+  RequestContext TakeContext() {
+    RequestContext context = context_;
+    context_.memory_share = nullptr;
+    return context;
+  }
+
+  // Return the code for the response (see ToKafka), and count the request's first error in the
+  // metrics.
+  ErrorCode Report(ErrorCode code);
+  ErrorCode Report(const v1::Error& error);
+  ErrorCode Report(const absl::Status& status);
+  ErrorCode first_error() const { return first_error_; }
+
+  // Sets `error_code` and `error_message` in a part of the response.
+  template <class Part>
+  void SetError(Part& part, const v1::Error& error) {
+    part.error_code = Report(error);
+    part.error_message = std::nullopt;
+    if (error.code() != v1::NONE) part.error_message = error.message();
+  }
+  template <class Part>
+  void SetError(Part& part, const absl::Status& status) {
+    SetError(part, ErrorFromStatus(status));
+  }
+
+  // The handler's result is not sent, because the client expects no response.
+  void SuppressResponse() { has_response_ = false; }
+  bool has_response() const { return has_response_; }
+  // The connection is closed instead of a response. `why` goes to the log.
+  void CloseConnection(absl::Status why) { close_reason_ = std::move(why); }
+  const absl::Status& close_reason() const { return close_reason_; }
+
+ private:
+  ConnectionState& connection_;
+  RequestContext context_;
+  const int16_t version_;
+  const size_t request_bytes_;
+  ErrorCode first_error_ = ErrorCode::kNone;
+  bool has_response_ = true;
+  absl::Status close_reason_;
+};
+
+// Converts the `timeout_ms` of a request. Some clients send 0 or less for "do not wait"; they get
+// the default, because the result is more useful than a timeout.
+Duration TimeoutOf(int32_t timeout_ms);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_EXCHANGE_EXCHANGE_H_

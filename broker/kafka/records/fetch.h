@@ -1,0 +1,15 @@
+#ifndef CONCLAVE_BROKER_KAFKA_RECORDS_FETCH_H_
+#define CONCLAVE_BROKER_KAFKA_RECORDS_FETCH_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/fetch.h"
+
+namespace conclave::kafka {
+
+// Serves a long poll through the ConnectionFetches of the connection.
+Future<FetchResponse> HandleFetch(FetchRequest request, Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_RECORDS_FETCH_H_

@@ -1,0 +1,182 @@
+#include "broker/kafka/records/produce.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/kafka/exchange/conversions.h"
+#include "broker/kafka/exchange/errors.h"
+#include "broker/kafka/records/leader_hints.h"
+#include "common/error/error.h"
+#include "common/record/batch_header.h"
+#include "common/rpc/produce_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+// Earlier versions do not know KAFKA_STORAGE_ERROR.
+constexpr int16_t kFirstProduceWithStorageError = 4;
+constexpr int16_t kFirstProduceWithTopicIds = 13;
+
+v1::Acks NativeAcks(int16_t acks) {
+  if (acks == -1) return v1::ACKS_ALL;
+  if (acks == 1) return v1::ACKS_LEADER;
+  return v1::ACKS_NONE;
+}
+
+// The broker keeps recent batches in memory, and a slice keeps its whole frame there. So a batch
+// that is only a small part of its frame is copied.
+Buffer DetachedBatch(Buffer batch, size_t frame_bytes) {
+  return batch.size() * 4 >= frame_bytes ? std::move(batch) : Buffer(batch.ToString());
+}
+
+// Moves the batches out of `request`.
+produce_methods::ProduceRequest ToNativeProduce(ProduceRequest& request, const Exchange& exchange) {
+  produce_methods::ProduceRequest native;
+  native.message.set_acks(NativeAcks(request.acks));
+  native.message.set_timeout_ms(request.timeout_ms);
+  for (ProduceRequest::Topic& topic : request.topic_data) {
+    const bool has_id = exchange.version() >= kFirstProduceWithTopicIds;
+    const std::string key = has_id ? topic.topic_id.ToBytes() : NativeTopicName(topic.name);
+    for (ProduceRequest::Partition& partition : topic.partition_data) {
+      v1::ProducePartition& added = *native.message.add_partitions();
+      *(has_id ? added.mutable_topic_id() : added.mutable_topic()) = key;
+      added.set_partition(partition.index);
+      native.payloads.push_back(
+          DetachedBatch(std::exchange(partition.records, {}), exchange.request_bytes()));
+    }
+  }
+  return native;
+}
+
+// Returns the indexes of the batches that begin the sequence of an idempotent producer.
+std::vector<int> FirstBatchesOf(const std::vector<Buffer>& batches) {
+  std::vector<int> indexes;
+  for (size_t i = 0; i < batches.size(); ++i) {
+    const auto header = ParseBatchHeader(batches[i], 0);
+    if (header && header->base_sequence == 0) indexes.push_back(static_cast<int>(i));
+  }
+  return indexes;
+}
+
+ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version) {
+  const v1::ErrorCode native = result.error().code();
+  // Only FirstBatches causes this error: an earlier batch is missing.
+  if (native == v1::UNKNOWN_PRODUCER_ID) return ErrorCode::kOutOfOrderSequenceNumber;
+  const ErrorCode code = ToKafkaAtLeader(native);
+  if (code == ErrorCode::kKafkaStorageError && version < kFirstProduceWithStorageError) {
+    return ErrorCode::kNotLeaderOrFollower;
+  }
+  return code;
+}
+
+void FillProducePartition(const v1::ProducePartitionResult& result, Exchange& exchange,
+                          ProduceResponse::Partition& partition) {
+  partition.base_offset = result.base_offset();
+  if (result.has_log_append_time_ms()) partition.log_append_time_ms = result.log_append_time_ms();
+  if (result.error().code() == v1::NONE || result.log_start_offset() > 0 ||
+      result.error().code() == v1::OUT_OF_ORDER_SEQUENCE_NUMBER) {
+    partition.log_start_offset = result.log_start_offset();
+  }
+  if (result.error().code() == v1::NONE) return;
+  partition.error_code = exchange.Report(ProduceError(result, exchange.version()));
+  partition.error_message = result.error().message();
+  for (const v1::RefusedRecords& refused : result.refused_records()) {
+    for (const int32_t index : refused.indexes()) {
+      // The limit keeps a batch of tiny records from causing a huge response.
+      const bool has_message = partition.record_errors.size() < 100;
+      partition.record_errors.push_back(
+          {index, has_message ? std::optional(refused.error().message()) : std::nullopt});
+    }
+  }
+}
+
+ProduceResponse ToProduceResponse(const ProduceRequest& request,
+                                  const absl::StatusOr<v1::ProduceResponse>& native,
+                                  Exchange& exchange) {
+  v1::ProducePartitionResult failed;
+  failed.set_base_offset(-1);
+  if (!native.ok()) *failed.mutable_error() = ErrorFromStatus(native.status());
+  ProduceResponse response;
+  int next = 0;
+  for (const ProduceRequest::Topic& asked : request.topic_data) {
+    ProduceResponse::Topic& topic = response.responses.emplace_back();
+    topic.name = asked.name;
+    topic.topic_id = asked.topic_id;
+    for (const ProduceRequest::Partition& sent : asked.partition_data) {
+      const v1::ProducePartitionResult& result = native.ok() ? native->partitions(next++) : failed;
+      ProduceResponse::Partition& partition = topic.partition_responses.emplace_back();
+      partition.index = sent.index;
+      FillProducePartition(result, exchange, partition);
+      AddLeaderHint(result.error(), exchange, partition, response);
+    }
+  }
+  return response;
+}
+
+void CloseAfterSilentFailure(const ProduceResponse& response, Exchange& exchange) {
+  exchange.SuppressResponse();
+  for (const ProduceResponse::Topic& topic : response.responses) {
+    for (const ProduceResponse::Partition& partition : topic.partition_responses) {
+      if (partition.error_code == ErrorCode::kNone) continue;
+      return exchange.CloseConnection(absl::AbortedError("records with acks=0 were not stored: " +
+                                                         partition.error_message.value_or("")));
+    }
+  }
+}
+
+}  // namespace
+
+Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange) {
+  if (absl::Status valid =
+          CheckPartitionCount(request.topic_data, &ProduceRequest::Topic::partition_data);
+      !valid.ok()) {
+    exchange.CloseConnection(std::move(valid));
+    co_return ProduceResponse();
+  }
+  produce_methods::ProduceRequest native = ToNativeProduce(request, exchange);
+  if (request.acks < -1 || request.acks > 1) {
+    const absl::Status invalid = MakeError(v1::INVALID_REQUIRED_ACKS, "acks must be 0, 1 or -1");
+    co_return ToProduceResponse(request, invalid, exchange);
+  }
+  const Clock& clock = exchange.environment().executor.clock();
+  FirstBatches& first_batches = exchange.connection().first_batches;
+  native.message.set_strict_first_sequence(first_batches.IsStrict(clock.Now()));
+  const std::vector<int> first = FirstBatchesOf(native.payloads);
+  for (size_t i = 0; i < first.size(); ++i) first_batches.Sent();
+
+  const auto result =
+      co_await exchange.Call(produce_methods::kProduceWithPayloads, std::move(native));
+  for (const int index : first) {
+    first_batches.Answered(result.ok() && !result->partitions(index).has_error(), clock.Now());
+  }
+  ProduceResponse response = ToProduceResponse(request, result, exchange);
+  if (request.acks == 0) CloseAfterSilentFailure(response, exchange);
+  co_return response;
+}
+
+Future<InitProducerIdResponse> HandleInitProducerId(InitProducerIdRequest request,
+                                                    Exchange& exchange) {
+  InitProducerIdResponse response;
+  response.producer_epoch = -1;
+  if (request.transactional_id) {
+    response.error_code =
+        exchange.Report(request.transactional_id->empty() ? ErrorCode::kInvalidRequest
+                                                          : ErrorCode::kUnsupportedVersion);
+    co_return response;
+  }
+  // Like Kafka, the broker ignores the previous id of a producer without transactions.
+  v1::InitProducerIdRequest native;
+  const auto result = co_await exchange.Call(produce_methods::kInitProducerId, std::move(native));
+  if (!result.ok()) {
+    response.error_code = IsRetriable(result.status())
+                              ? exchange.Report(ErrorCode::kCoordinatorLoadInProgress)
+                              : exchange.Report(result.status());
+    co_return response;
+  }
+  response.producer_id = result->producer_id();
+  response.producer_epoch = static_cast<int16_t>(result->producer_epoch());
+  co_return response;
+}
+
+}  // namespace conclave::kafka

@@ -1,0 +1,50 @@
+#include "broker/kafka/served_apis.h"
+
+#include "broker/kafka/admin/alter_configs.h"
+#include "broker/kafka/admin/describe_configs.h"
+#include "broker/kafka/admin/elections.h"
+#include "broker/kafka/admin/metadata.h"
+#include "broker/kafka/admin/nodes.h"
+#include "broker/kafka/admin/reassignments.h"
+#include "broker/kafka/admin/security.h"
+#include "broker/kafka/admin/topics.h"
+#include "broker/kafka/records/fetch.h"
+#include "broker/kafka/records/offsets.h"
+#include "broker/kafka/records/produce.h"
+
+namespace conclave::kafka {
+
+ApiTable ServedApis() {
+  ApiTable apis;
+  apis.Add(&HandleProduce, ApiTable::Order::kPipelined);
+  apis.Add(&HandleInitProducerId);
+  apis.Add(&HandleFetch);
+  apis.Add(&HandleListOffsets);
+  apis.Add(&HandleOffsetForLeaderEpoch);
+  apis.Add(&HandleDeleteRecords);
+
+  apis.Add(&HandleMetadata);
+  apis.Add(&HandleDescribeCluster);
+  apis.Add(&HandleCreateTopics);
+  apis.Add(&HandleDeleteTopics);
+  apis.Add(&HandleCreatePartitions);
+  apis.Add(&HandleDescribeConfigs);
+  apis.Add(&HandleListConfigResources);
+  apis.Add(&HandleAlterConfigs);
+  apis.Add(&HandleIncrementalAlterConfigs);
+  apis.Add(&HandleElectLeaders);
+  apis.Add(&HandleAlterPartitionReassignments);
+  apis.Add(&HandleListPartitionReassignments);
+  apis.Add(&HandleDescribeLogDirs);
+  apis.Add(&HandleDescribeQuorum);
+  apis.Add(&HandleUnregisterBroker);
+
+  apis.Add(&HandleDescribeAcls);
+  apis.Add(&HandleCreateAcls);
+  apis.Add(&HandleDeleteAcls);
+  apis.Add(&HandleSaslHandshake);
+  apis.Add(&HandleSaslAuthenticate);
+  return apis;
+}
+
+}  // namespace conclave::kafka

@@ -1,0 +1,45 @@
+#ifndef CONCLAVE_BROKER_LISTENER_ADVERTISED_ADDRESSES_H_
+#define CONCLAVE_BROKER_LISTENER_ADVERTISED_ADDRESSES_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/base/thread_annotations.h"
+#include "common/executor/mutex.h"
+#include "common/metadata/broker.h"
+#include "common/metadata/image.h"
+#include "common/types/ids.h"
+#include "conclave/v1/errors.pb.h"
+
+namespace conclave::broker {
+
+// The addresses that all brokers advertise on their listeners. It is a copy of a part of the
+// metadata, for code that runs on any executor. Thread-safe.
+class AdvertisedAddresses {
+ public:
+  struct Address {
+    // host:port
+    std::string endpoint;
+    // Empty if the broker has no rack.
+    std::string rack;
+  };
+
+  void Update(const MetadataImage& image);
+
+  // Returns nullopt if the broker is unknown or has no listener with this name.
+  std::optional<Address> Find(BrokerId broker, std::string_view listener) const;
+
+  // Replaces the default address of a broker by its address for `listener`, or by none. A hint
+  // that names a controller stays unchanged.
+  void Rewrite(v1::NodeHint& hint, std::string_view listener) const;
+
+ private:
+  mutable Mutex mutex_;
+  std::map<BrokerId, Broker> brokers_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_LISTENER_ADVERTISED_ADDRESSES_H_

@@ -1,0 +1,77 @@
+#include "broker/server/listeners/listeners.h"
+
+#include <glog/logging.h>
+
+#include <functional>
+#include <utility>
+
+#include "broker/kafka/served_apis.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::broker {
+
+Listeners::Listeners(const BrokerConfig& config, const MethodTable& methods,
+                     const AdvertisedAddresses& addresses, Transport& transport,
+                     Executor& kafka_executor)
+    : config_(config),
+      methods_(methods),
+      addresses_(addresses),
+      transport_(transport),
+      kafka_executor_(kafka_executor) {}
+
+absl::Status Listeners::Start() {
+  ASSIGN_OR_RETURN(grpc_.emplace_back(),
+                   transport_.Listen(ToString(config_.listener), methods_.ServerMethods()));
+  for (const ListenerConfig& listener : config_.further_listeners) {
+    const bool is_kafka = listener.protocol == ListenerProtocol::kKafka;
+    ASSIGN_OR_RETURN(const std::string bound,
+                     is_kafka ? StartKafka(listener) : StartGrpc(listener));
+    v1::BrokerListener& added = further_.emplace_back();
+    added.set_name(listener.name);
+    added.set_protocol(is_kafka ? v1::LISTENER_PROTOCOL_KAFKA : v1::LISTENER_PROTOCOL_GRPC);
+    added.set_endpoint(listener.advertised ? ToString(*listener.advertised) : bound);
+    LOG(INFO) << "the listener \"" << listener.name << "\" serves "
+              << (is_kafka ? "Kafka's protocol" : "gRPC") << " on " << bound
+              << "; its clients are told " << added.endpoint();
+  }
+  SetServing(false);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> Listeners::StartGrpc(const ListenerConfig& listener) {
+  const auto hints =
+      std::make_shared<HintRewriter>([&addresses = addresses_, name = listener.name](
+                                         v1::NodeHint& hint) { addresses.Rewrite(hint, name); });
+  ASSIGN_OR_RETURN(auto server, transport_.Listen(ToString(listener.address),
+                                                  methods_.ServerMethods({listener.name, hints})));
+  return grpc_.emplace_back(std::move(server))->endpoint();
+}
+
+absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener) {
+  if (!frames_) {
+    kafka_.emplace(kafka::Environment{methods_, addresses_, kafka_executor_, config_.broker_id,
+                                      config_.default_partitions},
+                   kafka::ServedApis(), config_.kafka);
+    frames_.emplace(
+        FrameServer::Options{config_.kafka.max_request_bytes, config_.kafka.buffer_bytes,
+                             &kafka::KafkaServer::ExplainLength},
+        kafka_executor_);
+  }
+  ASSIGN_OR_RETURN(const Endpoint bound,
+                   frames_->Listen(listener.address, std::bind_front(&kafka::KafkaServer::Accept,
+                                                                     &*kafka_, listener.name)));
+  return ToString(bound);
+}
+
+void Listeners::SetServing(bool serving) {
+  for (const auto& server : grpc_) server->SetServing(serving);
+}
+
+void Listeners::AddMetrics(MetricSamples& samples) const {
+  if (!kafka_) return;
+  kafka_->AddMetrics(samples);
+  kafka::AddKafkaBuffer("receiving", frames_->receiving_bytes(), samples);
+  kafka::AddKafkaBuffer("sending", frames_->sending_bytes(), samples);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,64 @@
+#ifndef CONCLAVE_BROKER_SERVER_LISTENERS_LISTENERS_H_
+#define CONCLAVE_BROKER_SERVER_LISTENERS_LISTENERS_H_
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/kafka/connection/kafka_server.h"
+#include "broker/listener/advertised_addresses.h"
+#include "common/config/broker_config.h"
+#include "common/executor/executor.h"
+#include "common/metrics/metric_samples.h"
+#include "common/rpc/server.h"
+#include "common/tcp/frame_server.h"
+#include "common/transport/transport.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave::broker {
+
+// The servers of all listeners of a broker process.
+//
+// All references must outlive this object. Destroy it after all executors have stopped.
+class Listeners {
+ public:
+  // The connections of Kafka clients run on `kafka_executor`.
+  Listeners(const BrokerConfig& config, const MethodTable& methods,
+            const AdvertisedAddresses& addresses, Transport& transport, Executor& kafka_executor);
+
+  // Starts to listen on all addresses. The error names the address that cannot be used.
+  absl::Status Start();
+
+  // The server of the setting `listener`, and the other listeners for the registration. Call them
+  // after Start().
+  Server& default_server() { return *grpc_.front(); }
+  const std::vector<v1::BrokerListener>& further() const { return further_; }
+
+  // Sets the answer of gRPC's health service. Thread-safe after Start().
+  void SetServing(bool serving);
+  // Must be called on `kafka_executor`.
+  void AddMetrics(MetricSamples& samples) const;
+
+ private:
+  // Return the address with the port that was chosen.
+  absl::StatusOr<std::string> StartGrpc(const ListenerConfig& listener);
+  absl::StatusOr<std::string> StartKafka(const ListenerConfig& listener);
+
+  const BrokerConfig& config_;
+  const MethodTable& methods_;
+  const AdvertisedAddresses& addresses_;
+  Transport& transport_;
+  Executor& kafka_executor_;
+  std::vector<std::unique_ptr<Server>> grpc_;
+  // These two exist if there is a Kafka listener. The connections in `kafka_` need `frames_`.
+  std::optional<FrameServer> frames_;
+  std::optional<kafka::KafkaServer> kafka_;
+  std::vector<v1::BrokerListener> further_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_LISTENERS_LISTENERS_H_
