@@ -22,6 +22,15 @@ FileChange FailingChange(FileChange::Kind kind, absl::Status why) {
   return FileChange(kind, "change the log", [why = std::move(why)] { return why; });
 }
 
+// Converts the error of a write or a sync while the journal is applied. Like a full disk, it is no
+// damage: the log may be the only complete copy. The caller must try again instead of replacing it.
+absl::Status AsTemporaryFailure(const absl::Status& status) {
+  if (ErrorCodeOf(status) != v1::STORAGE_ERROR) return status;
+  return MakeError(v1::OUT_OF_RESOURCES,
+                   absl::StrCat("cannot copy records from the journal; repair the disk: ",
+                                std::string(status.message())));
+}
+
 }  // namespace
 
 PartitionLog::PartitionLog(FileSystem& fs, std::string directory, const OpenOptions& options)
@@ -123,15 +132,7 @@ absl::Status PartitionLog::ApplyJournal(const journal::JournaledRecords::Log& jo
     }
     if (missing.empty()) continue;
     if (missing.front().header.base_offset != log_end()) break;
-    const absl::Status status = AppendAsFollower(run, missing, WallTime());
-    if (ErrorCodeOf(status) == v1::STORAGE_ERROR) {
-      // Like a full disk, this is no damage: the log may be the only complete copy. The caller must
-      // try again instead of replacing it.
-      return MakeError(v1::OUT_OF_RESOURCES,
-                       absl::StrCat("cannot copy records from the journal; repair the disk: ",
-                                    std::string(status.message())));
-    }
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(AsTemporaryFailure(AppendAsFollower(run, missing, WallTime())));
   }
   // The time at which these batches were first appended is not known.
   files_.active_since.reset();
@@ -148,7 +149,8 @@ absl::Status PartitionLog::ApplyJournal(const journal::JournaledRecords::Log& jo
     LOG(WARNING) << Describe(damage);
   }
   // The segments must have the records durably, because the journal will be deleted.
-  return synced_offset() < std::min(journaled.end, log_end()) ? SyncNow() : absl::OkStatus();
+  if (synced_offset() >= std::min(journaled.end, log_end())) return absl::OkStatus();
+  return AsTemporaryFailure(SyncNow());
 }
 
 // Checks whether known damage still exists. An operator may have restored the file from a copy, or

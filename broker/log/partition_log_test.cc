@@ -585,7 +585,8 @@ TEST(PartitionLogTest, OnlyTheNewestSegmentReservesDiskSpace) {
   large.value_bytes = 100'000;
   for (int i = 0; i < 16; ++i) Append(**log, large);
   ASSERT_EQ((*log)->segment_count(), 1u);
-  EXPECT_GT(beyond_its_end(Offset(0)), 500'000);
+  EXPECT_GT(beyond_its_end(Offset(0)), 500'000)
+      << "the test needs a disk of which more than an eighth is free";
   while ((*log)->segment_count() == 1) Append(**log, large);
   EXPECT_LT(beyond_its_end(Offset(0)), 500'000);
   const Offset second = (*log)->log_end() - 1;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "broker/journal/kept_records.h"
+#include "broker/log/segments/log_damage.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 
@@ -14,6 +15,8 @@ namespace {
 
 constexpr Duration kRecoveryRetryDelay = Duration::Seconds(1);
 constexpr Duration kLogInterval = Duration::Seconds(2);
+// How often a log is opened if that fails without a sign that records are lost.
+constexpr int kMaxOpenAttempts = 3;
 
 void LogRetry(const std::string& path, const absl::Status& why) {
   LOG(ERROR) << "cannot open " << path << ". The broker tries again in "
@@ -120,7 +123,7 @@ void LogRecovery::Open(size_t number) {
 void LogRecovery::Opened(size_t number, ReplicaOpener::OpenedLog log) {
   if (run_state_.has_failed()) return;
   const DataDirectory::Found& found = directory_.found()[number];
-  if (ErrorCodeOf(log.status()) == v1::OUT_OF_RESOURCES) {
+  if (!log.ok() && ShouldTryAgain(number, log.status())) {
     LogRetry(found.directory, log.status());
     executor_.PostAfter(kRecoveryRetryDelay, [this, number] { TryAgain(number); });
     return;
@@ -129,6 +132,13 @@ void LogRecovery::Opened(size_t number, ReplicaOpener::OpenedLog log) {
                                          ReplicaOpener::Origin::kEarlierProcess);
   CHECK(added.ok()) << added;
   FinishedOne();
+}
+
+// The controller does not wait for a log that counts as damaged, although it may be the only one
+// with all records. A single failed write or sync must not have that effect.
+bool LogRecovery::ShouldTryAgain(size_t number, const absl::Status& failure) {
+  if (ErrorCodeOf(failure) == v1::OUT_OF_RESOURCES) return true;
+  return !log::DamageOf(failure) && ++failed_attempts_[number] < kMaxOpenAttempts;
 }
 
 void LogRecovery::TryAgain(size_t number) {

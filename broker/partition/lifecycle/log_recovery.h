@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -30,8 +31,8 @@ namespace conclave::broker {
 // the executors have stopped.
 class LogRecovery {
  public:
-  // Called before another attempt to open a log, after there were too few file descriptors or too
-  // little space. Returns true if the partition is not needed any more and was moved away.
+  // Called before another attempt to open a log, for example after there were too few file
+  // descriptors. Returns true if the partition is not needed any more and was moved away.
   using Skip = std::function<bool(const DataDirectory::Found&)>;
 
   LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
@@ -72,6 +73,7 @@ class LogRecovery {
   void ReportJournal() const;
   void Open(size_t number);
   void Opened(size_t number, ReplicaOpener::OpenedLog log);
+  bool ShouldTryAgain(size_t number, const absl::Status& failure);
   void TryAgain(size_t number);
   void FinishedOne();
   void Finish();
@@ -93,6 +95,8 @@ class LogRecovery {
   std::shared_ptr<const journal::JournaledRecords> journaled_;
   MonotonicTime start_;
   MonotonicTime last_logged_;
+  // The attempts to open a log that have failed with an I/O error, by the number of the log.
+  std::map<size_t, int> failed_attempts_;
   size_t finished_logs_ = 0;
   bool has_finished_ = false;
 };

@@ -114,6 +114,26 @@ TEST_F(LogRecoveryTest, TriesAgainWhenThereAreTooFewFileDescriptors) {
   EXPECT_EQ(world_.partitions.replica_count(), 2u);
 }
 
+TEST(LogRecoverySyncTest, AFailedSyncIsNoDamage) {
+  for (int nth = 1; nth <= 12; ++nth) {
+    PartitionWorld earlier;
+    earlier.AppendCommitted(earlier.Create(0), 3);
+    PartitionWorld world(earlier.TakeDiskAfterCrash());
+    // The end of the segment is not a batch, so that the recovery must change the file.
+    const auto file =
+        world.fs->Open("data/t-0/00000000000000000000.log", FileSystem::OpenMode::kExisting);
+    ASSERT_TRUE(file.ok() && (*file)->Append(Buffer(std::string(7, '\0'))).ok());
+    world.fs->FailSync(nth);
+    LogRecovery recovery(*world.directory, *world.fs, world.opener, world.run_state, world.workers,
+                         world.executor, [](const DataDirectory::Found&) { return false; });
+    recovery.Start([] {});
+    world.RunFor(Duration::Seconds(3));
+    const Replica* replica = world.partitions.FindReplica(PartitionWorld::Id(0));
+    ASSERT_NE(replica, nullptr) << "sync " << nth;
+    EXPECT_EQ(replica->log().log_end(), Offset(3));
+  }
+}
+
 TEST_F(LogRecoveryTest, FinishesWithoutLogsThatAreNotNeededAnyMore) {
   // One file can be open, but a log needs three.
   world_.fs->SetOpenFilesMax(world_.fs->open_files() + 1);

@@ -80,6 +80,23 @@ TEST_P(PowerLossScenario, AGoodReplicaWhoseWritesFailIsAwaitedAndNotReplaced) {
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(PowerLossScenario, AGoodReplicaWhoseSyncFailsDuringRecoveryIsNotReplaced) {
+  const int damaged = LosePower(/*replicas=*/2);
+  DamageJournal(plane().DiskOf(damaged), JournalDamage::kLastGroup);
+  plane().Start(damaged);
+  for (const int other : Others(damaged)) {
+    plane().LetFail(other);
+    plane().Start(other);
+    plane().DiskOf(other).FailSync(GetParam());
+  }
+  cluster_.RunFor(Duration::Seconds(5));
+  // A sync that fails outside the recovery of a log ends the broker.
+  for (const int other : Others(damaged)) {
+    if (!plane().IsUp(other)) plane().Start(other);
+  }
+  ExpectWholeAndNothingLost();
+}
+
 TEST_P(PowerLossScenario, AReplicaWithAMissingOrShortJournalNeverLeadsByItself) {
   const int damaged = LosePower();
   DamageJournal(plane().DiskOf(damaged),
