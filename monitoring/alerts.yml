@@ -299,6 +299,19 @@ groups:
             "Failed requests" of the dashboard shows the error codes. Run 'conclave cluster health'
             to see whether the cluster is the cause. If it is healthy, read the logs of the clients.
 
+      - alert: ConclaveKafkaConnectionsClosed
+        expr: >-
+          sum by (job, instance, reason) (rate(conclave_kafka_connections_closed_total{
+          reason=~"limit|invalid_request"}[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps closing Kafka connections: {{ $labels.reason }}"
+          description: >-
+            Some Kafka clients cannot work, because they reach a limit of the broker or send requests
+            that it does not serve. The log of the broker names each client and the cause.
+            See 'A Kafka client cannot connect' in docs/operations.md.
+
       # --- Processes
       - alert: ConclaveOpenFiles
         expr: process_open_fds{job=~"conclave.*"} / process_max_fds > 0.8

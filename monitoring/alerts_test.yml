@@ -362,6 +362,18 @@ tests:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 10m, exp_samples: []}
 
+  - name: A broker closes Kafka connections at a limit, and idle ones
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_kafka_connections_closed_total{job="conclave", instance="b1", reason="limit"}', values: 0+15x80}
+      - {series: 'conclave_kafka_connections_closed_total{job="conclave", instance="b2", reason="idle"}', values: 0+15x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="ConclaveKafkaConnectionsClosed", instance="b1"}', value: 1}]
+
   # --- Processes
   - name: A node with too many open files for 5 minutes
     interval: 15s

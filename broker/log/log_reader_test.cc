@@ -49,6 +49,21 @@ TEST_F(LogReaderTest, AReadFromBeforeATruncationIsRefusedAlthoughTheOffsetsExist
   EXPECT_FALSE(log_->FinishRead(reader));
 }
 
+TEST(LogReaderMaxTimestampTest, FindsTheFirstRecordWithTheGreatestTimestampBelowTheLimit) {
+  SimFileSystem fs;
+  const auto log = log_testing::TryOpen(fs, LogConfig(), Offset(0), /*clean_stop=*/false);
+  ASSERT_TRUE(log.ok()) << log.status();
+  for (const int64_t ms : {5, 70, 70, 20, 900}) log_testing::Append(**log, {.timestamp_ms = ms});
+  const auto find = [&](int64_t limit) {
+    const auto found = (*log)->BeginFindTimestamp(0, Offset(limit))->FindMaxTimestamp().value();
+    return found ? found->offset.value() : -1;
+  };
+  EXPECT_EQ(find(5), 4);
+  EXPECT_EQ(find(4), 1);
+  EXPECT_EQ(find(1), 0);
+  EXPECT_EQ(find(0), -1);
+}
+
 TEST_F(LogReaderTest, AReadOfDeletedRecordsIsRefused) {
   const LogReader reader = Begin(50);
   const LogReader search = *log_->BeginFindTimestamp(0, log_->log_end());

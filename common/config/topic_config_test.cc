@@ -44,7 +44,7 @@ TEST(TopicConfigTest, UnsupportedValuesAreRefusedWithAReason) {
   };
   EXPECT_NE(message("flush.policy", "memory").find("replicated"), std::string::npos);
   EXPECT_NE(message("min.cleanable.dirty.ratio", "nan").find("from 0 to 1"), std::string::npos);
-  EXPECT_NE(message("compression.type", "zstd").find("at the producer"), std::string::npos);
+  EXPECT_NE(message("remote.storage.enable", "true").find("no remote storage"), std::string::npos);
   EXPECT_NE(message("min.insync.replica", "1").find("min.insync.replicas"), std::string::npos);
   EXPECT_NE(message("retention.ms", "soon").find("(ms)"), std::string::npos);
   EXPECT_EQ(CheckTopicConfigs({{"retention.ms", "0010"}})->at("retention.ms"), "10");
@@ -53,7 +53,6 @@ TEST(TopicConfigTest, UnsupportedValuesAreRefusedWithAReason) {
 
 TEST(TopicConfigTest, DescribeShowsValueDefaultAndOrigin) {
   const auto settings = DescribeTopicConfig({{"retention.ms", "1000"}}, 3);
-  EXPECT_EQ(settings.size(), TopicSettings().definitions().size());
   for (const EffectiveSetting& setting : settings) {
     EXPECT_FALSE(setting.default_value.empty());
     if (setting.definition->key == "retention.ms") {
@@ -64,6 +63,21 @@ TEST(TopicConfigTest, DescribeShowsValueDefaultAndOrigin) {
       EXPECT_EQ(setting.origin, SettingOrigin::kDefault);
     }
   }
+}
+
+TEST(TopicConfigTest, SettingsWithoutEffectAreShownOnlyIfTheyAreSetOrAskedFor) {
+  const size_t usual = DescribeTopicConfig({}, 3).size();
+  EXPECT_EQ(DescribeTopicConfig({{"preallocate", "true"}}, 3).size(), usual + 1);
+  EXPECT_EQ(DescribeTopicConfig({}, 3, /*with_all_of_kafka=*/true).size(),
+            TopicSettings().definitions().size());
+}
+
+TEST(TopicConfigTest, TheGreatestIntegerMeansNoLimit) {
+  const std::string max = std::to_string(INT64_MAX);
+  const TopicConfig config = ResolveTopicConfig(
+      {{"retention.ms", max}, {"message.timestamp.after.max.ms", max}, {"segment.ms", max}}, 3);
+  EXPECT_FALSE(config.retention_age || config.timestamp_after_max);
+  EXPECT_GT(config.segment_age, Duration::Seconds(3'000'000'000));
 }
 
 TEST(TopicConfigTest, UnknownValuesOfAnotherVersionGiveTheDefault) {

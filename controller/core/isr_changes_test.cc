@@ -250,9 +250,10 @@ TEST_F(IsrChangesTest, ProducerIdsAreAllocatedOnlyOnce) {
   v1::AllocateProducerIdsRequest request;
   request.set_broker_id(1);
   request.set_broker_epoch(EpochOf(1).value());
-  EXPECT_EQ(Do(core.AllocateProducerIds(request, now)).first_producer_id(), 0);
+  const int64_t first = Do(core.AllocateProducerIds(request, now)).first_producer_id();
+  EXPECT_GT(first, int64_t{1} << 61);
   const auto second = Do(core.AllocateProducerIds(request, now));
-  EXPECT_EQ(second.first_producer_id(), kProducerIdBlock);
+  EXPECT_EQ(second.first_producer_id(), first + kProducerIdBlock);
   EXPECT_EQ(second.count(), kProducerIdBlock);
   request.set_broker_epoch(1);
   EXPECT_EQ(ErrorCodeOf(core.AllocateProducerIds(request, now).status()), v1::STALE_BROKER_EPOCH);

@@ -17,9 +17,10 @@ namespace {
 std::string SettingsTable(const SettingsSchema& schema) {
   std::string table = "| key | allowed | default | |\n| --- | --- | --- | --- |\n";
   for (const SettingDefinition& d : schema.definitions()) {
-    const std::string value = d.required        ? "(required)"
-                              : d.default_value ? "`" + *d.default_value + "`"
-                                                : d.default_rule;
+    const std::string value = d.required              ? "(required)"
+                              : d.default_value == "" ? "none"
+                              : d.default_value       ? "`" + *d.default_value + "`"
+                                                      : d.default_rule;
     table += "| `" + d.key + "` | " + AllowedValues(d) + " | " + value + " | " + d.documentation +
              " |\n";
   }

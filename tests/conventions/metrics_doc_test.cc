@@ -6,6 +6,7 @@
 #include <sstream>
 #include <string>
 
+#include "broker/kafka/connection/kafka_statistics.h"
 #include "broker/server/metrics/broker_metrics.h"
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/partition_metrics.h"
@@ -37,7 +38,8 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   std::set<std::string> names;
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::GroupMetrics(),
-        broker::PartitionMetrics(), controller::ControllerMetrics(), ProcessMetrics()}) {
+        broker::PartitionMetrics(), kafka::KafkaMetrics(), controller::ControllerMetrics(),
+        ProcessMetrics()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

@@ -22,6 +22,7 @@ MAINS = {
     "topics": ["org.apache.kafka.tools.TopicCommand", "kafka.admin.TopicCommand"],
     "offsets": ["org.apache.kafka.tools.GetOffsetShell", "kafka.tools.GetOffsetShell"],
     "produce": ["org.apache.kafka.tools.ProducerPerformance"],
+    "consume": ["org.apache.kafka.tools.ConsumerPerformance"],
 }
 CLUSTER_ID = "QmVuY2htYXJrQ2x1c3RlcQ"
 # The options of Kafka's own scripts.
@@ -85,7 +86,8 @@ def _settings(node, role, address, directory, voters):
 
 
 @contextlib.contextmanager
-def _started(context, kafka):
+def started(context, kafka):
+    """Yields the addresses of the brokers, and their process ids."""
     addresses = list(itertools.islice(new_addresses(), 6))
     voters = ",".join(f"{i + 1}@{addresses[i]}" for i in range(3))
     with contextlib.ExitStack() as stack:
@@ -105,10 +107,10 @@ def _started(context, kafka):
         for server, log, address in servers:
             wait_until(lambda it=server, of=log, at=address: check_alive(it, of) or listens(at),
                        f"Kafka listens on {address}", timeout=120)
-        yield ",".join(addresses[3:])
+        yield ",".join(addresses[3:]), [server.pid for server, _, _ in servers[3:]]
 
 
-def _create_topic(kafka, bootstrap, topic):
+def create_topic(kafka, bootstrap, topic):
     def create():
         try:
             return kafka.run("topics", "--bootstrap-server", bootstrap, "--create", "--topic",
@@ -121,7 +123,7 @@ def _create_topic(kafka, bootstrap, topic):
     wait_until(create, f"Kafka creates topic {topic}", timeout=120)
 
 
-def _produce(context, kafka, bootstrap, topic, what, records, throughput, *properties):
+def produce(context, kafka, bootstrap, topic, what, records, throughput, *properties):
     output = kafka.run("produce", "--topic", topic, "--num-records", records, "--record-size",
                        RECORD, "--throughput", throughput, "--producer-props",
                        f"bootstrap.servers={bootstrap}", "acks=all", *properties)
@@ -132,7 +134,7 @@ def _produce(context, kafka, bootstrap, topic, what, records, throughput, *prope
     return float(last[-1][0].replace(",", ".")), int(last[-1][1])
 
 
-def _check_count(kafka, bootstrap, topic, expected):
+def check_count(kafka, bootstrap, topic, expected):
     # One line per partition with its log end offset, such as burst:0:12345.
     lines = re.findall(rf"^{topic}:\d+:(\d+)$", kafka.run(
         "offsets", "--bootstrap-server", bootstrap, "--topic", topic), re.MULTILINE)
@@ -144,24 +146,24 @@ def _check_count(kafka, bootstrap, topic, expected):
 
 def measure(context):
     kafka = Kafka(context)
-    with _started(context, kafka) as bootstrap:
+    with started(context, kafka) as (bootstrap, _):
         # Measures the latency before any burst, as for the other logs. The first run of each kind
         # only warms up, because Java compiles the code while it runs.
-        _create_topic(kafka, bootstrap, "paced")
+        create_topic(kafka, bootstrap, "paced")
         # The tool includes its own start in the result, so the run must be long enough.
         paced = context.amount(30000, 5000)
         for what, records in (("warm-up", paced // 3), ("measured", paced)):
-            _, p50_ms = _produce(context, kafka, bootstrap, "paced", what, records, 1000,
+            _, p50_ms = produce(context, kafka, bootstrap, "paced", what, records, 1000,
                                  "linger.ms=0")
         # The tool prints whole milliseconds.
         context.add("kafka.ack_1000_p50_us", max(p50_ms, 0.5) * 1000)
-        _check_count(kafka, bootstrap, "paced", paced // 3 + paced)
-        _create_topic(kafka, bootstrap, "burst")
+        check_count(kafka, bootstrap, "paced", paced // 3 + paced)
+        create_topic(kafka, bootstrap, "burst")
         burst = context.amount(512, 64) * MIB // RECORD
         for what in ("warm-up", "measured"):
             context.settle(3 * burst * RECORD // MIB + 256)
-            per_second, _ = _produce(context, kafka, bootstrap, "burst", what, burst, -1,
+            per_second, _ = produce(context, kafka, bootstrap, "burst", what, burst, -1,
                                      "batch.size=524288", "linger.ms=5",
                                      "max.request.size=1048576")
         context.add("kafka.produce_rf3_mb", per_second * RECORD / 1e6)
-        _check_count(kafka, bootstrap, "burst", 2 * burst)
+        check_count(kafka, bootstrap, "burst", 2 * burst)

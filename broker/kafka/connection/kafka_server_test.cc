@@ -1,0 +1,183 @@
+#include "broker/kafka/connection/kafka_server.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "broker/kafka/testing/kafka_testing.h"
+#include "common/error/error.h"
+#include "common/kafka/messages/api_versions.h"
+#include "common/kafka/messages/init_producer_id.h"
+#include "common/kafka/messages/produce.h"
+#include "common/rpc/produce_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+class KafkaServerTest : public KafkaTest {
+ protected:
+  KafkaServerTest()
+      : KafkaTest(
+            {.max_connections = 3, .buffer_bytes = 1 << 20, .max_idle = Duration::Seconds(4)}) {
+    methods_.Unary<produce_methods::ProduceRequest, v1::ProduceResponse>(
+        produce_methods::kProduceWithPayloads, executor_,
+        [this](auto, RequestContext context, Responder<v1::ProduceResponse> respond) {
+          if (keeps_contexts_) contexts_.push_back(std::move(context));
+          waiting_.push_back(std::move(respond));
+        });
+  }
+
+  static ProduceRequest Records(size_t bytes = 100, int16_t acks = -1) {
+    ProduceRequest request;
+    request.acks = acks;
+    request.topic_data.emplace_back().partition_data.push_back(
+        {0, Buffer(std::string(bytes, 'x'))});
+    return request;
+  }
+  void Finish(size_t index, v1::ErrorCode code = v1::NONE) {
+    v1::ProduceResponse response;
+    response.add_partitions()->set_base_offset(static_cast<int64_t>(index));
+    if (code != v1::NONE) response.mutable_partitions(0)->mutable_error()->set_code(code);
+    waiting_.at(index)(response);
+    Settle();
+  }
+  std::string Metrics() {
+    MetricSamples samples;
+    server_.AddMetrics(samples);
+    return samples.ToText();
+  }
+
+  std::vector<Responder<v1::ProduceResponse>> waiting_;
+  bool keeps_contexts_ = false;
+  std::vector<RequestContext> contexts_;
+};
+
+TEST_F(KafkaServerTest, ProduceRequestsWaitSideBySideAndAreAnsweredInOrder) {
+  TestConnection& client = Connect();
+  Send(client, 9, Records());
+  Send(client, 9, Records());
+  Send(client, 3, ApiVersionsRequest());
+  ASSERT_EQ(waiting_.size(), 2u);
+  EXPECT_FALSE(client.is_reading);
+  Finish(1);
+  EXPECT_TRUE(client.responses.empty());
+  Finish(0);
+  for (const int id : {1, 2}) {
+    Receive<ProduceResponse>(client, 9);
+    EXPECT_EQ(answered_id_, id);
+  }
+  EXPECT_EQ(Receive<ApiVersionsResponse>(client, 3).api_keys.front().min_version, 0);
+  EXPECT_TRUE(client.is_reading);
+}
+
+TEST_F(KafkaServerTest, AnswersANewerApiVersionsInTheLayoutOfVersion0) {
+  TestConnection& client = Connect();
+  Send(client, 99, ApiVersionsRequest());
+  const auto response = Receive<ApiVersionsResponse>(client, 0);
+  EXPECT_EQ(response.error_code, ErrorCode::kUnsupportedVersion);
+  ASSERT_EQ(response.api_keys.size(), 1u);
+  EXPECT_EQ(response.api_keys[0].api_key, 18);
+}
+
+TEST_F(KafkaServerTest, ClosesTheConnectionAfterAnUnknownOrMalformedRequest) {
+  using namespace std::string_literals;
+  const Buffer whole = WriteRequest({0, 9, 1, "test"}, Records());
+  for (const Buffer& frame : {Buffer("\0\x7f\0\0\0\0\0\1\0\0"s), Buffer(), whole.Sub(0, 30),
+                              WriteRequest({0, 2, 1, "test"}, Records())}) {
+    TestConnection& client = Connect();
+    client.handler->OnMessage(frame);
+    EXPECT_TRUE(client.is_closed && client.responses.empty());
+  }
+  EXPECT_THAT(Metrics(), testing::HasSubstr("{reason=\"invalid_request\"} 4"));
+}
+
+TEST_F(KafkaServerTest, Acks0HasNoResponseAndAnErrorClosesTheConnection) {
+  TestConnection& client = Connect();
+  Send(client, 9, Records(100, 0));
+  Send(client, 9, Records(100, 0));
+  Finish(0);
+  EXPECT_FALSE(client.is_closed);
+  Finish(1, v1::NOT_LEADER_OR_FOLLOWER);
+  EXPECT_TRUE(client.is_closed && client.responses.empty());
+}
+
+TEST_F(KafkaServerTest, LimitsTheRequestsInProgress) {
+  TestConnection& client = Connect();
+  while (client.is_reading) Send(client, 9, Records());
+  EXPECT_EQ(waiting_.size(), KafkaConnection::kMaxRequests);
+  Finish(0);
+  EXPECT_EQ(waiting_.size(), KafkaConnection::kMaxRequests + 1);
+}
+
+TEST_F(KafkaServerTest, StartsNoRequestWhileTheClientDoesNotRead) {
+  TestConnection& client = Connect();
+  client.takes_responses = false;
+  Send(client, 3, ApiVersionsRequest());
+  Send(client, 3, ApiVersionsRequest());
+  EXPECT_EQ(client.responses.size(), 1u);
+  EXPECT_FALSE(client.is_reading);
+  client.responses.clear();
+  client.handler->OnDrained();
+  EXPECT_EQ(client.responses.size(), 1u);
+}
+
+TEST_F(KafkaServerTest, ReadsNothingWhileTooManyBytesWaitForTheirOperations) {
+  TestConnection& producer = Connect();
+  TestConnection& other = Connect();
+  Send(producer, 9, Records(600'000));
+  EXPECT_TRUE(other.is_reading) << "a request that waits for its commit needs no memory";
+  keeps_contexts_ = true;
+  Send(producer, 9, Records(600'000));
+  EXPECT_FALSE(producer.is_reading || other.is_reading);
+  contexts_.clear();
+  Settle();
+  EXPECT_TRUE(producer.is_reading && other.is_reading);
+}
+
+TEST_F(KafkaServerTest, ClosesTheConnectionThatKeepsTheMostMemoryBehindAnUnreadResponse) {
+  TestConnection& large = Connect();
+  TestConnection& small = Connect();
+  for (TestConnection* client : {&large, &small}) {
+    client->takes_responses = false;
+    Send(*client, 3, ApiVersionsRequest());
+    Send(*client, 9, Records(client == &large ? 400'000 : 200'000));
+  }
+  EXPECT_TRUE(large.is_closed);
+  EXPECT_FALSE(small.is_closed);
+}
+
+TEST_F(KafkaServerTest, LimitsConnectionsAndClosesIdleOnes) {
+  TestConnection& busy = Connect();
+  TestConnection& idle = Connect();
+  EXPECT_FALSE(Connect().is_closed);
+  EXPECT_TRUE(Connect().is_closed);
+  Send(busy, 9, Records());
+  scheduler_.RunFor(Duration::Seconds(6));
+  EXPECT_TRUE(idle.is_closed);
+  EXPECT_FALSE(busy.is_closed);
+  EXPECT_THAT(Metrics(), testing::HasSubstr("conclave_kafka_connections{listener=\"kafka\"} 1"));
+}
+
+TEST_F(KafkaServerTest, AResponseForAClosedConnectionIsDropped) {
+  TestConnection& client = Connect();
+  Send(client, 9, Records());
+  client.handler->OnClosed(absl::CancelledError(""));
+  Finish(0);
+  EXPECT_TRUE(client.is_closed && client.responses.empty());
+}
+
+TEST(KafkaServerLengthTest, NamesOtherProtocols) {
+  const auto explained = [](const char* bytes) {
+    return std::string(KafkaServer::ExplainLength(1 << 30, bytes).message());
+  };
+  EXPECT_THAT(explained("\x16\x03\x01\x02"), testing::HasSubstr("uses TLS"));
+  EXPECT_THAT(explained("GET /"), testing::HasSubstr("uses HTTP"));
+  EXPECT_THAT(explained("PRI *"), testing::HasSubstr("uses gRPC"));
+  EXPECT_THAT(explained("\x40xyz"), testing::HasSubstr("kafka.request.max.bytes"));
+}
+
+}  // namespace
+
+}  // namespace conclave::kafka

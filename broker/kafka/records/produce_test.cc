@@ -1,0 +1,105 @@
+#include "broker/kafka/records/produce.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "broker/kafka/testing/kafka_testing.h"
+#include "common/error/error.h"
+#include "common/metadata/testing.h"
+#include "common/record/batch_builder.h"
+#include "common/rpc/produce_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+class KafkaProduceTest : public KafkaTest {
+ protected:
+  static ProduceRequest BatchWithSequence(int32_t sequence) {
+    BatchBuilder builder;
+    builder.Add(RecordView());
+    builder.SetProducer(ProducerId(7), ProducerEpoch(0), sequence);
+    ProduceRequest request;
+    request.acks = -1;
+    request.topic_data.emplace_back().name = "t";
+    request.topic_data[0].partition_data.push_back({2, *builder.Finish()});
+    return request;
+  }
+  ProduceResponse::Partition Result(int16_t version, const ProduceRequest& request) {
+    return Ask(version, request).responses.at(0).partition_responses.at(0);
+  }
+
+  v1::ProducePartitionResult result_;
+  const std::shared_ptr<std::vector<produce_methods::ProduceRequest>> received_ =
+      Provide(produce_methods::kProduceWithPayloads, [this](const auto&) {
+        v1::ProduceResponse response;
+        *response.add_partitions() = result_;
+        return response;
+      });
+};
+
+TEST_F(KafkaProduceTest, PassesTheBatchOnAndReturnsItsOffset) {
+  result_.set_base_offset(41);
+  const ProduceRequest request = BatchWithSequence(5);
+  const ProduceResponse::Partition partition = Result(9, request);
+  EXPECT_EQ(partition.index, 2);
+  EXPECT_EQ(partition.base_offset, 41);
+  EXPECT_EQ(partition.log_append_time_ms, -1);
+  EXPECT_EQ(received_->at(0).message.acks(), v1::ACKS_ALL);
+  EXPECT_EQ(received_->at(0).message.partitions(0).topic(), "t");
+  EXPECT_EQ(received_->at(0).payloads.at(0).ToString(),
+            request.topic_data[0].partition_data[0].records.ToString());
+}
+
+TEST_F(KafkaProduceTest, RefusesUnknownAcksWithoutStoring) {
+  ProduceRequest request = BatchWithSequence(5);
+  request.acks = 2;
+  EXPECT_EQ(Result(9, request).error_code, ErrorCode::kInvalidRequiredAcks);
+  EXPECT_TRUE(received_->empty());
+}
+
+TEST_F(KafkaProduceTest, ASecondBatchCannotOvertakeARefusedFirstOne) {
+  Result(9, BatchWithSequence(0));
+  Result(9, BatchWithSequence(1));
+  EXPECT_FALSE(received_->back().message.strict_first_sequence());
+  result_.mutable_error()->set_code(v1::LEADER_NOT_AVAILABLE);
+  EXPECT_EQ(Result(9, BatchWithSequence(0)).error_code, ErrorCode::kNotLeaderOrFollower);
+  result_.mutable_error()->set_code(v1::UNKNOWN_PRODUCER_ID);
+  EXPECT_EQ(Result(9, BatchWithSequence(1)).error_code, ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_TRUE(received_->back().message.strict_first_sequence());
+}
+
+TEST_F(KafkaProduceTest, NamesTheNewLeaderWithItsAddressForThisListener) {
+  metadata_testing::BatchOf batch;
+  v1::RegisterBrokerRecord& record =
+      *batch.Cluster(ClusterId::FromRandom(1, 1)).Add().mutable_register_broker() =
+          metadata_testing::Registration(BrokerId(2));
+  record.add_listeners()->set_name("kafka");
+  record.mutable_listeners(0)->set_endpoint("outside:9094");
+  MetadataImage image;
+  ASSERT_TRUE(image.Apply({LogIndex(1), Term(1)}, batch.batch()).ok());
+  addresses_.Update(image);
+  result_.mutable_error()->set_code(v1::NOT_LEADER_OR_FOLLOWER);
+  result_.mutable_error()->mutable_hint()->set_node_id(2);
+  result_.mutable_error()->mutable_hint()->set_epoch(8);
+  const ProduceResponse response = Ask(10, BatchWithSequence(5));
+  EXPECT_EQ(response.responses.at(0).partition_responses.at(0).current_leader.leader_epoch, 8);
+  ASSERT_EQ(response.node_endpoints.size(), 1u);
+  EXPECT_EQ(response.node_endpoints[0].host, "outside");
+  EXPECT_EQ(response.node_endpoints[0].port, 9094);
+}
+
+TEST_F(KafkaProduceTest, AProducerRetriesWhileThereAreNoIdsAndTransactionsAreRefused) {
+  Provide(produce_methods::kInitProducerId,
+          [](const auto&) { return MakeError(v1::NOT_READY, "not yet"); });
+  InitProducerIdRequest request;
+  request.transactional_id = std::nullopt;
+  EXPECT_EQ(Ask(4, request).error_code, ErrorCode::kCoordinatorLoadInProgress);
+  request.transactional_id = "tx";
+  EXPECT_EQ(Ask(4, request).error_code, ErrorCode::kUnsupportedVersion);
+}
+
+}  // namespace
+
+}  // namespace conclave::kafka

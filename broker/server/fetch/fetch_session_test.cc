@@ -1,0 +1,153 @@
+#include "broker/server/fetch/fetch_session.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "broker/server/fetch/fetch_testing.h"
+
+namespace conclave::broker {
+namespace {
+
+class RecordingSessionStream : public FetchSession::Stream {
+ public:
+  void Start(MessageHandler<v1::FetchSessionRequest>* started) override { handler = started; }
+  void Send(const fetch_methods::FetchResponse& message) override { sent = message; }
+  void Finish(absl::Status status) override { end = ErrorCodeOf(status); }
+  void SetReading(bool) override {}
+  size_t pending_bytes() const override { return 0; }
+  const RequestContext& context() const override { return caller; }
+
+  MessageHandler<v1::FetchSessionRequest>* handler = nullptr;
+  std::optional<fetch_methods::FetchResponse> sent;
+  std::optional<v1::ErrorCode> end;
+  RequestContext caller;
+};
+
+// The parameter is the size of the memory for recent records.
+class FetchSessionTest : public FetchTest, public testing::WithParamInterface<size_t> {
+ protected:
+  using Offsets = std::map<int, int64_t>;
+
+  FetchSessionTest() : FetchTest(GetParam()) {
+    auto stream = std::make_unique<RecordingSessionStream>();
+    stream_ = stream.get();
+    session_.emplace(
+        context_, std::move(stream), [this](int64_t change) { size_ += change; }, [] {});
+    session_->Start();
+  }
+
+  void Begin(bool incremental, const Offsets& offsets, const std::vector<int>& forgotten = {}) {
+    v1::FetchSessionRequest request;
+    request.set_incremental(incremental);
+    request.mutable_fetch()->set_max_bytes(max_bytes_);
+    for (const auto& [index, offset] : offsets) {
+      v1::FetchPartition& partition = *request.mutable_fetch()->add_partitions();
+      partition.set_partition(index);
+      partition.set_offset(offset);
+    }
+    for (const int index : forgotten) request.add_forgotten()->set_partition(index);
+    stream_->handler->OnMessage(request);
+  }
+  // Returns the next offsets of the partitions in the response; -1 for an error.
+  Offsets Response() {
+    RunMilliseconds(600);
+    Offsets offsets;
+    const fetch_methods::FetchResponse response =
+        std::exchange(stream_->sent, std::nullopt).value();
+    for (const auto& result : response.message.partitions()) {
+      offsets[result.partition()] = result.has_error() ? -1 : result.next_offset();
+    }
+    return offsets;
+  }
+  Offsets Poll(const Offsets& changed = {}, const std::vector<int>& forgotten = {}) {
+    Begin(true, changed, forgotten);
+    return Response();
+  }
+
+  RecordingSessionStream* stream_ = nullptr;
+  std::optional<FetchSession> session_;
+  int32_t max_bytes_ = 0;
+  int64_t size_ = 0;
+};
+
+TEST_P(FetchSessionTest, AnIdleSessionLooksAtNoPartition) {
+  Offsets all;
+  for (int i = 0; i < 300; ++i) {
+    Append(i, 0);
+    all[i] = 0;
+  }
+  Begin(false, all);
+  EXPECT_EQ(Response(), all);
+  EXPECT_EQ(size_, 300);
+  lookups_ = 0;
+  EXPECT_EQ(Poll(), Offsets());
+  EXPECT_EQ(lookups_, 0);
+  Append(7, 2);
+  EXPECT_EQ(Poll(), (Offsets{{7, 2}}));
+  EXPECT_LT(lookups_, 6);
+}
+
+TEST_P(FetchSessionTest, OnlyTheClientMovesAnOffset) {
+  Append(0, 3);
+  Begin(false, {{0, 0}});
+  EXPECT_EQ(Response(), (Offsets{{0, 3}}));
+  EXPECT_EQ(Poll(), (Offsets{{0, 3}}));
+  EXPECT_EQ(Poll({{0, 3}}), Offsets());
+  Begin(true, {});
+  Append(0, 1);
+  EXPECT_EQ(Response(), (Offsets{{0, 4}}));
+}
+
+TEST_P(FetchSessionTest, ANewPartitionIsReportedAndAForgottenOneIsNot) {
+  for (int i = 0; i < 3; ++i) Append(i, 0);
+  Begin(false, {{0, 0}, {1, 0}});
+  Response();
+  Append(1, 1);
+  EXPECT_EQ(Poll({}, {1}), Offsets());
+  EXPECT_EQ(Poll({{2, 0}}), (Offsets{{2, 0}}));
+  EXPECT_EQ(Poll({}, {0, 2}), Offsets());
+}
+
+TEST_P(FetchSessionTest, AnErrorIsRepeatedUntilTheClientReacts) {
+  for (int i = 0; i < 2; ++i) Append(i, 0);
+  Begin(false, {{0, 0}, {1, 0}});
+  Response();
+  Resign(0);
+  EXPECT_EQ(Poll(), (Offsets{{0, -1}}));
+  EXPECT_EQ(Poll(), (Offsets{{0, -1}}));
+  EXPECT_EQ(Poll({}, {0}), Offsets());
+  EXPECT_FALSE(stream_->end);
+}
+
+TEST_P(FetchSessionTest, OnlyOneBatchMayExceedTheLimitAndThePartitionsTakeTurns) {
+  for (int i = 0; i < 3; ++i) Append(i, 4, {.value_bytes = 900});
+  max_bytes_ = 1500;
+  Offsets positions = {{0, 0}, {1, 0}, {2, 0}};
+  Begin(false, positions);
+  for (int round = 1; round <= 6; ++round) {
+    Offsets moved;
+    for (const auto& [index, next] : Response()) {
+      if (std::exchange(positions[index], next) != next) moved[index] = next;
+    }
+    EXPECT_EQ(positions[0] + positions[1] + positions[2], round);
+    Begin(true, moved);
+  }
+  for (const auto& [index, position] : positions) EXPECT_GE(position, 1) << index;
+}
+
+TEST_P(FetchSessionTest, RefusesARequestBeforeThePreviousResponse) {
+  Append(0, 0);
+  Begin(false, {{0, 0}});
+  Begin(true, {});
+  EXPECT_EQ(stream_->end, v1::INVALID_REQUEST);
+  EXPECT_EQ(size_, 0);
+}
+
+INSTANTIATE_TEST_SUITE_P(FromFilesAndMemory, FetchSessionTest, testing::Values(0, 1 << 20));
+
+}  // namespace
+
+}  // namespace conclave::broker
