@@ -92,7 +92,7 @@ std::string AllowedValues(const SettingDefinition& definition) {
     case SettingType::kBoolean:
       return "true or false";
     case SettingType::kText:
-      return "a non-empty text";
+      return definition.default_value == "" ? "a text" : "a non-empty text";
     case SettingType::kPath:
       return "a path";
     case SettingType::kChoice:
@@ -123,7 +123,7 @@ absl::StatusOr<std::string> CheckSetting(const SettingDefinition& definition,
       return BadValue(definition, text);
     case SettingType::kText:
     case SettingType::kPath:
-      if (!text.empty()) return value;
+      if (!text.empty() || definition.default_value == "") return value;
       return BadValue(definition, text);
     case SettingType::kChoice:
       if (std::find(definition.choices.begin(), definition.choices.end(), value) !=
