@@ -1,6 +1,8 @@
 #include "broker/server/broker_description.h"
 
+#include <filesystem>
 #include <string>
+#include <system_error>
 
 #include "broker/partition/replica/replica.h"
 #include "common/bytes/utf8.h"
@@ -47,7 +49,9 @@ void AddConfiguration(const BrokerConfig& config, bool with_settings,
                       v1::DescribeBrokerResponse& response) {
   for (const Endpoint& controller : config.controllers)
     response.add_controllers(ToString(controller));
-  response.set_data_dir(ToValidUtf8(config.data_dir));
+  std::error_code unknown;
+  const std::filesystem::path absolute = std::filesystem::absolute(config.data_dir, unknown);
+  response.set_data_dir(ToValidUtf8(unknown ? config.data_dir : absolute.string()));
   if (!with_settings || !config.settings) return;
   for (const SettingDefinition& definition : config.settings->schema().definitions()) {
     v1::BrokerSetting& setting = *response.add_settings();

@@ -127,7 +127,7 @@ std::vector<SettingDefinition> Definitions() {
       Integer("flush.ms", "ms", 1000, 0, INT64_MAX,
               "With flush.policy=replicated: how long records may stay unsynced, if the disk keeps "
               "up."),
-      Integer("index.interval.bytes", "bytes", 4096, 1, INT32_MAX,
+      Integer("index.interval.bytes", "bytes", 4096, 0, INT32_MAX,
               "Bytes of records between two entries of a segment's index."),
       Integer("retention.ms", "ms", kWeekMs, -1, INT64_MAX,
               "Segments whose newest record is older than this are deleted. -1: no limit."),
@@ -135,8 +135,9 @@ std::vector<SettingDefinition> Definitions() {
               "While the log of a partition is larger than this, its oldest segment is deleted. "
               "-1: no limit."),
       // Like Kafka's default, this allows 1 MiB after the offset and the length of a batch.
-      Integer("max.message.bytes", "bytes", kMiB + 12, 0, 32 * kMiB,
-              "Maximum size of a record batch that a producer sends, after compression."),
+      Integer("max.message.bytes", "bytes", kMiB + 12, 0, INT32_MAX,
+              "Maximum size of a record batch that a producer sends, after compression. A value "
+              "above 32 MiB counts as 32 MiB."),
       Integer("message.timestamp.after.max.ms", "ms", kHourMs, -1, INT64_MAX,
               "How far a record's timestamp may be ahead of the broker's clock. -1: no limit."),
       Integer("message.timestamp.before.max.ms", "ms", -1, -1, INT64_MAX,
@@ -243,7 +244,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
   config.min_insync_replicas = EffectiveMinInsyncReplicas(given, replicas);
   config.segment_bytes = settings.Integer("segment.bytes");
   config.segment_age = SpanOf(settings.Integer("segment.ms"));
-  config.index_interval_bytes = settings.Integer("index.interval.bytes");
+  config.index_interval_bytes = std::max<int64_t>(settings.Integer("index.interval.bytes"), 1);
   const std::string policy = *settings.Text("cleanup.policy");
   if (policy != "compact") {
     config.retention_age = SpanUnlessNegative(settings.Integer("retention.ms"));
@@ -251,7 +252,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
   }
   if (policy != "delete") config.compaction = CompactionOf(settings);
   config.log_append_time = settings.Text("message.timestamp.type") == "LogAppendTime";
-  config.max_message_bytes = settings.Integer("max.message.bytes");
+  config.max_message_bytes = std::min(settings.Integer("max.message.bytes"), 32 * kMiB);
   config.timestamp_after_max =
       SpanUnlessNegative(settings.Integer("message.timestamp.after.max.ms"));
   config.timestamp_before_max =

@@ -1,5 +1,6 @@
 #include "broker/kafka/admin/alter_configs.h"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <string>
@@ -11,6 +12,8 @@
 #include "broker/kafka/admin/topic_settings.h"
 #include "broker/kafka/exchange/conversions.h"
 #include "common/bytes/utf8.h"
+#include "common/config/broker_config.h"
+#include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/rpc/admin_methods.h"
@@ -29,6 +32,22 @@ absl::Status CheckAlterable(int8_t resource_type) {
                        : "Conclave can change only the settings of topics");
 }
 
+absl::Status MissingValue(const std::string& key) {
+  return MakeError(v1::INVALID_REQUEST,
+                   absl::StrCat("the value of ", ToValidUtf8(key), " must not be null"));
+}
+
+// Returns true if a request only deletes settings that Conclave lacks, so that nothing is to do.
+// kafka-reassign-partitions.sh deletes the throttles of all brokers in this way.
+bool DeletesOnlyUnknown(const AlterConfigsRequest::Resource&) { return false; }
+bool DeletesOnlyUnknown(const IncrementalAlterConfigsRequest::Resource& resource) {
+  return resource.resource_type == kBrokerResource &&
+         std::ranges::all_of(resource.configs, [](const auto& config) {
+           return config.config_operation == kDelete &&
+                  BrokerSettings().Find(config.name) == nullptr;
+         });
+}
+
 template <class Config>
 absl::Status CheckDistinctKeys(const std::vector<Config>& configs) {
   std::set<std::string> keys;
@@ -43,7 +62,7 @@ absl::Status CheckDistinctKeys(const std::vector<Config>& configs) {
 absl::Status AddChanges(const std::vector<AlterConfigsRequest::Config>& configs,
                         const v1::TopicDescription& topic, v1::AlterConfigsRequest& native) {
   for (const AlterConfigsRequest::Config& config : configs) {
-    if (!config.value) continue;
+    if (!config.value) return MissingValue(config.name);
     ASSIGN_OR_RETURN((*native.mutable_set())[ToValidUtf8(config.name)],
                      NativeSettingValue(config.name, config.value));
   }
@@ -61,12 +80,12 @@ absl::Status AddChanges(const std::vector<IncrementalAlterConfigsRequest::Config
     const std::string key = ToValidUtf8(config.name);
     const int8_t operation = config.config_operation;
     if (operation == kDelete) {
-      native.add_unset(key);
+      if (TopicSettings().Find(key) != nullptr) native.add_unset(key);
       continue;
     }
-    if (!config.value || (operation != kSet && operation != kAppend && operation != kSubtract)) {
-      return MakeError(v1::INVALID_REQUEST, absl::StrCat("the change of ", key,
-                                                         " has no value or an unknown operation"));
+    if (!config.value) return MissingValue(key);
+    if (operation != kSet && operation != kAppend && operation != kSubtract) {
+      return MakeError(v1::INVALID_REQUEST, absl::StrCat("the operation for ", key, " is unknown"));
     }
     ASSIGN_OR_RETURN(std::string value, NativeSettingValue(key, config.value));
     if (operation != kSet) {
@@ -80,6 +99,7 @@ absl::Status AddChanges(const std::vector<IncrementalAlterConfigsRequest::Config
 template <class Resource>
 Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
                                    Exchange& exchange) {
+  if (DeletesOnlyUnknown(resource)) co_return absl::OkStatus();
   absl::Status status = CheckAlterable(resource.resource_type);
   status.Update(CheckDistinctKeys(resource.configs));
   if (!status.ok()) co_return status;

@@ -16,8 +16,6 @@
 namespace conclave::kafka {
 namespace {
 
-constexpr char kMetadataTopic[] = "__cluster_metadata";
-
 std::vector<DescribeLogDirsResponse::Topic> LogsByTopic(const DescribeLogDirsRequest& request,
                                                         const v1::DescribeBrokerResponse& broker,
                                                         const v1::GetMetadataResponse& metadata) {
@@ -54,6 +52,19 @@ DescribeQuorumResponse::Replica ToQuorumReplica(const v1::QuorumMember& member, 
     replica.last_caught_up_timestamp = replica.last_fetch_timestamp;
   }
   return replica;
+}
+
+void RefuseQuorumPartitions(const DescribeQuorumRequest& request, Exchange& exchange,
+                            DescribeQuorumResponse& response) {
+  for (const DescribeQuorumRequest::Topic& asked : request.topics) {
+    response.topics.emplace_back().topic_name = asked.topic_name;
+    for (const DescribeQuorumRequest::Partition& each : asked.partitions) {
+      DescribeQuorumResponse::Partition& partition =
+          response.topics.back().partitions.emplace_back();
+      partition.partition_index = each.partition_index;
+      partition.error_code = exchange.Report(ErrorCode::kUnknownTopicOrPartition);
+    }
+  }
 }
 
 void FillQuorum(const v1::DescribeQuorumResponse& quorum, WallTime now,
@@ -100,10 +111,12 @@ Future<DescribeQuorumResponse> HandleDescribeQuorum(DescribeQuorumRequest reques
                                                     Exchange& exchange) {
   DescribeQuorumResponse response;
   const auto& topics = request.topics;
+  exchange.SetError(response,
+                    CheckPartitionCount(topics, &DescribeQuorumRequest::Topic::partitions));
+  if (response.error_code != ErrorCode::kNone) co_return response;
   if (topics.size() != 1 || topics[0].topic_name != kMetadataTopic ||
       topics[0].partitions.size() != 1 || topics[0].partitions[0].partition_index != 0) {
-    exchange.SetError(response, MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                                          "only __cluster_metadata-0 has a quorum"));
+    RefuseQuorumPartitions(request, exchange, response);
     co_return response;
   }
   v1::DescribeQuorumRequest native;

@@ -19,6 +19,11 @@ bool IsListSetting(const std::string& key) {
   return key == "cleanup.policy" || key.ends_with(".throttled.replicas");
 }
 
+// A setting that allows only false is a choice.
+bool IsBooleanSetting(const SettingDefinition& definition) {
+  return definition.type == SettingType::kBoolean || definition.default_value == "false";
+}
+
 std::vector<std::string> ItemsOf(const std::string& list) {
   std::vector<std::string> items;
   for (const absl::string_view item : absl::StrSplit(list, ',', absl::SkipWhitespace())) {
@@ -37,7 +42,7 @@ std::string KafkaValue(const std::string& key, const std::string& value) {
 
 int8_t KafkaTypeOf(const SettingDefinition& definition) {
   if (IsListSetting(definition.key) || definition.type == SettingType::kEndpointList) return kList;
-  if (definition.type == SettingType::kBoolean) return kBoolean;
+  if (IsBooleanSetting(definition)) return kBoolean;
   if (definition.type == SettingType::kRatio) return kDouble;
   if (definition.type != SettingType::kInteger) return kString;
   return definition.max <= INT32_MAX ? kInt : kLong;
@@ -67,7 +72,7 @@ absl::StatusOr<std::string> NativeSettingValue(const std::string& key,
   const std::string text(absl::StripAsciiWhitespace(ToValidUtf8(*value)));
   if (IsListSetting(key)) return absl::StrJoin(ItemsOf(text), ",");
   const SettingDefinition* definition = TopicSettings().Find(key);
-  const bool is_boolean = definition != nullptr && definition->type == SettingType::kBoolean;
+  const bool is_boolean = definition != nullptr && IsBooleanSetting(*definition);
   return is_boolean ? absl::AsciiStrToLower(text) : text;
 }
 

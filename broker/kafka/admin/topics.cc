@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -54,6 +55,9 @@ absl::Status AddAssignments(const CreateTopicsRequest::Topic& asked, v1::NewTopi
 
 absl::StatusOr<v1::NewTopic> ToNewTopic(const CreateTopicsRequest::Topic& asked,
                                         int32_t default_partitions) {
+  if (asked.name == kMetadataTopic) {
+    return MakeError(v1::INVALID_REQUEST, "Kafka's tools use this name for the controllers' log");
+  }
   v1::NewTopic topic;
   topic.set_name(NativeTopicName(asked.name));
   if (asked.num_partitions != -1) {
@@ -85,6 +89,25 @@ void FillCreatedTopic(const v1::NewTopic& asked, const v1::CreateTopicResult& re
   }
 }
 
+// Returns each topic of a request once. One that is named twice has an error, and is not deleted.
+std::vector<DeleteTopicsResponse::Topic> TopicsToDelete(
+    std::vector<DeleteTopicsRequest::Topic> asked, const std::vector<std::string>& names,
+    Exchange& exchange) {
+  for (const std::string& name : names) asked.emplace_back().name = name;
+  std::vector<DeleteTopicsResponse::Topic> topics;
+  std::map<std::pair<std::optional<std::string>, TopicId>, size_t> places;
+  for (const DeleteTopicsRequest::Topic& each : asked) {
+    const auto [place, is_new] = places.try_emplace({each.name, each.topic_id}, topics.size());
+    if (!is_new) {
+      exchange.SetError(topics[place->second], NamedTwice());
+      continue;
+    }
+    topics.emplace_back().name = each.name;
+    topics.back().topic_id = each.topic_id;
+  }
+  return topics;
+}
+
 // Sets the names of the topics that the request gives by their ids, or their errors.
 Future<absl::Status> ResolveTopicIds(Exchange& exchange, DeleteTopicsResponse& response) {
   v1::GetMetadataRequest lookup;
@@ -93,7 +116,7 @@ Future<absl::Status> ResolveTopicIds(Exchange& exchange, DeleteTopicsResponse& r
     if (topic.name.has_value() == !topic.topic_id.IsNone()) {
       exchange.SetError(
           topic, MakeError(v1::INVALID_REQUEST, "give either the name or the id of the topic"));
-    } else if (!topic.name) {
+    } else if (!topic.name && topic.error_code == ErrorCode::kNone) {
       lookup.add_topic_ids(topic.topic_id.ToBytes());
       by_id.push_back(&topic);
     }
@@ -171,11 +194,7 @@ Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exc
 
 Future<DeleteTopicsResponse> HandleDeleteTopics(DeleteTopicsRequest request, Exchange& exchange) {
   DeleteTopicsResponse response;
-  for (const std::string& name : request.topic_names) response.responses.emplace_back().name = name;
-  for (const DeleteTopicsRequest::Topic& asked : request.topics) {
-    response.responses.emplace_back().name = asked.name;
-    response.responses.back().topic_id = asked.topic_id;
-  }
+  response.responses = TopicsToDelete(std::move(request.topics), request.topic_names, exchange);
   const absl::Status resolved = co_await ResolveTopicIds(exchange, response);
   v1::DeleteTopicsRequest native;
   std::vector<DeleteTopicsResponse::Topic*> forwarded;

@@ -1,14 +1,45 @@
 #include "broker/kafka/connection/api_versions.h"
 
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/ascii.h"
 #include "common/kafka/api.h"
 #include "common/kafka/messages/api_versions.h"
 
 namespace conclave::kafka {
 
-Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header) {
+namespace {
+
+constexpr int16_t kFirstWithSoftwareName = 3;
+
+// Returns true for letters, digits, "-" and ".", with a letter or digit at both ends (KIP-511).
+bool IsSoftwareName(const std::string& text) {
+  const auto is_allowed = [](unsigned char c) {
+    return absl::ascii_isalnum(c) || c == '-' || c == '.';
+  };
+  return !text.empty() && std::ranges::all_of(text, is_allowed) &&
+         absl::ascii_isalnum(static_cast<unsigned char>(text.front())) &&
+         absl::ascii_isalnum(static_cast<unsigned char>(text.back()));
+}
+
+bool IsValidApiVersions(int16_t version, Reader& body) {
+  ApiVersionsRequest request;
+  return version < kFirstWithSoftwareName || (ReadMessage(body, version, request).ok() &&
+                                              IsSoftwareName(request.client_software_name) &&
+                                              IsSoftwareName(request.client_software_version));
+}
+
+}  // namespace
+
+Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header, Reader& body) {
   ApiVersionsResponse response;
   const bool is_known = FindApi(header.api_key)->HasVersion(header.api_version);
   if (!is_known) response.error_code = ErrorCode::kUnsupportedVersion;
+  if (is_known && !IsValidApiVersions(header.api_version, body)) {
+    response.error_code = ErrorCode::kInvalidRequest;
+    return WriteResponse(header.api_version, header.correlation_id, response);
+  }
   for (const Api& api : Apis()) {
     if (api.key != ApiKey::kApiVersions && (!is_known || apis.Find(api.key) == nullptr)) continue;
     // librdkafka up to 2.11.0 does not compress unless Produce 0 is listed (KAFKA-18659).

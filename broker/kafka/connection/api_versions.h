@@ -4,12 +4,13 @@
 #include "broker/kafka/exchange/api_table.h"
 #include "common/buffer/buffer.h"
 #include "common/kafka/frame.h"
+#include "common/kafka/reader.h"
 
 namespace conclave::kafka {
 
 // Returns the response to an ApiVersions request of any version. It lists the APIs of `apis`. If
 // the version is too new, it has the layout of version 0 and UNSUPPORTED_VERSION (KIP-511).
-Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header);
+Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header, Reader& body);
 
 }  // namespace conclave::kafka
 

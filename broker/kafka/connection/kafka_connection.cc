@@ -149,7 +149,7 @@ void KafkaConnection::StartRequest(Arrived request) {
   if (request.api == nullptr) {
     last_request_ended_ = Now();
     shared_.statistics.Finished(ApiKey::kApiVersions, Duration(), ErrorCode::kNone);
-    return stream_->Send(AnswerApiVersions(shared_.apis, request.header));
+    return stream_->Send(AnswerApiVersions(shared_.apis, request.header, *request.reader));
   }
   RequestContext context = context_;
   context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);

@@ -58,7 +58,7 @@ TEST_F(KafkaServerTest, ProduceRequestsWaitSideBySideAndAreAnsweredInOrder) {
   TestConnection& client = Connect();
   Send(client, 9, Records());
   Send(client, 9, Records());
-  Send(client, 3, ApiVersionsRequest());
+  Send(client, 2, ApiVersionsRequest());
   ASSERT_EQ(waiting_.size(), 2u);
   EXPECT_FALSE(client.is_reading);
   Finish(1);
@@ -68,7 +68,7 @@ TEST_F(KafkaServerTest, ProduceRequestsWaitSideBySideAndAreAnsweredInOrder) {
     Receive<ProduceResponse>(client, 9);
     EXPECT_EQ(answered_id_, id);
   }
-  EXPECT_EQ(Receive<ApiVersionsResponse>(client, 3).api_keys.front().min_version, 0);
+  EXPECT_EQ(Receive<ApiVersionsResponse>(client, 2).api_keys.front().min_version, 0);
   EXPECT_TRUE(client.is_reading);
 }
 
@@ -114,8 +114,8 @@ TEST_F(KafkaServerTest, LimitsTheRequestsInProgress) {
 TEST_F(KafkaServerTest, StartsNoRequestWhileTheClientDoesNotRead) {
   TestConnection& client = Connect();
   client.takes_responses = false;
-  Send(client, 3, ApiVersionsRequest());
-  Send(client, 3, ApiVersionsRequest());
+  Send(client, 2, ApiVersionsRequest());
+  Send(client, 2, ApiVersionsRequest());
   EXPECT_EQ(client.responses.size(), 1u);
   EXPECT_FALSE(client.is_reading);
   client.responses.clear();
@@ -141,7 +141,7 @@ TEST_F(KafkaServerTest, ClosesTheConnectionThatKeepsTheMostMemoryBehindAnUnreadR
   TestConnection& small = Connect();
   for (TestConnection* client : {&large, &small}) {
     client->takes_responses = false;
-    Send(*client, 3, ApiVersionsRequest());
+    Send(*client, 2, ApiVersionsRequest());
     Send(*client, 9, Records(client == &large ? 400'000 : 200'000));
   }
   EXPECT_TRUE(large.is_closed);

@@ -13,6 +13,9 @@
 
 namespace conclave::kafka {
 
+// Kafka's name for the log of the controllers.
+inline constexpr char kMetadataTopic[] = "__cluster_metadata";
+
 // Returns a topic's name for a native request. The result is valid UTF-8 and is short, because
 // native requests repeat it for each partition. An invalid name stays invalid.
 std::string NativeTopicName(std::string_view name);

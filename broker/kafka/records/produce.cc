@@ -8,6 +8,7 @@
 #include "broker/kafka/exchange/errors.h"
 #include "broker/kafka/records/leader_hints.h"
 #include "common/error/error.h"
+#include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 #include "common/rpc/produce_methods.h"
 
@@ -63,6 +64,10 @@ ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version
   const v1::ErrorCode native = result.error().code();
   // Only FirstBatches causes this error: an earlier batch is missing.
   if (native == v1::UNKNOWN_PRODUCER_ID) return ErrorCode::kOutOfOrderSequenceNumber;
+  // Clients repeat a batch after CORRUPT_MESSAGE. That helps only if the network has damaged it.
+  if (native == v1::CORRUPT_MESSAGE && !IsCrcMismatch(result.error().message())) {
+    return ErrorCode::kInvalidRecord;
+  }
   const ErrorCode code = ToKafkaAtLeader(native);
   if (code == ErrorCode::kKafkaStorageError && version < kFirstProduceWithStorageError) {
     return ErrorCode::kNotLeaderOrFollower;
@@ -163,6 +168,10 @@ Future<InitProducerIdResponse> HandleInitProducerId(InitProducerIdRequest reques
     response.error_code =
         exchange.Report(request.transactional_id->empty() ? ErrorCode::kInvalidRequest
                                                           : ErrorCode::kUnsupportedVersion);
+    co_return response;
+  }
+  if ((request.producer_id < 0) != (request.producer_epoch < 0)) {
+    response.error_code = exchange.Report(ErrorCode::kInvalidRequest);
     co_return response;
   }
   // Like Kafka, the broker ignores the previous id of a producer without transactions.

@@ -220,14 +220,20 @@ void FetchCollector::Rewind(size_t index) {
 
 void FetchCollector::DiscardExcess() {
   size_t kept = 0;
+  std::vector<size_t> discarded;
   for (const size_t index : with_result_) {
-    const size_t bytes = cursors_[index]->collected().bytes;
-    if (kept > 0 && bytes > Remaining(max_bytes_, kept)) {
-      Rewind(index);
-    } else {
+    FetchCursor& cursor = *cursors_[index];
+    const size_t bytes = cursor.collected().bytes;
+    if (kept == 0 || bytes <= std::min(Remaining(max_bytes_, kept), cursor.limit())) {
       kept += bytes;
+      continue;
     }
+    Update(cursor, [&cursor] { cursor.Rewind(); });
+    flags_[index].is_changed = true;
+    discarded.push_back(index);
   }
+  // They go first next time. Otherwise the same partition could lose its turn again and again.
+  changed_.insert(changed_.begin(), discarded.begin(), discarded.end());
 }
 
 void FetchCollector::TakeAndRewind(bool all, fetch_methods::FetchResponse& response) {

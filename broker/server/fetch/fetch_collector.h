@@ -70,7 +70,7 @@ class FetchCollector : private FetchCursor::Owner {
 
   // --- For a session, whose client sets the partitions and their offsets between the responses
 
-  // Like Take(), but the response stays within `max_bytes` unless it has a single batch, and all
+  // Like Take(), but only the first batch may exceed a limit of the request (KIP-74), and all
   // partitions return to their requested offsets. Without `all`, the response also gets the
   // partitions whose high watermark or log start offset has changed. `all` is not allowed after
   // Remove().
@@ -108,7 +108,7 @@ class FetchCollector : private FetchCursor::Owner {
   void ReadChangedPartitions();
   void ReleaseUnusedShare();
   void Rewind(size_t index);
-  // Rewinds the partitions whose records would make the response exceed its limit.
+  // Rewinds the partitions whose records would exceed a limit.
   void DiscardExcess();
   // Returns the partitions for a response, and starts a new list.
   std::vector<size_t> TakeIndexes(bool all);

@@ -39,9 +39,10 @@ FetchCursor::FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPar
 
 FetchCursor::~FetchCursor() { Unwatch(); }
 
+size_t FetchCursor::limit() const { return FetchLimit(asked_.max_bytes(), kDefaultPartitionBytes); }
+
 size_t FetchCursor::room() const {
-  const size_t limit = FetchLimit(asked_.max_bytes(), kDefaultPartitionBytes);
-  return is_full_ ? 0 : limit - std::min(limit, collected_.bytes);
+  return is_full_ ? 0 : limit() - std::min(limit(), collected_.bytes);
 }
 
 void FetchCursor::Watch(const Replica& replica) {

@@ -47,6 +47,8 @@ class FetchCursor : private ReplicaWatcher {
   const PartitionRead& collected() const { return collected_; }
   // Returns true if the next response should contain the partition: it has records or an error.
   bool HasResult() const { return collected_.bytes > 0 || !collected_.error.ok(); }
+  // The limit of the partition for one response, in bytes.
+  size_t limit() const;
   // How many more bytes the limit of the partition allows in the next response.
   size_t room() const;
 
