@@ -37,9 +37,11 @@ struct EndStream {
 
 // Answer a call. If the status is OK, the response has the type that belongs to the request.
 struct Reply {
-  using Response = std::variant<std::monostate, v1::CommitOffsetsResponse, v1::FetchOffsetsResponse,
-                                v1::DescribeGroupsResponse, v1::ListGroupsResponse,
-                                v1::DeleteGroupResponse, v1::DeleteOffsetsResponse>;
+  using Response =
+      std::variant<std::monostate, v1::CommitOffsetsResponse, v1::FetchOffsetsResponse,
+                   v1::DescribeGroupsResponse, v1::ListGroupsResponse, v1::DeleteGroupResponse,
+                   v1::DeleteOffsetsResponse, v1::ConsumerHeartbeatResponse, v1::JoinGroupResponse,
+                   v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse>;
   RequestId request;
   absl::Status status;
   Response response;

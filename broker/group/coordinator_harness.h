@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "broker/group/group_coordinator.h"
+#include "broker/group/heartbeat_adapter.h"
 #include "common/error/error.h"
 
 namespace conclave::group {
@@ -65,6 +67,8 @@ class CoordinatorHarness {
   // serves only after Commit().
   void StartCoordinator() {
     coordinator = std::make_unique<GroupCoordinator>(config_, Random(++seed_));
+    adapter = std::make_unique<HeartbeatAdapter>(*coordinator);
+    if (before_load) before_load();
     std::vector<GroupCoordinator::TopicChange> topics;
     for (const auto& [name, topic] : topics_) topics.push_back({name, topic});
     coordinator->TopicsChanged(topics, deleted_, now);
@@ -187,8 +191,8 @@ class CoordinatorHarness {
 
   // Executes the actions that the coordinator requests.
   void Run() {
-    for (auto actions = coordinator->TakeActions(); !actions.empty();
-         actions = coordinator->TakeActions()) {
+    for (auto actions = adapter->TakeActions(); !actions.empty();
+         actions = adapter->TakeActions()) {
       bool failed = false;
       for (Action& action : actions) {
         if (auto* append = std::get_if<Append>(&action)) {
@@ -224,6 +228,9 @@ class CoordinatorHarness {
   }
 
   std::unique_ptr<GroupCoordinator> coordinator;
+  std::unique_ptr<HeartbeatAdapter> adapter;
+  // Is called for each later coordinator before it loads the log.
+  std::function<void()> before_load;
   std::vector<std::string> notes;
 
  private:

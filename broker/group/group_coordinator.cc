@@ -14,7 +14,6 @@ namespace {
 
 constexpr Duration kExpiryCheckInterval = Duration::Seconds(60);
 constexpr Duration kUpdateRetryDelay = Duration::Seconds(1);
-constexpr size_t kMaxGroupIdBytes = 255;
 
 std::string Minutes(Duration duration) {
   return absl::StrCat(duration.milliseconds() / 60'000, " min");
@@ -25,19 +24,22 @@ bool HasExpired(const Group& group, Duration retention, WallTime now) {
   const auto is_old = [&](WallTime time) {
     return now.unix_millis() - time.unix_millis() >= retention.milliseconds();
   };
-  if (!group.members.empty() || !group.empty_since || !is_old(*group.empty_since)) return false;
+  if (group.MemberCount() > 0 || !group.empty_since || !is_old(*group.empty_since)) return false;
   // Commits move `empty_since` only once a minute, which is not enough for a short retention.
   return std::all_of(group.offsets.begin(), group.offsets.end(),
                      [&](const auto& entry) { return is_old(entry.second.committed_at); });
 }
 
 bool Subscribes(const Group& group, const std::set<std::string>& topics) {
+  std::set<std::string> patterns;
   for (const auto& [id, member] : group.members) {
     for (const std::string& topic : topics) {
       if (member.description->topics.contains(topic)) return true;
     }
+    patterns.insert(member.description->topic_pattern);
   }
-  return false;
+  return std::ranges::any_of(patterns,
+                             [&](const auto& pattern) { return MatchesAnyTopic(pattern, topics); });
 }
 
 // Returns at most three of the names, because the text is for operators.
@@ -79,6 +81,7 @@ void GroupCoordinator::Activate(Now now) {
   // No member has contacted this coordinator yet, so each one gets a full session timeout.
   SyncSessions(now, absl::OkStatus());
   for (const auto& [name, session] : sessions_) WatchRevocations(name, now);
+  if (classic_ != nullptr) classic_->Activate(now);
   UpdateAllGroups(now);
   ExpireGroups(now);
 }
@@ -106,7 +109,7 @@ void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
   }
   const Group* now_group = speculative_.Find(group);
   if (now_group != nullptr && now_group->members.empty()) {
-    if (!now_group->empty_since) writer.IncreaseEpoch(group);
+    if (now_group->MemberCount() == 0 && !now_group->empty_since) writer.IncreaseEpoch(group);
   } else if (now_group != nullptr) {
     if (TargetsAreOutdated(speculative_, group, topics_)) {
       Rebalance(writer, group, topics_, "its topics have changed");
@@ -141,6 +144,21 @@ void GroupCoordinator::Finish(RecordWriter& writer, std::vector<Deferred> then, 
     return;
   }
   for (Deferred& deferred : then) Defer(std::move(deferred));
+}
+
+std::optional<AppendTicket> GroupCoordinator::Write(RecordWriter& writer,
+                                                    std::vector<Reply> replies, Now now) {
+  std::vector<Deferred> then;
+  for (Reply& reply : replies) {
+    if (held_requests_.erase(reply.request) > 0) {
+      requests_[reply.request] = now.mono + config_.request_timeout;
+      ScheduleTick(now.mono + config_.request_timeout);
+    }
+    then.push_back(std::move(reply));
+  }
+  const bool has_records = !writer.empty();
+  Finish(writer, std::move(then), now);
+  return has_records ? std::optional(last_ticket_) : std::nullopt;
 }
 
 void GroupCoordinator::Defer(Deferred deferred) {
@@ -202,6 +220,7 @@ void GroupCoordinator::AppendFailed(AppendTicket ticket, const absl::Status& why
   }
   SyncSessions(now, why);
   for (Deferred& deferred : failed) Fail(std::move(deferred), why, now);
+  if (classic_ != nullptr) classic_->AppendFailed(ticket, why, now);
   next_group_update_ = now.mono + kUpdateRetryDelay;
   ScheduleTick(next_group_update_);
 }
@@ -240,6 +259,7 @@ void GroupCoordinator::HighWatermark(Offset high_watermark, Now now) {
     in_flight_.pop_front();
     for (const GroupRecord& record : batch.records) committed_.Apply(record);
     for (Deferred& deferred : batch.then) Execute(std::move(deferred));
+    if (classic_ != nullptr) classic_->Committed(batch.ticket, now);
   }
 }
 
@@ -271,6 +291,7 @@ void GroupCoordinator::Resign(const v1::NodeHint& hint) {
   }
   // Refuse all other waiting requests, such as reads.
   while (!requests_.empty()) Refuse(requests_.begin()->first, moved);
+  while (!held_requests_.empty()) Refuse(*held_requests_.begin(), moved);
   std::erase_if(actions_, [](const Action& a) { return std::holds_alternative<Append>(a); });
   round_reads_.clear();
   next_reads_.clear();
@@ -300,11 +321,13 @@ absl::Status GroupCoordinator::CheckServing() const {
       hint_);
 }
 
-absl::Status GroupCoordinator::CheckGroupId(const std::string& group) const {
-  if (!group.empty() && group.size() <= kMaxGroupIdBytes) return absl::OkStatus();
-  return MakeError(v1::INVALID_GROUP_ID,
-                   absl::StrCat("a group id has 1 to ", kMaxGroupIdBytes, " bytes, not ",
-                                group.size(), "; choose another name for the group"));
+size_t GroupCoordinator::ClassicMemberCount(const std::string& group) const {
+  return classic_ == nullptr ? 0 : classic_->MemberCount(group);
+}
+
+size_t GroupCoordinator::MemberCount(const std::string& group) const {
+  const Group* stored = speculative_.Find(group);
+  return ClassicMemberCount(group) + (stored == nullptr ? 0 : stored->members.size());
 }
 
 // --- Metadata ---
@@ -358,6 +381,7 @@ void GroupCoordinator::Tick(Now now) {
                               "change may still happen. Retry"));
   }
   EndSessions(now);
+  if (classic_ != nullptr) classic_->Tick(now);
   if (next_group_update_ <= now.mono) UpdateAllGroups(now);
   if (next_expiry_check_ <= now.mono) ExpireGroups(now);
   ScheduleTick(next_group_update_);
@@ -370,6 +394,8 @@ size_t GroupCoordinator::RemoveGroup(const std::string& group, std::vector<Defer
   std::vector<PartitionId> partitions;
   for (const auto& [id, offset] : speculative_.Find(group)->offsets) partitions.push_back(id);
   for (const PartitionId& id : partitions) writer.Put(OffsetTombstone(group, id));
+  const Group* rest = speculative_.Find(group);
+  if (rest != nullptr && rest->classic) writer.Put(GenerationTombstone(group));
   writer.Put(GroupTombstone(group));
   Finish(writer, std::move(then), now);
   return partitions.size();
@@ -381,8 +407,11 @@ void GroupCoordinator::ExpireGroups(Now now) {
   std::vector<std::string> expired;
   std::vector<std::string> active;
   for (const auto& [name, group] : speculative_.groups()) {
-    if (HasExpired(group, config_.offsets_retention, now.wall)) expired.push_back(name);
-    if (!group.members.empty()) active.push_back(name);
+    if (MemberCount(name) > 0) {
+      active.push_back(name);
+    } else if (HasExpired(group, config_.offsets_retention, now.wall)) {
+      expired.push_back(name);
+    }
   }
   for (const std::string& name : active) ExpireUnreadOffsets(name, now);
   for (const std::string& name : expired) {

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_GROUP_GROUP_COORDINATOR_H_
 #define CONCLAVE_BROKER_GROUP_GROUP_COORDINATOR_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -14,6 +15,9 @@
 
 #include "absl/status/status.h"
 #include "broker/group/actions.h"
+#include "broker/group/classic_membership.h"
+#include "broker/group/coordinator_config.h"
+#include "broker/group/group_runtime.h"
 #include "broker/group/image.h"
 #include "broker/group/record_writer.h"
 #include "broker/group/topic_view.h"
@@ -26,30 +30,6 @@
 
 namespace conclave::group {
 
-struct CoordinatorConfig {
-  BrokerId self = kNoBroker;
-  Duration heartbeat_interval = Duration::Seconds(1);
-  // Default and limits for the timeouts that members may request.
-  Duration session_timeout = Duration::Seconds(10);
-  Duration session_timeout_min = Duration::Seconds(1);
-  Duration session_timeout_max = Duration::Seconds(30 * 60);
-  Duration rebalance_timeout = Duration::Seconds(60);
-  Duration rebalance_timeout_max = Duration::Seconds(60 * 60);
-  // How long the stream of a dynamic member may be broken before the member is removed.
-  Duration stream_grace = Duration::Milliseconds(200);
-  // How long the committed offsets of an empty group are kept, and those of a topic that no member
-  // reads (Kafka: offsets.retention.minutes).
-  Duration offsets_retention = Duration::Seconds(7 * 24 * 60 * 60);
-  // A call that is not finished after this time fails with REQUEST_TIMED_OUT; its outcome is then
-  // unknown.
-  Duration request_timeout = Duration::Seconds(10);
-  size_t max_members_per_group = 1'000;
-  size_t max_offset_metadata_bytes = 4'096;
-  // The maximum number of offsets in one commit, and of topics in one subscription.
-  size_t max_items_per_request = 10'000;
-  size_t max_waiting_requests = 10'000;
-};
-
 // Coordinates the groups of one partition of __consumer_offsets (KIP-848). It exists at the leader
 // of that partition, during one leader epoch. It has no I/O: the driver passes in events, takes the
 // resulting actions with TakeActions(), and executes them. Not thread-safe. README.md explains how
@@ -59,9 +39,16 @@ struct CoordinatorConfig {
 // builds on. Successful responses and assignments are sent only after the records have been
 // committed, and they contain only committed state. Errors may be sent earlier, and may depend on
 // records that are not committed yet.
-class GroupCoordinator {
+//
+// This class keeps the offsets of all groups, and the members of groups of type `consumer`.
+// ClassicCoordinator and HeartbeatAdapter add Kafka's two protocols to it.
+class GroupCoordinator final : public GroupRuntime {
  public:
   GroupCoordinator(CoordinatorConfig config, Random random);
+
+  // Connects the members of classic groups. Call this before Load() if the log may contain such
+  // groups. `classic` must exist as long as this object is used.
+  void SetClassicMembership(ClassicMembership& classic) { classic_ = &classic; }
 
   // --- Loading: pass in all topics, then call Load(), then HighWatermark() ---
 
@@ -132,7 +119,23 @@ class GroupCoordinator {
 
   bool IsServing() const { return state_ == State::kServing; }
   const GroupImage& committed() const { return committed_; }
-  const GroupImage& speculative() const { return speculative_; }
+
+  // --- GroupRuntime ---
+
+  const CoordinatorConfig& config() const override { return config_; }
+  const TopicView& topics() const override { return topics_; }
+  const GroupImage& speculative() const override { return speculative_; }
+  std::string DrawMemberId() override;
+  bool AcceptRequest(RequestId request, Now now) override;
+  void Hold(RequestId request) override;
+  void Answer(Reply reply) override;
+  RecordWriter NewWriter(Now now) override { return RecordWriter(speculative_, now.wall); }
+  std::optional<AppendTicket> Write(RecordWriter& writer, std::vector<Reply> replies,
+                                    Now now) override;
+  void RemoveMembers(const std::string& group, const std::map<std::string, std::string>& reasons,
+                     Now now) override;
+  void ScheduleTick(MonotonicTime at) override { next_deadline_ = std::min(next_deadline_, at); }
+  void Log(std::string line) override { AddAction(LogLine{std::move(line)}); }
 
  private:
   enum class State { kLoading, kFailed, kServing, kResigned };
@@ -155,6 +158,8 @@ class GroupCoordinator {
     std::optional<PartitionSet> owned;
     // The epoch that was last sent to the member on this stream; 0 if none was sent.
     GroupEpoch sent_epoch;
+    // The greatest epoch in the messages of a polling member. A message with a smaller one is late.
+    GroupEpoch reported_epoch;
   };
 
   // Sends a member its current assignment. Like all deferred actions, it is executed when the
@@ -205,15 +210,18 @@ class GroupCoordinator {
   // Executes `deferred` when all records so far have been committed.
   void Defer(Deferred deferred);
   void AddAction(Action action) { actions_.push_back(std::move(action)); }
-  void ScheduleTick(MonotonicTime at) { next_deadline_ = std::min(next_deadline_, at); }
+  size_t ClassicMemberCount(const std::string& group) const;
+  // Returns the number of present members, whatever the type of the group is.
+  size_t MemberCount(const std::string& group) const;
   absl::Status CheckServing() const;
-  absl::Status CheckGroupId(const std::string& group) const;
   static absl::Status UnknownGroup(const std::string& name);
 
   // --- unread_offsets.cc ---
   void ExpireUnreadOffsets(const std::string& group, Now now);
-  absl::StatusOr<PartitionSet> OffsetsToDelete(const Group& group,
-                                               const v1::DeleteOffsetsRequest& asked) const;
+  // Returns nullopt if the group has classic members whose topics are unknown.
+  std::optional<std::set<TopicId>> TopicsInUse(const std::string& group) const;
+  absl::StatusOr<PartitionSet> OffsetsToDelete(const v1::DeleteOffsetsRequest& asked,
+                                               v1::DeleteOffsetsResponse& response) const;
 
   // --- group_members.cc ---
   void HandleFirstMessage(StreamId stream, const v1::MemberMessage& message, Now now);
@@ -230,12 +238,9 @@ class GroupCoordinator {
   absl::Status CheckEpoch(const MemberName& name, const v1::MemberMessage& message) const;
   absl::StatusOr<std::string> IdToReplace(const std::string& group, const std::string& instance,
                                           const std::string& member) const;
-  std::string DrawMemberId();
   PartitionSet OwnedOf(const v1::OwnedPartitions& owned) const;
   v1::OwnedPartitions ToProto(const PartitionSet& partitions) const;
   void AttachStream(StreamId stream, const MemberName& name, Now now);
-  void RemoveMembers(const std::string& group, const std::map<std::string, std::string>& reasons,
-                     Now now);
   void EndSessions(Now now);
   absl::Status UnknownMember(const MemberName& name) const;
   void RememberRemoval(const MemberName& name, const std::string& reason);
@@ -243,10 +248,9 @@ class GroupCoordinator {
   void WatchRevocations(const MemberName& name, Now now);
 
   // --- group_requests.cc ---
-  bool AcceptRequest(RequestId request, Now now);
-  void Answer(Reply reply);
   void Refuse(RequestId request, const absl::Status& why);
-  absl::Status CheckCommitter(const v1::CommitOffsetsRequest& commit) const;
+  absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now);
+  absl::Status CheckReader(const v1::FetchOffsetsRequest& fetch) const;
   absl::Status CheckOffset(const v1::CommitOffsetsRequest& commit, const v1::OffsetCommit& offset,
                            PartitionId& partition, std::string& topic) const;
   absl::StatusOr<PartitionId> Locate(const std::string& topic, const std::string& topic_id,
@@ -256,10 +260,12 @@ class GroupCoordinator {
   Reply ReplyTo(const Read& read) const;
   v1::FetchOffsetsResponse OffsetsOf(const v1::FetchOffsetsRequest& fetch) const;
   v1::GroupDescription DescriptionOf(const std::string& group) const;
+  void DescribeMember(const Member& member, v1::MemberDescription& out) const;
   v1::CommittedOffset OffsetToProto(const PartitionId& partition, const StoredOffset* offset) const;
 
   const CoordinatorConfig config_;
   Random random_;
+  ClassicMembership* classic_ = nullptr;
   State state_ = State::kLoading;
   absl::Status load_failure_;
   v1::NodeHint hint_;
@@ -283,6 +289,8 @@ class GroupCoordinator {
 
   // Waiting calls, and the times at which they time out.
   std::map<RequestId, MonotonicTime> requests_;
+  // Waiting calls that have no timeout; see Hold().
+  std::set<RequestId> held_requests_;
   ReadRound last_round_;
   // The reads that wait for the running leadership check.
   std::vector<Read> round_reads_;

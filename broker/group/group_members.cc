@@ -4,6 +4,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/group/names.h"
 #include "broker/group/rebalance.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -12,27 +13,16 @@
 namespace conclave::group {
 namespace {
 
-constexpr int32_t kJoinEpoch = 0;
-constexpr int32_t kLeaveEpoch = -1;
-constexpr int32_t kTemporaryLeaveEpoch = -2;
-
-constexpr size_t kMaxNameBytes = 255;
 constexpr size_t kMaxRemovalsRemembered = 1'000;
 
 absl::Status Invalid(std::string why) { return MakeError(v1::INVALID_REQUEST, std::move(why)); }
 
 std::string MsText(Duration duration) { return absl::StrCat(duration.milliseconds(), " ms"); }
 
-absl::Status CheckNames(const v1::MemberMessage& message) {
-  for (const std::string* name :
-       {&message.member_id(), &message.instance_id(), &message.client_id()}) {
-    if (name->size() > kMaxNameBytes) {
-      return Invalid(absl::StrCat("a member, instance or client id has at most ", kMaxNameBytes,
-                                  " bytes, but this one has ", name->size(),
-                                  "; choose a shorter one"));
-    }
-  }
-  return absl::OkStatus();
+absl::Status CheckNamesOf(const v1::MemberMessage& message) {
+  return CheckNames("a member, instance, client or rack id",
+                    {message.member_id(), message.instance_id(), message.client_id(),
+                     message.client_host(), message.subscription().rack_id()});
 }
 
 absl::StatusOr<Duration> Timeout(const char* name, int32_t asked_ms, Duration otherwise,
@@ -66,7 +56,7 @@ void GroupCoordinator::HandleMemberMessage(StreamId stream, const v1::MemberMess
 void GroupCoordinator::HandleFirstMessage(StreamId stream, const v1::MemberMessage& message,
                                           Now now) {
   absl::Status taken = CheckGroupId(message.group());
-  if (taken.ok()) taken = CheckNames(message);
+  if (taken.ok()) taken = CheckNamesOf(message);
   if (taken.ok()) {
     const MemberName name(message.group(), message.member_id());
     if (message.member_epoch() == kJoinEpoch) {
@@ -91,8 +81,15 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
   if (!message.has_subscription()) {
     return Invalid("a member must send its subscription when it joins");
   }
-  ASSIGN_OR_RETURN(const auto description, Describe(message, nullptr));
+  ASSIGN_OR_RETURN(auto description, Describe(message, nullptr));
+  description.polls = stream >= kFirstPollStream;
   const std::string& group = message.group();
+  if (ClassicMemberCount(group) > 0) {
+    return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
+                     absl::StrCat("the members of group ", group,
+                                  " use Kafka's classic protocol. "
+                                  "Stop them all first, or choose another group"));
+  }
   const std::string id = message.member_id().empty() ? DrawMemberId() : message.member_id();
   ASSIGN_OR_RETURN(const auto replaced, IdToReplace(group, message.instance_id(), id));
   const Member* before = speculative_.FindMember(group, replaced.empty() ? id : replaced);
@@ -106,6 +103,7 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
 
   RecordWriter writer(speculative_, now.wall);
   const Member inherited = before == nullptr ? Member() : *before;
+  if (found != nullptr && found->classic) writer.Put(GenerationTombstone(group));
   StartNewPartitionsAtZero(writer, group, topics_);
   if (!replaced.empty()) {
     RemoveMember(writer, group, replaced);
@@ -136,7 +134,9 @@ absl::Status GroupCoordinator::Resume(StreamId stream, const v1::MemberMessage& 
   const Member* member = speculative_.FindMember(name.first, name.second);
   if (member == nullptr) return UnknownMember(name);
   RETURN_IF_ERROR(CheckEpoch(name, message));
-  if (GroupEpoch(message.member_epoch()) < member->epoch && !message.has_owned()) {
+  // A polling member learns of a new epoch only from the response to this message.
+  if (GroupEpoch(message.member_epoch()) < member->epoch && !message.has_owned() &&
+      stream < kFirstPollStream) {
     return MakeError(
         v1::FENCED_MEMBER_EPOCH,
         absl::StrCat(
@@ -154,7 +154,7 @@ absl::Status GroupCoordinator::Resume(StreamId stream, const v1::MemberMessage& 
 
 absl::Status GroupCoordinator::HandleNextMessage(StreamId stream, const MemberName& name,
                                                  const v1::MemberMessage& message, Now now) {
-  RETURN_IF_ERROR(CheckNames(message));
+  RETURN_IF_ERROR(CheckNamesOf(message));
   if ((!message.group().empty() && message.group() != name.first) ||
       (!message.member_id().empty() && message.member_id() != name.second)) {
     return Invalid(absl::StrCat("this stream belongs to member ", name.second, " of group ",
@@ -209,13 +209,18 @@ absl::Status GroupCoordinator::ApplyMessage(const MemberName& name,
   ScheduleTick(session.ends_at);
 
   RecordWriter writer(speculative_, now.wall);
-  const bool changes_targets = after.topics != before.topics || after.assignor != before.assignor;
+  const bool changes_targets = after.topics != before.topics ||
+                               after.topic_pattern != before.topic_pattern ||
+                               after.assignor != before.assignor;
   if (changes_targets) StartNewPartitionsAtZero(writer, group, topics_);
   if (after != before) writer.Put(RecordOfMember(group, id, after));
-  if (session.owned &&
-      ApplyRevocations(writer, group, id, GroupEpoch(message.member_epoch()), *session.owned)) {
-    Reconcile(writer, group);
+  const GroupEpoch epoch(message.member_epoch());
+  bool has_freed = session.owned && ApplyRevocations(writer, group, id, epoch, *session.owned);
+  if (session.stream >= kFirstPollStream) {
+    session.reported_epoch = std::max(session.reported_epoch, epoch);
+    has_freed |= ReleaseUndelivered(writer, group, id, session.reported_epoch);
   }
+  if (has_freed) Reconcile(writer, group);
   if (changes_targets) {
     Rebalance(writer, group, topics_, absl::StrCat("member ", id, " changed its subscription"));
   }
@@ -240,6 +245,12 @@ absl::StatusOr<MemberDescription> GroupCoordinator::Describe(
     return Invalid(absl::StrCat("a member subscribes to at most ", config_.max_items_per_request,
                                 " topics, not ", asked.topics_size()));
   }
+  for (const std::string& topic : asked.topics())
+    RETURN_IF_ERROR(CheckNames("a topic name", {topic}));
+  if (!asked.topic_pattern().empty() &&
+      (before == nullptr || before->topic_pattern != asked.topic_pattern())) {
+    RETURN_IF_ERROR(CheckTopicPattern(asked.topic_pattern()));
+  }
   const auto assignor = ParseAssignor(asked.assignor());
   if (!assignor) {
     return MakeError(
@@ -262,6 +273,10 @@ absl::StatusOr<MemberDescription> GroupCoordinator::Describe(
   description.assignor = *assignor;
   description.rebalance_timeout = rebalance;
   description.session_timeout = session;
+  description.topic_pattern = asked.topic_pattern();
+  description.client_host = message.client_host();
+  description.rack_id = asked.rack_id();
+  description.polls = before != nullptr && before->polls;
   return description;
 }
 
@@ -271,16 +286,12 @@ absl::StatusOr<std::string> GroupCoordinator::IdToReplace(const std::string& gro
                                                           const std::string& instance,
                                                           const std::string& member) const {
   const Group* found = speculative_.Find(group);
-  if (instance.empty() || found == nullptr) return std::string();
-  for (const auto& [id, other] : found->members) {
-    if (id == member || other.description->instance_id != instance) continue;
-    if (!sessions_.at({group, id}).stream) return id;
-    return MakeError(
-        v1::UNRELEASED_INSTANCE_ID,
-        absl::StrCat("instance ", instance, " of group ", group, " is in use by member ", id,
-                     ". Stop that member first, or use another instance id"));
-  }
-  return std::string();
+  const std::string* other = found == nullptr ? nullptr : found->FindInstance(instance);
+  if (other == nullptr || *other == member) return std::string();
+  if (!sessions_.at({group, *other}).stream) return *other;
+  return MakeError(v1::UNRELEASED_INSTANCE_ID,
+                   absl::StrCat("instance ", instance, " of group ", group, " is in use by member ",
+                                *other, ". Stop that member first, or use another instance id"));
 }
 
 std::string GroupCoordinator::DrawMemberId() {
@@ -359,14 +370,13 @@ PartitionSet GroupCoordinator::OwnedOf(const v1::OwnedPartitions& owned) const {
 
 void GroupCoordinator::Leave(StreamId stream, const MemberName& name, bool will_be_back, Now now) {
   const Member& member = *speculative_.FindMember(name.first, name.second);
+  if (sessions_.at(name).stream != stream) AttachStream(stream, name, now);
   if (will_be_back && member.description->IsStatic()) {
     // The member keeps its partitions until its session ends, so that the restarted instance can
     // take them over.
     StreamClosed(stream, now);
     return AddAction(EndStream{stream, absl::OkStatus()});
   }
-  Session& session = sessions_.at(name);
-  if (session.stream != stream) AttachStream(stream, name, now);
   RemoveMembers(name.first, {{name.second, ""}}, now);
 }
 
@@ -380,13 +390,12 @@ void GroupCoordinator::StreamClosed(StreamId stream, Now now) {
   session.stream.reset();
   session.welcomed = false;
   session.sent_epoch = GroupEpoch(0);
-  if (speculative_.FindMember(name.first, name.second)->description->IsStatic()) return;
+  const MemberDescription& member = *speculative_.FindMember(name.first, name.second)->description;
+  if (member.IsStatic() || member.polls) return;
   session.grace_ends_at = now.mono + config_.stream_grace;
   ScheduleTick(session.grace_ends_at);
 }
 
-// Removes members, and gives each one its reason. An empty reason means that the member has left by
-// itself.
 void GroupCoordinator::RemoveMembers(const std::string& group,
                                      const std::map<std::string, std::string>& reasons, Now now) {
   RecordWriter writer(speculative_, now.wall);

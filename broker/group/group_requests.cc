@@ -2,6 +2,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/group/names.h"
+#include "broker/group/rebalance.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 
@@ -15,6 +18,19 @@ constexpr int64_t kEmptySinceStepMs = 60'000;
 const char* StateOf(const Group& group) {
   if (group.members.empty()) return "empty";
   return group.IsStable() ? "stable" : "reconciling";
+}
+
+// Sets the state and the types of a group without classic members in its description or listing.
+template <class Summary>
+void Summarize(const Group& group, Summary& out) {
+  out.set_state(StateOf(group));
+  if (group.classic) {
+    out.set_type("classic");
+    out.set_protocol_type(group.classic->protocol_type);
+  } else if (group.epoch > GroupEpoch(0)) {
+    out.set_type("consumer");
+    out.set_protocol_type("consumer");
+  }
 }
 
 }  // namespace
@@ -48,7 +64,12 @@ bool GroupCoordinator::AcceptRequest(RequestId request, Now now) {
 void GroupCoordinator::Answer(Reply reply) {
   // If the request is not in the map, it has already been answered, for example because it timed
   // out.
-  if (requests_.erase(reply.request) > 0) AddAction(std::move(reply));
+  if (requests_.erase(reply.request) + held_requests_.erase(reply.request) > 0)
+    AddAction(std::move(reply));
+}
+
+void GroupCoordinator::Hold(RequestId request) {
+  if (requests_.erase(request) > 0) held_requests_.insert(request);
 }
 
 void GroupCoordinator::Refuse(RequestId request, const absl::Status& why) {
@@ -60,7 +81,7 @@ void GroupCoordinator::Refuse(RequestId request, const absl::Status& why) {
 void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsRequest& commit,
                                      Now now) {
   if (!AcceptRequest(request, now)) return;
-  if (absl::Status may = CheckCommitter(commit); !may.ok()) return Refuse(request, may);
+  if (absl::Status may = AdmitCommit(commit, now); !may.ok()) return Refuse(request, may);
   RecordWriter writer(speculative_, now.wall);
   v1::CommitOffsetsResponse response;
   for (const v1::OffsetCommit& offset : commit.offsets()) {
@@ -80,15 +101,10 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
                               {Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
                                offset.metadata(), topic, now.wall}));
   }
-  if (!writer.empty() && commit.member_id().empty()) {
-    Group header;
-    const Group& group = *speculative_.Find(commit.group());
-    header.epoch = group.epoch;
-    header.reason = group.reason;
-    header.empty_since = now.wall;
-    if (!group.empty_since ||
-        now.wall.unix_millis() - group.empty_since->unix_millis() >= kEmptySinceStepMs) {
-      writer.Put(RecordOfGroup(commit.group(), header));
+  if (!writer.empty() && MemberCount(commit.group()) == 0) {
+    const std::optional<WallTime> since = speculative_.Find(commit.group())->empty_since;
+    if (!since || now.wall.unix_millis() - since->unix_millis() >= kEmptySinceStepMs) {
+      writer.SetEmptySince(commit.group(), now.wall);
     }
   }
   std::vector<Deferred> then;
@@ -96,7 +112,7 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
   Finish(writer, std::move(then), now);
 }
 
-absl::Status GroupCoordinator::CheckCommitter(const v1::CommitOffsetsRequest& commit) const {
+absl::Status GroupCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) {
   RETURN_IF_ERROR(CheckGroupId(commit.group()));
   if (static_cast<size_t>(commit.offsets_size()) > config_.max_items_per_request) {
     return MakeError(
@@ -104,19 +120,24 @@ absl::Status GroupCoordinator::CheckCommitter(const v1::CommitOffsetsRequest& co
         absl::StrCat("a commit has at most ", config_.max_items_per_request, " offsets, not ",
                      commit.offsets_size(), "; send the rest in another request"));
   }
-  if (commit.member_id().empty()) {
+  const size_t members = MemberCount(commit.group());
+  if (commit.kafka_rules()) {
+    if (members == 0 && commit.member_epoch() < 0) return absl::OkStatus();
+    if (members == 0 && speculative_.Find(commit.group()) == nullptr)
+      return UnknownGroup(commit.group());
+  } else if (commit.member_id().empty()) {
     if (commit.member_epoch() != -1) {
       return MakeError(v1::INVALID_REQUEST,
                        "a commit without a member id must have member epoch -1, and is allowed "
                        "only while the group has no members");
     }
-    const Group* group = speculative_.Find(commit.group());
-    if (group == nullptr || group->members.empty()) return absl::OkStatus();
+    if (members == 0) return absl::OkStatus();
     return MakeError(
         v1::NON_EMPTY_GROUP,
-        absl::StrCat("group ", commit.group(), " has members (", group->members.size(),
+        absl::StrCat("group ", commit.group(), " has members (", members,
                      "), and only they may commit offsets. Stop them, or commit as a member"));
   }
+  if (ClassicMemberCount(commit.group()) > 0) return classic_->AdmitCommit(commit, now);
   const Member* member = speculative_.FindMember(commit.group(), commit.member_id());
   if (member == nullptr) return UnknownMember({commit.group(), commit.member_id()});
   if (GroupEpoch(commit.member_epoch()) > member->epoch) {
@@ -159,10 +180,18 @@ absl::Status GroupCoordinator::CheckOffset(const v1::CommitOffsetsRequest& commi
         absl::StrCat("the metadata of an offset has at most ", config_.max_offset_metadata_bytes,
                      " bytes, not ", offset.metadata().size()));
   }
-  if (commit.member_id().empty()) return absl::OkStatus();
-  // A member may commit only for partitions that it owns and already owned at the epoch of its
-  // request.
-  const Member& member = *speculative_.FindMember(commit.group(), commit.member_id());
+  if (!IsValidUtf8(offset.metadata())) {
+    return MakeError(v1::INVALID_REQUEST, "the metadata of an offset must be valid UTF-8");
+  }
+  // The coordinator does not know who owns the partitions of a classic group.
+  const Member* found = speculative_.FindMember(commit.group(), commit.member_id());
+  if (found == nullptr) return absl::OkStatus();
+  const Member& member = *found;
+  // Kafka's clients may commit any partition with their current epoch.
+  if (member.description->polls && member.epoch == GroupEpoch(commit.member_epoch()))
+    return absl::OkStatus();
+  // Otherwise a member may commit only for partitions that it owns and already owned at the epoch
+  // of its request.
   const auto held = member.held.find(partition);
   if (held != member.held.end() && held->second.since <= GroupEpoch(commit.member_epoch())) {
     return absl::OkStatus();
@@ -203,14 +232,13 @@ absl::StatusOr<PartitionId> GroupCoordinator::Locate(const std::string& topic,
 void GroupCoordinator::DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked,
                                    Now now) {
   if (!AcceptRequest(request, now)) return;
-  const Group* group = speculative_.Find(asked.group());
-  if (group == nullptr) return Refuse(request, UnknownGroup(asked.group()));
-  if (!group->members.empty()) {
+  if (const size_t members = MemberCount(asked.group()); members > 0) {
     return Refuse(request, MakeError(v1::NON_EMPTY_GROUP,
                                      absl::StrCat("group ", asked.group(), " has members (",
-                                                  group->members.size(),
-                                                  "); stop them before you delete it")));
+                                                  members, "); stop them before you delete it")));
   }
+  const Group* group = speculative_.Find(asked.group());
+  if (group == nullptr) return Refuse(request, UnknownGroup(asked.group()));
   v1::DeleteGroupResponse response;
   response.set_offsets(static_cast<int32_t>(group->offsets.size()));
   std::vector<Deferred> then;
@@ -256,10 +284,25 @@ void GroupCoordinator::LeadershipNotConfirmed(ReadRound round, const absl::Statu
   if (!next_reads_.empty()) StartRound();
 }
 
+absl::Status GroupCoordinator::CheckReader(const v1::FetchOffsetsRequest& fetch) const {
+  RETURN_IF_ERROR(CheckGroupId(fetch.group()));
+  const Group* group = committed_.Find(fetch.group());
+  if (fetch.member_id().empty() || group == nullptr || group->members.empty())
+    return absl::OkStatus();
+  const Member* member = committed_.FindMember(fetch.group(), fetch.member_id());
+  if (member == nullptr) return UnknownMember({fetch.group(), fetch.member_id()});
+  if (GroupEpoch(fetch.member_epoch()) <= member->epoch) return absl::OkStatus();
+  return MakeError(
+      v1::STALE_MEMBER_EPOCH,
+      absl::StrCat("member ", fetch.member_id(), " of group ", fetch.group(), " has epoch ",
+                   member->epoch.value(), ", but the request has epoch ", fetch.member_epoch(),
+                   ", which the member never received"));
+}
+
 Reply GroupCoordinator::ReplyTo(const Read& read) const {
   Reply reply{read.request, absl::OkStatus(), {}};
   if (const auto* fetch = std::get_if<v1::FetchOffsetsRequest>(&read.what)) {
-    reply.status = CheckGroupId(fetch->group());
+    reply.status = CheckReader(*fetch);
     if (reply.status.ok()) reply.response = OffsetsOf(*fetch);
     return reply;
   }
@@ -319,28 +362,41 @@ v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsReque
   return response;
 }
 
+void GroupCoordinator::DescribeMember(const Member& member, v1::MemberDescription& out) const {
+  const MemberDescription& description = *member.description;
+  out.set_instance_id(description.instance_id);
+  out.set_client_id(description.client_id);
+  out.set_client_host(description.client_host);
+  out.set_rack_id(description.rack_id);
+  for (const std::string& topic : description.topics) out.add_topics(topic);
+  out.set_topic_pattern(description.topic_pattern);
+  out.set_member_epoch(member.epoch.value());
+  out.mutable_assignment()->Swap(ToProto(member.Assigned()).mutable_topics());
+  out.mutable_revoking()->Swap(ToProto(member.Revoked()).mutable_topics());
+  out.mutable_target()->Swap(ToProto(member.target).mutable_topics());
+}
+
 v1::GroupDescription GroupCoordinator::DescriptionOf(const std::string& name) const {
   v1::GroupDescription out;
   out.set_group(name);
   const Group* group = committed_.Find(name);
-  if (group == nullptr) {
+  if (ClassicMemberCount(name) > 0) {
+    classic_->Describe(name, out);
+  } else if (group == nullptr) {
     *out.mutable_error() = ErrorFromStatus(UnknownGroup(name));
     return out;
+  } else {
+    Summarize(*group, out);
+    out.set_epoch(group->classic ? group->classic->number : group->epoch.value());
+    if (out.type() == "consumer") out.set_protocol(AssignorName(ChosenAssignor(*group)));
+    for (const auto& [id, member] : group->members) {
+      v1::MemberDescription& described = *out.add_members();
+      described.set_member_id(id);
+      DescribeMember(member, described);
+    }
   }
-  out.set_state(StateOf(*group));
-  out.set_epoch(group->epoch.value());
   out.set_coordinator(config_.self.value());
-  for (const auto& [id, member] : group->members) {
-    v1::MemberDescription& described = *out.add_members();
-    described.set_member_id(id);
-    described.set_instance_id(member.description->instance_id);
-    described.set_client_id(member.description->client_id);
-    described.set_member_epoch(member.epoch.value());
-    v1::OwnedPartitions assigned = ToProto(member.Assigned());
-    described.mutable_assignment()->Swap(assigned.mutable_topics());
-    v1::OwnedPartitions revoked = ToProto(member.Revoked());
-    described.mutable_revoking()->Swap(revoked.mutable_topics());
-  }
+  if (group == nullptr) return out;
   for (const auto& [partition, offset] : group->offsets) {
     *out.add_offsets() = OffsetToProto(partition, &offset);
   }
@@ -348,25 +404,33 @@ v1::GroupDescription GroupCoordinator::DescriptionOf(const std::string& name) co
 }
 
 void GroupCoordinator::ListGroups(RequestId request, const v1::ListGroupsRequest& list) {
-  v1::ListGroupsResponse response;
-  absl::Status serving = CheckServing();
-  if (serving.ok()) {
-    for (const auto& [name, group] : committed_.groups()) {
-      v1::GroupListing& listing = *response.add_groups();
-      listing.set_group(name);
-      listing.set_state(StateOf(group));
-      listing.set_members(static_cast<int32_t>(group.members.size()));
-      if (!list.with_offsets()) continue;
-      for (const auto& [partition, offset] : group.offsets) {
-        v1::CommittedOffset& out = *listing.add_offsets();
-        out = OffsetToProto(partition, &offset);
-        out.clear_metadata();
-      }
-    }
-    AddAction(Reply{request, absl::OkStatus(), std::move(response)});
-  } else {
-    AddAction(Reply{request, std::move(serving), {}});
+  if (absl::Status serving = CheckServing(); !serving.ok()) {
+    return AddAction(Reply{request, std::move(serving), {}});
   }
+  // A new classic group has no records before its first generation.
+  std::map<std::string, const Group*> groups;
+  if (classic_ != nullptr) {
+    for (const std::string& name : classic_->GroupsWithMembers()) groups[name] = nullptr;
+  }
+  for (const auto& [name, group] : committed_.groups()) groups[name] = &group;
+  v1::ListGroupsResponse response;
+  for (const auto& [name, group] : groups) {
+    v1::GroupListing& listing = *response.add_groups();
+    listing.set_group(name);
+    if (ClassicMemberCount(name) > 0) {
+      classic_->List(name, listing);
+    } else {
+      Summarize(*group, listing);
+      listing.set_members(static_cast<int32_t>(group->members.size()));
+    }
+    if (!list.with_offsets() || group == nullptr) continue;
+    for (const auto& [partition, offset] : group->offsets) {
+      v1::CommittedOffset& out = *listing.add_offsets();
+      out = OffsetToProto(partition, &offset);
+      out.clear_metadata();
+    }
+  }
+  AddAction(Reply{request, absl::OkStatus(), std::move(response)});
 }
 
 }  // namespace conclave::group

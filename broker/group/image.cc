@@ -25,6 +25,14 @@ PartitionSet Member::Revoked() const {
   return revoked;
 }
 
+const std::string* Group::FindInstance(const std::string& instance_id) const {
+  if (instance_id.empty()) return nullptr;
+  for (const auto& [id, member] : members) {
+    if (member.description->instance_id == instance_id) return &id;
+  }
+  return nullptr;
+}
+
 bool Group::IsStable() const {
   for (const auto& [id, member] : members) {
     if (member.held.size() != member.target.size()) return false;
@@ -57,6 +65,15 @@ absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_v
       group.epoch = GroupEpoch(0);
       group.reason.clear();
       group.empty_since.reset();
+    }
+    RemoveIfEmpty(name.group);
+    return parsed;
+  }
+  if (name.kind == RecordKind::kGeneration) {
+    if (value) {
+      parsed = ParseGenerationValue(*value, group);
+    } else {
+      group.classic.reset();
     }
     RemoveIfEmpty(name.group);
     return parsed;

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_GROUP_IMAGE_H_
 #define CONCLAVE_BROKER_GROUP_IMAGE_H_
 
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
@@ -8,6 +9,7 @@
 
 #include "absl/status/status.h"
 #include "broker/group/assignor.h"
+#include "broker/group/classic_generation.h"
 #include "broker/group/records.h"
 #include "broker/group/types.h"
 #include "common/metadata/partition.h"
@@ -51,9 +53,16 @@ struct Group {
   // The time at which the last member left. Commits to a group without members move it forward.
   // Absent if the group has members, or if no record contains the time.
   std::optional<WallTime> empty_since;
+  // The members of a group of type `consumer`.
   std::map<std::string, Member> members;
   std::map<PartitionId, StoredOffset> offsets;
+  // The last generation if this is a classic group. `members` is empty then.
+  std::optional<ClassicGeneration> classic;
 
+  // Returns the number of stored members, whatever the type of the group is.
+  size_t MemberCount() const { return members.size() + (classic ? classic->members.size() : 0); }
+  // Returns the id of the member in `members` that has this instance id; nullptr if there is none.
+  const std::string* FindInstance(const std::string& instance_id) const;
   bool IsStable() const;
   friend bool operator==(const Group&, const Group&) = default;
 };

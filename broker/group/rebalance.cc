@@ -13,29 +13,29 @@
 namespace conclave::group {
 namespace {
 
-// Returns the assignor that most members request. If several are equally popular, the first one in
-// the enumeration wins.
-Assignor ChosenAssignor(const Group& group) {
-  std::map<Assignor, int> votes;
-  for (const auto& [id, member] : group.members) ++votes[member.description->assignor];
-  const auto most = std::max_element(
-      votes.begin(), votes.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
-  return most == votes.end() ? Assignor::kUniform : most->first;
-}
-
 Assignment DrawTargets(const Group& group, const TopicView& topics) {
+  // The assignors order the members by these keys. A static member keeps its place, and so its
+  // partitions, when it restarts with a new member id.
+  const auto key_of = [](const std::string& id, const Member& member) {
+    const std::string& instance = member.description->instance_id;
+    return instance.empty() ? "dynamic " + id : "static " + instance;
+  };
   AssignmentProblem problem;
   for (const auto& [id, member] : group.members) {
-    Subscriber& subscriber = problem.members[id];
+    Subscriber& subscriber = problem.members[key_of(id, member)];
     subscriber.before = member.target;
-    for (const std::string& name : member.description->topics) {
+    for (const std::string& name : SubscribedTopics(*member.description, topics)) {
       const TopicInfo* topic = topics.Find(name);
       if (topic == nullptr) continue;
       subscriber.topics.insert(topic->id);
       problem.topics[topic->id] = topic->partitions;
     }
   }
-  return Assign(ChosenAssignor(group), problem);
+  Assignment by_key = Assign(ChosenAssignor(group), problem);
+  Assignment targets;
+  for (const auto& [id, member] : group.members)
+    targets[id] = std::move(by_key[key_of(id, member)]);
+  return targets;
 }
 
 // Returns the member after its next step towards its target. `holders` contains the current owner
@@ -54,6 +54,30 @@ Member NextState(const Member& member, const std::map<PartitionId, std::string>&
 }
 
 }  // namespace
+
+Assignor ChosenAssignor(const Group& group) {
+  std::map<Assignor, int> votes;
+  for (const auto& [id, member] : group.members) ++votes[member.description->assignor];
+  const auto most = std::max_element(
+      votes.begin(), votes.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
+  return most == votes.end() ? Assignor::kUniform : most->first;
+}
+
+std::set<std::string> SubscribedTopics(const MemberDescription& member, const TopicView& topics) {
+  std::set<std::string> names = topics.Matching(member.topic_pattern);
+  names.insert(member.topics.begin(), member.topics.end());
+  return names;
+}
+
+void RecordWriter::SetEmptySince(const std::string& group, std::optional<WallTime> since) {
+  Group header;
+  if (const Group* now = image_.Find(group)) {
+    header.epoch = now->epoch;
+    header.reason = now->reason;
+  }
+  header.empty_since = since;
+  Put(RecordOfGroup(group, header));
+}
 
 GroupEpoch RecordWriter::IncreaseEpoch(const std::string& group,
                                        std::optional<std::string> reason) {
@@ -83,7 +107,7 @@ void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
   std::set<std::string> subscribed;
   for (const auto& [id, member] : now->members) {
     drawn.insert(member.target.begin(), member.target.end());
-    subscribed.insert(member.description->topics.begin(), member.description->topics.end());
+    if (!member.description->polls) subscribed.merge(SubscribedTopics(*member.description, topics));
   }
   std::vector<GroupRecord> records;
   for (const std::string& name : subscribed) {
@@ -151,6 +175,19 @@ bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std:
     it = given_up ? next.held.erase(it) : std::next(it);
   }
   if (next.held == writer.image().FindMember(group, member)->held) return false;
+  writer.Put(RecordOfHolding(group, member, next));
+  return true;
+}
+
+bool ReleaseUndelivered(RecordWriter& writer, const std::string& group, const std::string& member,
+                        GroupEpoch epoch) {
+  const auto is_undelivered = [&](const auto& entry) {
+    return entry.second.IsRevoked() && entry.second.since > epoch;
+  };
+  const Member& now = *writer.image().FindMember(group, member);
+  if (std::ranges::none_of(now.held, is_undelivered)) return false;
+  Member next = now;
+  std::erase_if(next.held, is_undelivered);
   writer.Put(RecordOfHolding(group, member, next));
   return true;
 }

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_GROUP_REBALANCE_H_
 #define CONCLAVE_BROKER_GROUP_REBALANCE_H_
 
+#include <set>
 #include <string>
 
 #include "broker/group/record_writer.h"
@@ -11,11 +12,19 @@
 // next steps of each member towards its target. All changes are added to a RecordWriter.
 namespace conclave::group {
 
+// Returns the topics that the member has named, and the existing topics that match its pattern.
+std::set<std::string> SubscribedTopics(const MemberDescription& member, const TopicView& topics);
+
+// Returns the assignor that most members request. If several are equally popular, the first one in
+// the enumeration wins.
+Assignor ChosenAssignor(const Group& group);
+
 // Commits offset 0 for partitions that are newer than the current targets: partitions that were
 // added to a topic, and topics that were created, or deleted and created again, after a member had
 // subscribed to them. The group existed before the first record of these partitions, so it must
 // read them from the beginning. The reset policy is only for groups that start later. Call this
 // before any other change is added to `writer`, while the targets are still the old ones.
+// Topics that only polling members read are left out: Kafka's clients apply their reset policy.
 void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
                               const TopicView& topics);
 
@@ -39,6 +48,12 @@ void Reconcile(RecordWriter& writer, const std::string& group);
 // own any more, become free. Returns false if no partition becomes free.
 bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std::string& member,
                       GroupEpoch epoch, const PartitionSet& owned);
+
+// Frees the partitions that a polling member was given and asked to revoke after `epoch`, the last
+// epoch that it has received. It has never heard of them, so it would never report that it has
+// revoked them. Returns false if no partition becomes free.
+bool ReleaseUndelivered(RecordWriter& writer, const std::string& group, const std::string& member,
+                        GroupEpoch epoch);
 
 // Adds tombstones for all records of a member. Call Rebalance() afterwards.
 void RemoveMember(RecordWriter& writer, const std::string& group, const std::string& member);

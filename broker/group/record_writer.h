@@ -33,6 +33,9 @@ class RecordWriter {
   GroupEpoch IncreaseEpoch(const std::string& group,
                            std::optional<std::string> reason = std::nullopt);
 
+  // Stores since when the group has had no members; nullopt if it has members.
+  void SetEmptySince(const std::string& group, std::optional<WallTime> since);
+
   // Marks a member whose partitions or epoch have changed. The coordinator must send it its new
   // assignment.
   void MarkChanged(const std::string& group, const std::string& member) {

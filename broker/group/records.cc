@@ -40,6 +40,11 @@ std::string GroupKeyBytes(const std::string& group) {
   key.mutable_group()->set_group(group);
   return key.SerializeAsString();
 }
+std::string GenerationKeyBytes(const std::string& group) {
+  v1::GroupRecordKey key;
+  key.mutable_classic()->set_group(group);
+  return key.SerializeAsString();
+}
 std::string MemberKeyBytes(const std::string& group, const std::string& member) {
   return MemberKey(&v1::GroupRecordKey::mutable_member, group, member).SerializeAsString();
 }
@@ -110,6 +115,10 @@ GroupRecord RecordOfMember(const std::string& group, const std::string& member,
   out.set_assignor(AssignorName(description.assignor));
   out.set_rebalance_timeout_ms(static_cast<int32_t>(description.rebalance_timeout.milliseconds()));
   out.set_session_timeout_ms(static_cast<int32_t>(description.session_timeout.milliseconds()));
+  out.set_topic_pattern(description.topic_pattern);
+  out.set_client_host(description.client_host);
+  out.set_rack_id(description.rack_id);
+  out.set_polls(description.polls);
   return MakeRecord(MemberKeyBytes(group, member), std::move(value));
 }
 
@@ -164,6 +173,35 @@ GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partitio
   return MakeRecord(OffsetKeyBytes(group, partition), std::move(value));
 }
 
+GroupRecord RecordOfGeneration(const std::string& group, const ClassicGeneration& generation) {
+  v1::GroupRecordValue value;
+  v1::ClassicGenerationValue& out = *value.mutable_classic();
+  out.set_generation(generation.number);
+  out.set_protocol_type(generation.protocol_type);
+  out.set_protocol(generation.protocol);
+  out.set_leader(generation.leader);
+  out.set_is_assigned(generation.is_assigned);
+  for (const auto& [id, member] : generation.members) {
+    v1::ClassicMemberValue& stored = *out.add_members();
+    stored.set_member_id(id);
+    stored.set_instance_id(member.instance_id);
+    stored.set_client_id(member.client_id);
+    stored.set_client_host(member.client_host);
+    stored.set_session_timeout_ms(static_cast<int32_t>(member.session_timeout.milliseconds()));
+    stored.set_rebalance_timeout_ms(static_cast<int32_t>(member.rebalance_timeout.milliseconds()));
+    for (const MemberProtocol& protocol : member.protocols) {
+      v1::ClassicMemberValue::Protocol& supported = *stored.add_protocols();
+      supported.set_name(protocol.name);
+      supported.set_metadata(protocol.metadata);
+    }
+    stored.set_assignment(member.assignment);
+  }
+  return MakeRecord(GenerationKeyBytes(group), std::move(value));
+}
+
+GroupRecord GenerationTombstone(const std::string& group) {
+  return {GenerationKeyBytes(group), std::nullopt};
+}
 GroupRecord GroupTombstone(const std::string& group) {
   return {GroupKeyBytes(group), std::nullopt};
 }
@@ -189,6 +227,9 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
     case v1::GroupRecordKey::kGroup:
       if (key.group().group().empty()) return Corrupt("it has no group id");
       return RecordName{RecordKind::kGroup, key.group().group(), {}, {}};
+    case v1::GroupRecordKey::kClassic:
+      if (key.classic().group().empty()) return Corrupt("it has no group id");
+      return RecordName{RecordKind::kGeneration, key.classic().group(), {}, {}};
     case v1::GroupRecordKey::kMember:
       return NameOfMember(RecordKind::kMember, key.member());
     case v1::GroupRecordKey::kTarget:
@@ -223,6 +264,27 @@ absl::Status ParseGroupValue(std::string_view bytes, Group& group) {
   return absl::OkStatus();
 }
 
+absl::Status ParseGenerationValue(std::string_view bytes, Group& group) {
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kClassic));
+  const v1::ClassicGenerationValue& in = value.classic();
+  ClassicGeneration generation{in.generation(), in.protocol_type(), in.protocol(),
+                               in.leader(),     in.is_assigned(),   {}};
+  for (const v1::ClassicMemberValue& stored : in.members()) {
+    ClassicMember& member = generation.members[stored.member_id()];
+    member.instance_id = stored.instance_id();
+    member.client_id = stored.client_id();
+    member.client_host = stored.client_host();
+    member.session_timeout = Duration::Milliseconds(stored.session_timeout_ms());
+    member.rebalance_timeout = Duration::Milliseconds(stored.rebalance_timeout_ms());
+    for (const auto& protocol : stored.protocols()) {
+      member.protocols.push_back({protocol.name(), protocol.metadata()});
+    }
+    member.assignment = stored.assignment();
+  }
+  group.classic = std::move(generation);
+  return absl::OkStatus();
+}
+
 absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
   ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kMember));
   const v1::GroupMemberValue& in = value.member();
@@ -235,6 +297,10 @@ absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
       .assignor = *assignor,
       .rebalance_timeout = Duration::Milliseconds(in.rebalance_timeout_ms()),
       .session_timeout = Duration::Milliseconds(in.session_timeout_ms()),
+      .topic_pattern = in.topic_pattern(),
+      .client_host = in.client_host(),
+      .rack_id = in.rack_id(),
+      .polls = in.polls(),
   };
   return absl::OkStatus();
 }

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/group/assignor.h"
+#include "broker/group/classic_generation.h"
 #include "broker/group/types.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
@@ -38,6 +39,13 @@ struct MemberDescription {
   Assignor assignor = Assignor::kUniform;
   Duration rebalance_timeout;
   Duration session_timeout;
+  // The member also subscribes to the topics that match this pattern. Empty: it has none.
+  std::string topic_pattern = {};
+  std::string client_host = {};
+  std::string rack_id = {};
+  // True if the member asks for its assignment with heartbeats, as Kafka's clients do. False if it
+  // holds a stream.
+  bool polls = false;
 
   bool IsStatic() const { return !instance_id.empty(); }
   friend bool operator==(const MemberDescription&, const MemberDescription&) = default;
@@ -70,20 +78,22 @@ GroupRecord RecordOfHolding(const std::string& group, const std::string& member,
                             const Member& holding);
 GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partition,
                            const StoredOffset& offset);
+GroupRecord RecordOfGeneration(const std::string& group, const ClassicGeneration& generation);
 
+GroupRecord GenerationTombstone(const std::string& group);
 GroupRecord GroupTombstone(const std::string& group);
 GroupRecord MemberTombstone(const std::string& group, const std::string& member);
 GroupRecord TargetTombstone(const std::string& group, const std::string& member);
 GroupRecord HoldingTombstone(const std::string& group, const std::string& member);
 GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partition);
 
-enum class RecordKind { kGroup, kMember, kTarget, kHolding, kOffset };
+enum class RecordKind { kGroup, kMember, kTarget, kHolding, kOffset, kGeneration };
 
 // The decoded key of a record.
 struct RecordName {
   RecordKind kind = RecordKind::kGroup;
   std::string group;
-  // The member id; empty for the records of groups and offsets.
+  // The member id; empty for the records of groups, generations and offsets.
   std::string member;
   // The partition of a committed offset; unused for all other records.
   PartitionId partition;
@@ -97,6 +107,7 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view key);
 // it in the second argument. If the value is invalid, they change nothing and return
 // CORRUPT_MESSAGE or UNSUPPORTED_VERSION.
 absl::Status ParseGroupValue(std::string_view value, Group& group);
+absl::Status ParseGenerationValue(std::string_view value, Group& group);
 absl::Status ParseMemberValue(std::string_view value, Member& member);
 absl::Status ParseTargetValue(std::string_view value, Member& member);
 absl::Status ParseHoldingValue(std::string_view value, Member& member);

@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
+#include "absl/status/status.h"
 #include "common/types/ids.h"
 
 namespace conclave::group {
@@ -17,6 +19,13 @@ struct TopicInfo {
   friend bool operator==(const TopicInfo&, const TopicInfo&) = default;
 };
 
+// Returns INVALID_REGULAR_EXPRESSION unless `pattern` is an RE2 expression of limited size.
+absl::Status CheckTopicPattern(const std::string& pattern);
+
+// Returns true if a subscription to `pattern` includes one of `topics`. The whole name must match,
+// as in Kafka. No pattern includes __consumer_offsets.
+bool MatchesAnyTopic(const std::string& pattern, const std::set<std::string>& topics);
+
 // The part of the cluster's metadata about topics that groups need.
 class TopicView {
  public:
@@ -26,15 +35,7 @@ class TopicView {
   };
 
   // Sets the topic with this name. nullopt: the topic has been deleted.
-  void Set(const std::string& name, std::optional<TopicInfo> topic) {
-    if (const auto before = by_name_.find(name); before != by_name_.end()) {
-      by_id_.erase(before->second.id);
-      by_name_.erase(before);
-    }
-    if (!topic) return;
-    by_name_[name] = *topic;
-    by_id_[topic->id] = {name, topic->partitions};
-  }
+  void Set(const std::string& name, std::optional<TopicInfo> topic);
 
   // Returns nullptr if there is no such topic.
   const TopicInfo* Find(const std::string& name) const {
@@ -46,9 +47,15 @@ class TopicView {
     return found == by_id_.end() ? nullptr : &found->second;
   }
 
+  // Returns the names of the topics that match a subscription pattern. An invalid or empty pattern
+  // matches nothing. The reference is valid until the next call of any method.
+  const std::set<std::string>& Matching(const std::string& pattern) const;
+
  private:
   std::map<std::string, TopicInfo> by_name_;
   std::map<TopicId, Named> by_id_;
+  // The results of Matching() since the last topic was created or deleted.
+  mutable std::map<std::string, std::set<std::string>> matches_;
 };
 
 }  // namespace conclave::group

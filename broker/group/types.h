@@ -18,6 +18,14 @@ using GroupEpoch = StrongInt<struct GroupEpochTag, int32_t>;
 // Identifies a stream of a member. The driver chooses the id and never uses it again.
 using StreamId = StrongInt<struct StreamIdTag, uint64_t>;
 
+// The stream ids from this one on belong to HeartbeatAdapter. Drivers use only smaller ones.
+inline constexpr StreamId kFirstPollStream{uint64_t{1} << 63};
+
+// Special values of the epoch in a member's message.
+inline constexpr int32_t kJoinEpoch = 0;
+inline constexpr int32_t kLeaveEpoch = -1;
+inline constexpr int32_t kTemporaryLeaveEpoch = -2;
+
 // Identifies a call that waits for its response. The driver chooses the id and never uses it again.
 using RequestId = StrongInt<struct RequestIdTag, uint64_t>;
 

@@ -1,6 +1,7 @@
 // The part of GroupCoordinator that removes the committed offsets of topics that a group does not
 // read any more (KIP-496).
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -8,22 +9,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/group/rebalance.h"
 #include "common/error/error.h"
 
 namespace conclave::group {
 namespace {
-
-// Returns the topics to which a member subscribes, or of which a member still owns a partition.
-std::set<TopicId> TopicsInUse(const Group& group, const TopicView& topics) {
-  std::set<TopicId> used;
-  for (const auto& [id, member] : group.members) {
-    for (const std::string& name : member.description->topics) {
-      if (const TopicInfo* topic = topics.Find(name)) used.insert(topic->id);
-    }
-    for (const auto& [partition, held] : member.held) used.insert(partition.topic);
-  }
-  return used;
-}
 
 bool Selects(const v1::GroupTopicPartitions& asked, const PartitionId& partition,
              const StoredOffset& offset) {
@@ -33,17 +23,59 @@ bool Selects(const v1::GroupTopicPartitions& asked, const PartitionId& partition
          std::ranges::count(asked.partitions(), partition.index.value()) > 0;
 }
 
+// Adds the listed partitions whose offsets cannot be deleted to `response`.
+void ListRefused(const v1::GroupTopicPartitions& asked, const TopicView& topics,
+                 const std::set<TopicId>& used, v1::DeleteOffsetsResponse& response) {
+  const auto id = TopicId::FromBytes(asked.topic_id());
+  const TopicView::Named* named = id ? topics.Find(*id) : nullptr;
+  const std::string& name = named == nullptr ? asked.topic() : named->name;
+  const TopicInfo* topic = topics.Find(name);
+  for (const int32_t partition : asked.partitions()) {
+    const bool exists = topic != nullptr && partition >= 0 && partition < topic->partitions;
+    if (exists && !used.contains(topic->id)) continue;
+    v1::OffsetCommitResult& refused = *response.add_refused();
+    refused.set_topic(asked.topic());
+    refused.set_topic_id(asked.topic_id());
+    refused.set_partition(partition);
+    *refused.mutable_error() = ErrorFromStatus(
+        exists ? MakeError(v1::GROUP_SUBSCRIBED_TO_TOPIC,
+                           absl::StrCat("members of the group read topic ", name))
+               : MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
+                           absl::StrCat("there is no partition ", name, "-", partition)));
+  }
+}
+
 }  // namespace
+
+// Returns the topics to which a member subscribes, or of which a member still owns a partition.
+std::optional<std::set<TopicId>> GroupCoordinator::TopicsInUse(const std::string& name) const {
+  std::set<TopicId> used;
+  std::set<std::string> subscribed;
+  if (ClassicMemberCount(name) > 0) {
+    auto known = classic_->SubscribedTopics(name);
+    if (!known) return std::nullopt;
+    subscribed = *std::move(known);
+  } else if (const Group* group = speculative_.Find(name)) {
+    for (const auto& [id, member] : group->members) {
+      subscribed.merge(SubscribedTopics(*member.description, topics_));
+      for (const auto& [partition, held] : member.held) used.insert(partition.topic);
+    }
+  }
+  for (const std::string& topic : subscribed) {
+    if (const TopicInfo* found = topics_.Find(topic)) used.insert(found->id);
+  }
+  return used;
+}
 
 // The retention begins when no member reads the topic, and not at the last commit as in Kafka.
 // Otherwise a short restart of a quiet topic's only reader would delete its offsets.
 void GroupCoordinator::ExpireUnreadOffsets(const std::string& name, Now now) {
   const Group& group = *speculative_.Find(name);
-  const std::set<TopicId> used = TopicsInUse(group, topics_);
+  const std::optional<std::set<TopicId>> used = TopicsInUse(name);
   std::vector<GroupRecord> records;
   size_t expired = 0;
   for (const auto& [partition, offset] : group.offsets) {
-    const bool is_unread = !used.contains(partition.topic);
+    const bool is_unread = used && !used->contains(partition.topic);
     if (is_unread != offset.unread_since.has_value()) {
       StoredOffset marked = offset;
       marked.unread_since = is_unread ? std::optional(now.wall) : std::nullopt;
@@ -64,19 +96,29 @@ void GroupCoordinator::ExpireUnreadOffsets(const std::string& name, Now now) {
 }
 
 absl::StatusOr<PartitionSet> GroupCoordinator::OffsetsToDelete(
-    const Group& group, const v1::DeleteOffsetsRequest& asked) const {
+    const v1::DeleteOffsetsRequest& asked, v1::DeleteOffsetsResponse& response) const {
   const auto is_unnamed = [](const auto& t) { return t.topic().empty() && t.topic_id().empty(); };
   if (asked.topics().empty() || std::ranges::any_of(asked.topics(), is_unnamed) ||
       static_cast<size_t>(asked.topics_size()) > config_.max_items_per_request) {
     return MakeError(v1::INVALID_REQUEST, absl::StrCat("name 1 to ", config_.max_items_per_request,
                                                        " topics whose offsets are to be deleted"));
   }
-  const std::set<TopicId> used = TopicsInUse(group, topics_);
+  const std::optional<std::set<TopicId>> used = TopicsInUse(asked.group());
+  if (!used) {
+    return MakeError(v1::NON_EMPTY_GROUP,
+                     absl::StrCat("group ", asked.group(),
+                                  " has members whose topics the coordinator does not know; no "
+                                  "offset was deleted. Stop these members first"));
+  }
+  const Group* group = speculative_.Find(asked.group());
   PartitionSet selected;
   for (const v1::GroupTopicPartitions& topic : asked.topics()) {
-    for (const auto& [partition, offset] : group.offsets) {
+    if (asked.allow_partial()) ListRefused(topic, topics_, *used, response);
+    if (group == nullptr) continue;
+    for (const auto& [partition, offset] : group->offsets) {
       if (!Selects(topic, partition, offset)) continue;
-      if (used.contains(partition.topic)) {
+      if (used->contains(partition.topic)) {
+        if (asked.allow_partial()) continue;
         return MakeError(
             v1::NON_EMPTY_GROUP,
             absl::StrCat("members of group ", asked.group(), " read topic ", offset.topic,
@@ -93,10 +135,11 @@ void GroupCoordinator::DeleteOffsets(RequestId request, const v1::DeleteOffsetsR
                                      Now now) {
   if (!AcceptRequest(request, now)) return;
   const Group* group = speculative_.Find(asked.group());
-  if (group == nullptr) return Refuse(request, UnknownGroup(asked.group()));
-  const auto partitions = OffsetsToDelete(*group, asked);
-  if (!partitions.ok()) return Refuse(request, partitions.status());
+  if (group == nullptr && MemberCount(asked.group()) == 0)
+    return Refuse(request, UnknownGroup(asked.group()));
   v1::DeleteOffsetsResponse response;
+  const auto partitions = OffsetsToDelete(asked, response);
+  if (!partitions.ok()) return Refuse(request, partitions.status());
   for (const PartitionId& partition : *partitions) {
     *response.add_offsets() = OffsetToProto(partition, &group->offsets.at(partition));
   }

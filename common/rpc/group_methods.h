@@ -11,6 +11,16 @@ inline constexpr Method<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>
     "/conclave.v1.GroupService/FindCoordinator"};
 inline constexpr Method<v1::MemberMessage, v1::CoordinatorMessage> kMember{
     "/conclave.v1.GroupService/Member"};
+inline constexpr Method<v1::ConsumerHeartbeatRequest, v1::ConsumerHeartbeatResponse>
+    kConsumerHeartbeat{"/conclave.v1.GroupService/ConsumerHeartbeat"};
+inline constexpr Method<v1::JoinGroupRequest, v1::JoinGroupResponse> kJoinGroup{
+    "/conclave.v1.GroupService/JoinGroup"};
+inline constexpr Method<v1::SyncGroupRequest, v1::SyncGroupResponse> kSyncGroup{
+    "/conclave.v1.GroupService/SyncGroup"};
+inline constexpr Method<v1::ClassicHeartbeatRequest, v1::ClassicHeartbeatResponse>
+    kClassicHeartbeat{"/conclave.v1.GroupService/ClassicHeartbeat"};
+inline constexpr Method<v1::LeaveGroupRequest, v1::LeaveGroupResponse> kLeaveGroup{
+    "/conclave.v1.GroupService/LeaveGroup"};
 inline constexpr Method<v1::CommitOffsetsRequest, v1::CommitOffsetsResponse> kCommitOffsets{
     "/conclave.v1.GroupService/CommitOffsets"};
 inline constexpr Method<v1::FetchOffsetsRequest, v1::FetchOffsetsResponse> kFetchOffsets{

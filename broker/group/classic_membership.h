@@ -1,0 +1,47 @@
+#ifndef CONCLAVE_BROKER_GROUP_CLASSIC_MEMBERSHIP_H_
+#define CONCLAVE_BROKER_GROUP_CLASSIC_MEMBERSHIP_H_
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/group/types.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::group {
+
+// The members of classic groups, as GroupCoordinator sees them. The log contains only their last
+// generation, so the coordinator must ask for the present members. ClassicCoordinator implements
+// this interface.
+class ClassicMembership {
+ public:
+  virtual ~ClassicMembership() = default;
+
+  // --- Events ---
+
+  // The coordinator has loaded its groups and starts to serve.
+  virtual void Activate(Now now) = 0;
+  virtual void Committed(AppendTicket ticket, Now now) = 0;
+  // This append and all later ones have failed, and the speculative image has been rebuilt.
+  virtual void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) = 0;
+  virtual void Tick(Now now) = 0;
+
+  // --- Questions. Those about a group need MemberCount() > 0. ---
+
+  virtual size_t MemberCount(const std::string& group) const = 0;
+  virtual std::vector<std::string> GroupsWithMembers() const = 0;
+  // Returns OK if the caller is a member that may commit now. This also extends its session.
+  virtual absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) = 0;
+  // Returns the topics that the members read; nullopt if the coordinator cannot know them.
+  virtual std::optional<std::set<std::string>> SubscribedTopics(const std::string& group) const = 0;
+  // Set the state, the protocols and the members.
+  virtual void Describe(const std::string& group, v1::GroupDescription& out) const = 0;
+  virtual void List(const std::string& group, v1::GroupListing& out) const = 0;
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_CLASSIC_MEMBERSHIP_H_
