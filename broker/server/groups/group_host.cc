@@ -36,6 +36,7 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
       replicas_(replicas),
       executor_(executor),
       coordinator_(config, random) {
+  coordinator_.SetClassicMembership(classic_);
   const Replica& replica = *replicas_.Find(id_);
   epoch_ = replica.leader()->leader_epoch();
   epoch_start_ = replica.log().log_end();
@@ -90,8 +91,7 @@ void GroupHost::OnReplicaChanged(const PartitionId&) {
 }
 
 void GroupHost::RunActions() {
-  for (auto actions = coordinator_.TakeActions(); !actions.empty();
-       actions = coordinator_.TakeActions()) {
+  for (auto actions = adapter_.TakeActions(); !actions.empty(); actions = adapter_.TakeActions()) {
     bool failed = false;
     for (group::Action& action : actions) {
       if (auto* append = std::get_if<group::Append>(&action)) {

@@ -6,12 +6,15 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/group/actions.h"
+#include "broker/group/classic/classic_coordinator.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/group/heartbeat_adapter.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/groups/group_replayer.h"
@@ -47,7 +50,11 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
     CoordinatorHandle& operator=(CoordinatorHandle&&) = delete;
 
     group::GroupCoordinator* operator->() const { return &host_->coordinator_; }
-    group::GroupCoordinator& operator*() const { return host_->coordinator_; }
+    // Returns the GroupCoordinator, the ClassicCoordinator or the HeartbeatAdapter.
+    template <class Part>
+    Part& Get() const {
+      return std::get<Part&>(std::tie(host_->coordinator_, host_->classic_, host_->adapter_));
+    }
 
    private:
     std::shared_ptr<GroupHost> host_;
@@ -99,6 +106,8 @@ class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<Gr
   bool loaded_ = false;
   uint64_t watch_ = 0;
   group::GroupCoordinator coordinator_;
+  group::ClassicCoordinator classic_{coordinator_};
+  group::HeartbeatAdapter adapter_{coordinator_};
   // The batches that wait while the log starts a new segment, the oldest first.
   std::deque<group::Append> unappended_;
   bool waits_for_log_ = false;

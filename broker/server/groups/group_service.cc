@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_partition.h"
+#include "broker/server/groups/client_names.h"
 #include "broker/server/services/partition_lookup.h"
 #include "common/config/replication_factor.h"
 #include "common/error/error.h"
@@ -77,6 +78,7 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     // If the host does not exist any more, it has already ended this stream, so the message can be
     // dropped.
     const auto host = host_.lock();
+    if (message.has_subscription()) message.set_client_host(ClientHostOf(stream_->context()));
     if (host != nullptr) host->Coordinator()->HandleMemberMessage(id_, message, host->Now());
   }
 
@@ -361,13 +363,16 @@ group::RequestId GroupService::NewRequest(ReplyHandler handler) {
   return id;
 }
 
-template <class Request, class Response>
+template <class Request, class Response, class Part>
 void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& method,
-                           void (group::GroupCoordinator::*call)(group::RequestId, const Request&,
-                                                                 group::Now)) {
+                           void (Part::*call)(group::RequestId, const Request&, group::Now)) {
   table.Unary<Request, Response>(
       method, executor_,
-      [this, call](Request request, RequestContext, Responder<Response> respond) {
+      [this, call](Request request, const RequestContext& context, Responder<Response> respond) {
+        if constexpr (requires { request.client_host(); }) {
+          request.set_client_id(ClientIdOf(context));
+          request.set_client_host(ClientHostOf(context));
+        }
         if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
           return respond(valid);
         }
@@ -378,7 +383,7 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
           if (!reply.status.ok()) return (*shared)(reply.status);
           (*shared)(std::get<Response>(std::move(reply.response)));
         });
-        (*(*host)->Coordinator().*call)(id, request, (*host)->Now());
+        ((*host)->Coordinator().template Get<Part>().*call)(id, request, (*host)->Now());
       });
 }
 
@@ -478,6 +483,11 @@ void GroupService::AddMethods(MethodTable& table) {
         member_streams_.emplace(id, std::move(member));
         raw->Start();
       });
+  AddCall(table, group_methods::kConsumerHeartbeat, &group::HeartbeatAdapter::Heartbeat);
+  AddCall(table, group_methods::kJoinGroup, &group::ClassicCoordinator::JoinGroup);
+  AddCall(table, group_methods::kSyncGroup, &group::ClassicCoordinator::SyncGroup);
+  AddCall(table, group_methods::kClassicHeartbeat, &group::ClassicCoordinator::Heartbeat);
+  AddCall(table, group_methods::kLeaveGroup, &group::ClassicCoordinator::LeaveGroup);
   AddCall(table, group_methods::kCommitOffsets, &group::GroupCoordinator::CommitOffsets);
   AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
   AddCall(table, group_methods::kDeleteGroup, &group::GroupCoordinator::DeleteGroup);

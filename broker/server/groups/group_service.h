@@ -72,9 +72,9 @@ class GroupService {
   void CreateOffsetsTopic();
   static void WarnOfFewReplicas(int32_t replicas);
 
-  template <class Request, class Response>
+  template <class Request, class Response, class Part>
   void AddCall(MethodTable& table, const Method<Request, Response>& method,
-               void (group::GroupCoordinator::*call)(group::RequestId, const Request&, group::Now));
+               void (Part::*call)(group::RequestId, const Request&, group::Now));
   void DescribeGroups(const v1::DescribeGroupsRequest& request,
                       Responder<v1::DescribeGroupsResponse> respond);
   void ListGroups(const v1::ListGroupsRequest& request, Responder<v1::ListGroupsResponse> respond);

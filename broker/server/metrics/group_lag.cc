@@ -94,7 +94,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
         last_commit = std::max(last_commit, offset.committed_at);
       }
       groups_.push_back(name);
-      const auto members = static_cast<double>(group->members.size());
+      const auto members = static_cast<double>(group->MemberCount());
       if (groups_.size() > kMaxGroupSeries) {
         other_members += members;
         continue;

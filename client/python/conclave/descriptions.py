@@ -50,8 +50,9 @@ class ClusterDescription:
 class GroupListing:
     group: str
     state: str
-    """empty, reconciling or stable."""
+    """See GroupDescription for `state` and `type`."""
     members: int
+    type: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,9 +68,11 @@ class MemberDescription:
 class GroupDescription:
     group: str
     state: str
-    """empty, reconciling or stable."""
+    """empty, reconciling or stable. A classic group is joining or assigning in a rebalance."""
     coordinator: int
     """The id of the broker that manages the group."""
     members: tuple[MemberDescription, ...]
     offsets: dict[TopicPartition, int]
     """The committed offsets."""
+    type: str = ""
+    """consumer, or classic for Kafka's classic protocol. Empty if the group never had a member."""

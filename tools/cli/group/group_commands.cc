@@ -93,12 +93,20 @@ Json ToJson(const v1::GroupDescription& group, const GroupProgress& progress) {
     }
     members.Add({{"member_id", member.member_id()},
                  {"client_id", member.client_id()},
+                 {"client_host", member.client_host()},
+                 {"instance_id", member.instance_id()},
                  {"partitions", partitions}});
   }
-  return {{"group", group.group()},     {"state", group.state()},
-          {"epoch", group.epoch()},     {"coordinator", group.coordinator()},
-          {"members", members},         {"lag", ToJson(progress.lag())},
-          {"offsets", ToJson(progress)}};
+  return {{"group", group.group()},
+          {"state", group.state()},
+          {"epoch", group.epoch()},
+          {"coordinator", group.coordinator()},
+          {"members", members},
+          {"lag", ToJson(progress.lag())},
+          {"offsets", ToJson(progress)},
+          {"type", group.type()},
+          {"protocol_type", group.protocol_type()},
+          {"protocol", group.protocol()}};
 }
 
 std::string Joined(const google::protobuf::RepeatedPtrField<v1::GroupTopicPartitions>& topics) {
@@ -111,8 +119,17 @@ std::string Joined(const google::protobuf::RepeatedPtrField<v1::GroupTopicPartit
   return text.empty() ? "-" : text;
 }
 
+// Returns the type of a group, with the protocol type if its members do not share partitions.
+template <class Group>
+std::string TypeText(const Group& group) {
+  if (group.type().empty()) return "-";
+  if (group.protocol_type() == "consumer") return group.type();
+  return absl::StrCat(group.type(), " (", Printable(group.protocol_type()), ")");
+}
+
 void PrintGroup(const v1::GroupDescription& group, const GroupProgress& progress) {
-  std::cout << "group " << Printable(group.group()) << ": " << group.state() << ", epoch "
+  std::cout << "group " << Printable(group.group()) << ": " << group.state()
+            << (group.type() == "classic" ? ", " + TypeText(group) + ", generation " : ", epoch ")
             << group.epoch() << ", coordinated by broker " << group.coordinator() << ", lag "
             << progress.LagText() << (progress.Note().empty() ? "" : " (" + progress.Note() + ")")
             << "\n\n";
@@ -218,19 +235,22 @@ int ListGroups(const Globals& globals) {
       const GroupProgress& progress = progresses[i];
       groups.Add({{"group", group.group()},
                   {"state", group.state()},
+                  {"type", group.type()},
+                  {"protocol_type", group.protocol_type()},
                   {"members", group.members()},
                   {"committed_partitions", progress.committed()},
                   {"lag", ToJson(progress.lag())},
                   {"note", progress.Note()}});
       rows.push_back({group.group(), group.state(), std::to_string(group.members()),
-                      std::to_string(progress.committed()), progress.LagText(), progress.Note()});
+                      std::to_string(progress.committed()), progress.LagText(), TypeText(group),
+                      progress.Note()});
     }
     if (globals.json()) {
       Json missing = Json::Array();
       for (const auto& [broker, failure] : listed->failures) missing.Add(broker);
       PrintJson({{"groups", groups}, {"missing_brokers", missing}});
     } else {
-      PrintTable({"GROUP", "STATE", "MEMBERS", "PARTITIONS", "LAG", "NOTE"}, rows);
+      PrintTable({"GROUP", "STATE", "MEMBERS", "PARTITIONS", "LAG", "TYPE", "NOTE"}, rows);
     }
     return ReportMissingBrokers(*listed);
   });
@@ -281,7 +301,10 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   list->Footer(
       "PARTITIONS: the number of partitions for which the group has committed an offset.\n"
       "LAG: the number of records after the committed offsets. '>=' means that the lag of some\n"
-      "partitions is unknown, and '<=' that compaction may have removed some records; see NOTE.");
+      "partitions is unknown, and '<=' that compaction may have removed some records; see NOTE.\n"
+      "TYPE: 'consumer' if the broker assigns the partitions, 'classic' if a member does, and '-' "
+      "if\n"
+      "the group never had a member.");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListGroups(globals); }; });
 
   auto names = std::make_shared<std::vector<std::string>>();

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string_view>
 
+#include "absl/strings/escaping.h"
 #include "conclave/v1/group_records.pb.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/records/record_text.h"
@@ -20,6 +21,8 @@ std::optional<Document> KeyToJson(const v1::GroupRecordKey& key) {
   switch (key.key_case()) {
     case v1::GroupRecordKey::kGroup:
       return Document{{"kind", "group"}, {"group", key.group().group()}};
+    case v1::GroupRecordKey::kClassic:
+      return Document{{"kind", "classic"}, {"group", key.classic().group()}};
     case v1::GroupRecordKey::kMember:
       return of_member("member", key.member());
     case v1::GroupRecordKey::kTarget:
@@ -45,7 +48,36 @@ Document ToJson(const v1::GroupMemberValue& member) {
           {"topics", topics},
           {"assignor", member.assignor()},
           {"rebalance_timeout_ms", member.rebalance_timeout_ms()},
-          {"session_timeout_ms", member.session_timeout_ms()}};
+          {"session_timeout_ms", member.session_timeout_ms()},
+          {"topic_pattern", member.topic_pattern()},
+          {"client_host", member.client_host()},
+          {"rack_id", member.rack_id()},
+          {"polls", member.polls()}};
+}
+
+Document ToJson(const v1::ClassicMemberValue& member) {
+  Document protocols = Document::array();
+  for (const auto& protocol : member.protocols()) {
+    protocols.push_back(
+        {{"name", protocol.name()}, {"metadata_base64", absl::Base64Escape(protocol.metadata())}});
+  }
+  return {{"member_id", member.member_id()},
+          {"instance_id", member.instance_id()},
+          {"client_id", member.client_id()},
+          {"client_host", member.client_host()},
+          {"rebalance_timeout_ms", member.rebalance_timeout_ms()},
+          {"session_timeout_ms", member.session_timeout_ms()},
+          {"protocols", protocols},
+          {"assignment_base64", absl::Base64Escape(member.assignment())}};
+}
+
+Document ToJson(const v1::ClassicGenerationValue& generation) {
+  Document members = Document::array();
+  for (const v1::ClassicMemberValue& member : generation.members())
+    members.push_back(ToJson(member));
+  return {{"generation", generation.generation()},   {"protocol_type", generation.protocol_type()},
+          {"protocol", generation.protocol()},       {"leader", generation.leader()},
+          {"is_assigned", generation.is_assigned()}, {"members", members}};
 }
 
 Document ToJson(const v1::GroupTargetValue& target) {
@@ -84,6 +116,9 @@ std::optional<Document> ValueToJson(const v1::GroupRecordValue& value) {
       return json;
     case v1::GroupRecordValue::kMember:
       json.update(ToJson(value.member()));
+      return json;
+    case v1::GroupRecordValue::kClassic:
+      json.update(ToJson(value.classic()));
       return json;
     case v1::GroupRecordValue::kTarget:
       json.update(ToJson(value.target()));

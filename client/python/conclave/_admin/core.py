@@ -132,7 +132,8 @@ class AdminCore:
                     failed.append((broker, answer))
                     continue
                 for group in answer.groups:
-                    groups[group.group] = GroupListing(group.group, group.state, group.members)
+                    groups[group.group] = GroupListing(group.group, group.state, group.members,
+                                                       group.type)
             if not failed:
                 return [groups[name] for name in sorted(groups)]
             broker, error = failed[0]
@@ -191,4 +192,5 @@ def _group(group: Any) -> GroupDescription:
         for member in group.members)
     offsets = {TopicPartition(one.topic, one.partition): one.offset for one in group.offsets
                if one.HasField("offset")}
-    return GroupDescription(group.group, group.state, group.coordinator, members, offsets)
+    return GroupDescription(group.group, group.state, group.coordinator, members, offsets,
+                            group.type)

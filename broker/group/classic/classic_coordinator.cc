@@ -1,0 +1,273 @@
+#include "broker/group/classic/classic_coordinator.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/group/classic/classic_description.h"
+#include "broker/group/classic/join_check.h"
+#include "broker/group/names.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::group {
+namespace {
+
+// Sets the state and the types in the description or the listing of a group.
+template <class Summary>
+void SummarizeClassic(const ClassicGroup& group, Summary& out) {
+  using State = ClassicGroup::State;
+  out.set_state(group.state() == State::kStable    ? "stable"
+                : group.state() == State::kJoining ? "joining"
+                                                   : "assigning");
+  out.set_type("classic");
+  out.set_protocol_type(group.generation().protocol_type);
+}
+
+// Returns the id of the member of a `consumer` group that `leaver` names.
+absl::StatusOr<std::string> ConsumerToRemove(const Group& group,
+                                             const v1::LeaveGroupRequest::Member& leaver) {
+  if (const std::string* id = group.FindInstance(leaver.instance_id())) {
+    if (leaver.member_id().empty() || leaver.member_id() == *id) return *id;
+    return MakeError(v1::FENCED_INSTANCE_ID, absl::StrCat("instance ", leaver.instance_id(),
+                                                          " now belongs to member ", *id));
+  }
+  if (leaver.instance_id().empty() && group.members.contains(leaver.member_id()))
+    return leaver.member_id();
+  return MakeError(v1::UNKNOWN_MEMBER_ID,
+                   "the group has no member with this member id or instance id");
+}
+
+}  // namespace
+
+// --- Calls ---
+
+void ClassicCoordinator::JoinGroup(RequestId request, const v1::JoinGroupRequest& join, Now now) {
+  if (!runtime_.AcceptRequest(request, now)) return;
+  runtime_.Hold(request);
+  if (absl::Status joined = TryJoin(request, join, now); !joined.ok())
+    runtime_.Answer({request, std::move(joined), {}});
+}
+
+absl::Status ClassicCoordinator::TryJoin(RequestId request, const v1::JoinGroupRequest& join,
+                                         Now now) {
+  const CoordinatorConfig& config = runtime_.config();
+  ASSIGN_OR_RETURN(auto member, MemberOfJoin(join, config));
+  if (HasConsumerMembers(join.group())) {
+    return MakeError(
+        v1::INCONSISTENT_GROUP_PROTOCOL,
+        absl::StrCat(
+            "the members of group ", join.group(),
+            " do not use the classic protocol. Stop them all first, or choose another group"));
+  }
+  if (!groups_.contains(join.group()) && groups_.size() >= config.max_classic_groups) {
+    return MakeError(v1::OVERLOADED,
+                     absl::StrCat("this coordinator has ", groups_.size(),
+                                  " active classic groups, which is the maximum; retry later"));
+  }
+  const std::string new_id =
+      absl::StrCat(join.instance_id().empty() ? join.client_id() : join.instance_id(), "-",
+                   runtime_.DrawMemberId());
+  const absl::Status joined =
+      Load(join.group(), now).Join(request, join, std::move(member), new_id, now.mono);
+  ApplyEffects(join.group(), now);
+  return joined;
+}
+
+void ClassicCoordinator::SyncGroup(RequestId request, const v1::SyncGroupRequest& sync, Now now) {
+  if (!runtime_.AcceptRequest(request, now)) return;
+  const auto group = Find(sync.group());
+  if (!group.ok()) return runtime_.Answer({request, group.status(), {}});
+  runtime_.Hold(request);
+  if (absl::Status synced = (*group)->Sync(request, sync, now.mono); !synced.ok())
+    runtime_.Answer({request, std::move(synced), {}});
+  ApplyEffects(sync.group(), now);
+}
+
+void ClassicCoordinator::Heartbeat(RequestId request, const v1::ClassicHeartbeatRequest& heartbeat,
+                                   Now now) {
+  if (!runtime_.AcceptRequest(request, now)) return;
+  const auto group = Find(heartbeat.group());
+  runtime_.Answer({request, group.ok() ? (*group)->Heartbeat(heartbeat, now.mono) : group.status(),
+                   v1::ClassicHeartbeatResponse()});
+}
+
+void ClassicCoordinator::LeaveGroup(RequestId request, const v1::LeaveGroupRequest& leave,
+                                    Now now) {
+  if (!runtime_.AcceptRequest(request, now)) return;
+  if (const size_t most = runtime_.config().max_items_per_request;
+      static_cast<size_t>(leave.members_size()) > most) {
+    return runtime_.Answer(
+        {request,
+         MakeError(v1::INVALID_REQUEST,
+                   absl::StrCat("one request removes at most ", most, " members")),
+         {}});
+  }
+  if (HasConsumerMembers(leave.group())) return RemoveConsumers(request, leave, now);
+  if (runtime_.speculative().Find(leave.group()) != nullptr) Load(leave.group(), now);
+  const auto group = Find(leave.group());
+  if (!group.ok()) return runtime_.Answer({request, group.status(), {}});
+  (*group)->Leave(request, leave, now.mono);
+  ApplyEffects(leave.group(), now);
+}
+
+void ClassicCoordinator::RemoveConsumers(RequestId request, const v1::LeaveGroupRequest& leave,
+                                         Now now) {
+  v1::LeaveGroupResponse response;
+  std::map<std::string, std::string> reasons;
+  for (const auto& leaver : leave.members()) {
+    const auto id = ConsumerToRemove(*runtime_.speculative().Find(leave.group()), leaver);
+    if (id.ok()) reasons[*id] = "an administrator has requested it";
+    *response.add_errors() = ErrorFromStatus(id.status());
+  }
+  if (!reasons.empty()) runtime_.RemoveMembers(leave.group(), reasons, now);
+  RecordWriter nothing = runtime_.NewWriter(now);
+  runtime_.Write(nothing, {{request, absl::OkStatus(), std::move(response)}}, now);
+}
+
+absl::Status ClassicCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) {
+  return groups_.at(commit.group()).AdmitCommit(commit, now.mono);
+}
+
+// --- Groups in memory, and the log ---
+
+ClassicGroup& ClassicCoordinator::Load(const std::string& name, Now now) {
+  if (const auto found = groups_.find(name); found != groups_.end()) return found->second;
+  const Group* stored = runtime_.speculative().Find(name);
+  ClassicGeneration generation;
+  if (stored != nullptr && stored->classic) generation = *stored->classic;
+  return groups_.try_emplace(name, name, std::move(generation), runtime_.config(), now.mono)
+      .first->second;
+}
+
+absl::StatusOr<ClassicGroup*> ClassicCoordinator::Find(const std::string& name) {
+  if (const auto found = groups_.find(name); found != groups_.end()) return &found->second;
+  RETURN_IF_ERROR(CheckGroupId(name));
+  return MakeError(v1::UNKNOWN_MEMBER_ID,
+                   absl::StrCat("group ", name,
+                                " has no members of the classic protocol; the client must join "
+                                "again without a member id"));
+}
+
+void ClassicCoordinator::ApplyEffects(const std::string& name, Now now) {
+  ClassicGroup& group = groups_.at(name);
+  ClassicGroup::Effects effects = group.TakeEffects();
+  for (std::string& line : effects.log_lines) runtime_.Log(std::move(line));
+  RecordWriter writer = runtime_.NewWriter(now);
+  if (effects.must_store) {
+    writer.Put(RecordOfGeneration(name, group.generation()));
+    const bool is_empty = group.generation().members.empty();
+    if (is_empty || writer.image().Find(name)->empty_since) {
+      writer.SetEmptySince(name, is_empty ? std::optional(now.wall) : std::nullopt);
+    }
+  }
+  if (!effects.must_store && !IsStoring(name)) {
+    for (Reply& reply : effects.replies) runtime_.Answer(std::move(reply));
+  } else if (const auto ticket = runtime_.Write(writer, std::move(effects.replies), now)) {
+    appends_[*ticket] = name;
+    storing_.insert(name);
+  }
+  if (!IsStoring(name)) runtime_.ScheduleTick(group.NextDeadline());
+  if (group.IsIdle()) groups_.erase(groups_.find(name));
+}
+
+bool ClassicCoordinator::IsStoring(const std::string& name) const {
+  return storing_.contains(name);
+}
+
+bool ClassicCoordinator::HasConsumerMembers(const std::string& name) const {
+  const Group* stored = runtime_.speculative().Find(name);
+  return stored != nullptr && !stored->members.empty();
+}
+
+void ClassicCoordinator::Activate(Now now) {
+  for (const auto& [name, stored] : runtime_.speculative().groups()) {
+    if (stored.classic && !stored.classic->members.empty())
+      runtime_.ScheduleTick(Load(name, now).NextDeadline());
+  }
+}
+
+// The members have waited for this commit and could not send heartbeats, so their time starts now.
+void ClassicCoordinator::Committed(AppendTicket ticket, Now now) {
+  const auto append = appends_.extract(ticket);
+  if (append.empty()) return;
+  storing_.erase(storing_.find(append.mapped()));
+  const auto group = groups_.find(append.mapped());
+  if (group == groups_.end()) return;
+  group->second.RestartTimeouts(now.mono);
+  runtime_.ScheduleTick(group->second.NextDeadline());
+}
+
+// The affected groups start again from their stored generations, as under a new coordinator. No
+// member has learned anything that is lost.
+void ClassicCoordinator::AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) {
+  std::set<std::string> affected;
+  for (auto it = appends_.lower_bound(ticket); it != appends_.end(); it = appends_.erase(it)) {
+    storing_.erase(storing_.find(it->second));
+    affected.insert(it->second);
+  }
+  // The failed append may have removed the last member of the other protocol.
+  for (const auto& [name, group] : groups_) {
+    if (HasConsumerMembers(name)) affected.insert(name);
+  }
+  for (const std::string& name : affected) {
+    if (auto old = groups_.extract(name); !old.empty()) {
+      old.mapped().RefuseWaiting(why);
+      for (Reply& reply : old.mapped().TakeEffects().replies) runtime_.Answer(std::move(reply));
+    }
+    Load(name, now);
+    ApplyEffects(name, now);
+  }
+}
+
+void ClassicCoordinator::Tick(Now now) {
+  std::vector<std::string> due;
+  for (const auto& [name, group] : groups_) {
+    if (IsStoring(name)) continue;
+    const MonotonicTime deadline = group.NextDeadline();
+    if (deadline <= now.mono) {
+      due.push_back(name);
+    } else {
+      runtime_.ScheduleTick(deadline);
+    }
+  }
+  for (const std::string& name : due) {
+    groups_.at(name).Tick(now.mono);
+    ApplyEffects(name, now);
+  }
+}
+
+// --- Questions ---
+
+size_t ClassicCoordinator::MemberCount(const std::string& group) const {
+  const auto found = groups_.find(group);
+  return found == groups_.end() ? 0 : found->second.generation().members.size();
+}
+
+std::vector<std::string> ClassicCoordinator::GroupsWithMembers() const {
+  std::vector<std::string> names;
+  for (const auto& [name, group] : groups_) {
+    if (!group.generation().members.empty()) names.push_back(name);
+  }
+  return names;
+}
+
+std::optional<std::set<std::string>> ClassicCoordinator::SubscribedTopics(
+    const std::string& group) const {
+  return TopicsOfConsumers(groups_.at(group).generation());
+}
+
+void ClassicCoordinator::Describe(const std::string& name, v1::GroupDescription& out) const {
+  const ClassicGroup& group = groups_.at(name);
+  const bool is_stable = group.state() == ClassicGroup::State::kStable;
+  SummarizeClassic(group, out);
+  out.set_epoch(group.generation().number);
+  if (is_stable) out.set_protocol(group.generation().protocol);
+  DescribeClassicMembers(group.generation(), is_stable, runtime_.topics(), out);
+}
+
+void ClassicCoordinator::List(const std::string& name, v1::GroupListing& out) const {
+  SummarizeClassic(groups_.at(name), out);
+  out.set_members(static_cast<int32_t>(MemberCount(name)));
+}
+
+}  // namespace conclave::group

@@ -1,0 +1,72 @@
+#ifndef CONCLAVE_BROKER_GROUP_CLASSIC_CLASSIC_COORDINATOR_H_
+#define CONCLAVE_BROKER_GROUP_CLASSIC_CLASSIC_COORDINATOR_H_
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/group/classic/classic_group.h"
+#include "broker/group/classic_membership.h"
+#include "broker/group/group_runtime.h"
+#include "broker/group/types.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::group {
+
+// Coordinates the classic groups of one partition of __consumer_offsets. It passes calls to each
+// ClassicGroup and stores their generations. Members learn a generation or an assignment only after
+// it has been committed. It has no I/O; its actions are among those of the runtime. Not
+// thread-safe.
+class ClassicCoordinator final : public ClassicMembership {
+ public:
+  // `runtime` must outlive this object. Also call GroupCoordinator::SetClassicMembership().
+  explicit ClassicCoordinator(GroupRuntime& runtime) : runtime_(runtime) {}
+
+  // --- Calls: each one gets exactly one Reply ---
+
+  void JoinGroup(RequestId request, const v1::JoinGroupRequest& join, Now now);
+  void SyncGroup(RequestId request, const v1::SyncGroupRequest& sync, Now now);
+  void Heartbeat(RequestId request, const v1::ClassicHeartbeatRequest& heartbeat, Now now);
+  // Also removes members of `consumer` groups, because Kafka's tools use this call for both types.
+  void LeaveGroup(RequestId request, const v1::LeaveGroupRequest& leave, Now now);
+
+  // --- ClassicMembership ---
+
+  void Activate(Now now) override;
+  void Committed(AppendTicket ticket, Now now) override;
+  void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) override;
+  void Tick(Now now) override;
+  size_t MemberCount(const std::string& group) const override;
+  std::vector<std::string> GroupsWithMembers() const override;
+  absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) override;
+  std::optional<std::set<std::string>> SubscribedTopics(const std::string& group) const override;
+  void Describe(const std::string& group, v1::GroupDescription& out) const override;
+  void List(const std::string& group, v1::GroupListing& out) const override;
+
+ private:
+  absl::Status TryJoin(RequestId request, const v1::JoinGroupRequest& join, Now now);
+  void RemoveConsumers(RequestId request, const v1::LeaveGroupRequest& leave, Now now);
+  // Returns the group in memory. Creates it from its stored generation if it is not there.
+  ClassicGroup& Load(const std::string& name, Now now);
+  // Returns INVALID_GROUP_ID or UNKNOWN_MEMBER_ID if the group is not in memory.
+  absl::StatusOr<ClassicGroup*> Find(const std::string& name);
+  // Carries out the effects of a group. Removes the group from memory if it is idle.
+  void ApplyEffects(const std::string& name, Now now);
+  bool IsStoring(const std::string& name) const;
+  bool HasConsumerMembers(const std::string& name) const;
+
+  GroupRuntime& runtime_;
+  // The groups that have members or pending member ids.
+  std::map<std::string, ClassicGroup> groups_;
+  // The appends that are not committed yet, and their groups.
+  std::map<AppendTicket, std::string> appends_;
+  std::multiset<std::string> storing_;
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_CLASSIC_CLASSIC_COORDINATOR_H_

@@ -1,0 +1,62 @@
+#include "broker/group/classic/classic_description.h"
+
+#include "common/bytes/utf8.h"
+#include "common/kafka/frame.h"
+#include "common/kafka/messages/consumer_protocol.h"
+
+namespace conclave::group {
+namespace {
+
+constexpr char kConsumerProtocolType[] = "consumer";
+
+void DescribeConsumer(const TopicView& topics, v1::MemberDescription& out) {
+  kafka::ConsumerProtocolSubscription subscription;
+  if (kafka::ReadEmbedded(out.classic_metadata(), subscription).ok()) {
+    for (const std::string& topic : subscription.topics) out.add_topics(ToValidUtf8(topic));
+    out.set_rack_id(ToValidUtf8(subscription.rack_id.value_or("")));
+  }
+  kafka::ConsumerProtocolAssignment assignment;
+  if (!kafka::ReadEmbedded(out.classic_assignment(), assignment).ok()) return;
+  for (const auto& assigned : assignment.assigned_partitions) {
+    v1::GroupTopicPartitions& topic = *out.add_assignment();
+    topic.set_topic(ToValidUtf8(assigned.topic));
+    if (const TopicInfo* known = topics.Find(assigned.topic))
+      topic.set_topic_id(known->id.ToBytes());
+    topic.mutable_partitions()->Add(assigned.partitions.begin(), assigned.partitions.end());
+  }
+}
+
+}  // namespace
+
+std::optional<std::set<std::string>> TopicsOfConsumers(const ClassicGeneration& group) {
+  if (group.protocol_type != kConsumerProtocolType) return std::nullopt;
+  std::set<std::string> topics;
+  for (const auto& [id, member] : group.members) {
+    // In a rebalance, any protocol of a member may be selected next.
+    for (const MemberProtocol& protocol : member.protocols) {
+      kafka::ConsumerProtocolSubscription subscription;
+      if (!kafka::ReadEmbedded(protocol.metadata, subscription).ok()) return std::nullopt;
+      topics.insert(subscription.topics.begin(), subscription.topics.end());
+    }
+  }
+  return topics;
+}
+
+void DescribeClassicMembers(const ClassicGeneration& group, bool is_stable, const TopicView& topics,
+                            v1::GroupDescription& out) {
+  for (const auto& [id, member] : group.members) {
+    v1::MemberDescription& described = *out.add_members();
+    described.set_member_id(id);
+    described.set_instance_id(member.instance_id);
+    described.set_client_id(member.client_id);
+    described.set_client_host(member.client_host);
+    described.set_member_epoch(group.number);
+    if (!is_stable) continue;
+    if (const MemberProtocol* protocol = member.Find(group.protocol))
+      described.set_classic_metadata(protocol->metadata);
+    described.set_classic_assignment(member.assignment);
+    if (group.protocol_type == kConsumerProtocolType) DescribeConsumer(topics, described);
+  }
+}
+
+}  // namespace conclave::group

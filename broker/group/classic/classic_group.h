@@ -1,0 +1,128 @@
+#ifndef CONCLAVE_BROKER_GROUP_CLASSIC_CLASSIC_GROUP_H_
+#define CONCLAVE_BROKER_GROUP_CLASSIC_CLASSIC_GROUP_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/group/actions.h"
+#include "broker/group/classic_generation.h"
+#include "broker/group/coordinator_config.h"
+#include "broker/group/types.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::group {
+
+// The members and the rebalances of one classic group, by Kafka's rules (KIP-345, KIP-394,
+// KIP-814). It knows nothing of the log: after each call, the owner takes the effects and carries
+// them out. Not thread-safe.
+class ClassicGroup {
+ public:
+  // Kafka calls the two middle states PreparingRebalance and CompletingRebalance.
+  enum class State { kEmpty, kJoining, kAssigning, kStable };
+
+  struct Effects {
+    // If this is true, the owner must store generation() and commit it before it sends a reply.
+    bool must_store = false;
+    std::vector<Reply> replies;
+    std::vector<std::string> log_lines;
+  };
+
+  // Continues from a stored generation. Every member gets a full session timeout. `config` must
+  // outlive this object.
+  ClassicGroup(std::string name, ClassicGeneration stored, const CoordinatorConfig& config,
+               MonotonicTime now);
+
+  // If these two return OK, the call gets a reply in this or a later Effects. `member` comes from
+  // MemberOfJoin(). `new_id` is the id that the caller gets if it has none.
+  absl::Status Join(RequestId request, const v1::JoinGroupRequest& join, ClassicMember member,
+                    const std::string& new_id, MonotonicTime now);
+  absl::Status Sync(RequestId request, const v1::SyncGroupRequest& sync, MonotonicTime now);
+
+  absl::Status Heartbeat(const v1::ClassicHeartbeatRequest& heartbeat, MonotonicTime now);
+  absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, MonotonicTime now);
+  void Leave(RequestId request, const v1::LeaveGroupRequest& leave, MonotonicTime now);
+
+  void Tick(MonotonicTime now);
+  MonotonicTime NextDeadline() const;
+  // Starts all timeouts again. Call this when replies have been delayed by their commit.
+  void RestartTimeouts(MonotonicTime now);
+  // Answers all waiting calls with an error.
+  void RefuseWaiting(const absl::Status& why);
+
+  Effects TakeEffects() { return std::exchange(effects_, {}); }
+
+  State state() const { return state_; }
+  // The present members, with the number of the last generation.
+  const ClassicGeneration& generation() const { return current_; }
+  // Returns true if the stored generation contains everything that this object knows.
+  bool IsIdle() const { return state_ == State::kEmpty && pending_ids_.empty(); }
+
+ private:
+  struct Session {
+    // The calls of the member that wait for other members. A member that waits does not expire.
+    std::optional<RequestId> join;
+    std::optional<RequestId> sync;
+    // True while the member has not asked for its assignment in the current generation.
+    bool owes_sync = false;
+    MonotonicTime ends_at;
+  };
+
+  // Returns the id of the static member with this instance id; empty if there is none.
+  std::string IdOfInstance(const std::string& instance_id) const;
+  absl::Status CheckMember(const std::string& id, const std::string& instance_id) const;
+  absl::Status CheckGeneration(const std::string& id, const std::string& instance_id,
+                               int32_t generation) const;
+  absl::Status Rebalancing() const;
+
+  void RequireId(RequestId request, const std::string& id, MonotonicTime expires_at);
+  void Add(RequestId request, const v1::JoinGroupRequest& join, const std::string& id,
+           ClassicMember member, MonotonicTime now);
+  void Rejoin(RequestId request, const v1::JoinGroupRequest& join, ClassicMember member,
+              MonotonicTime now);
+  void Replace(RequestId request, const v1::JoinGroupRequest& join, const std::string& old_id,
+               const std::string& id, ClassicMember member, MonotonicTime now);
+  // Makes the call wait for the next generation.
+  void AwaitGeneration(RequestId request, const std::string& id, const std::string& reason,
+                       MonotonicTime now);
+  void Remove(const std::string& id, const std::string& reason);
+  absl::Status RemoveLeaver(const v1::LeaveGroupRequest::Member& leaver);
+
+  // Starts a rebalance unless one is running, and ends its first phase if it can.
+  void Rebalance(const std::string& reason, MonotonicTime now);
+  void MaybeStartGeneration(MonotonicTime now);
+  void EndJoinPhase(MonotonicTime now);
+  void StartGeneration(MonotonicTime now);
+  absl::Status Assign(const v1::SyncGroupRequest& sync, MonotonicTime now);
+
+  v1::JoinGroupResponse JoinResponse(const std::string& id) const;
+  v1::SyncGroupResponse SyncResponse(const std::string& id) const;
+  // Answers `call` with an error if it is set, and clears it.
+  void Refuse(std::optional<RequestId>& call, const absl::Status& why);
+  void ExtendSession(const std::string& id, MonotonicTime now);
+  Duration RebalanceTimeout() const;
+  MonotonicTime DeadlineOf(const Session& session) const;
+  void Log(const std::string& text);
+
+  const std::string name_;
+  const CoordinatorConfig& config_;
+  ClassicGeneration current_;
+  State state_ = State::kEmpty;
+  // Has the same keys as `current_.members`.
+  std::map<std::string, Session> sessions_;
+  // The ids that were sent with MEMBER_ID_REQUIRED, and the times at which they expire.
+  std::map<std::string, MonotonicTime> pending_ids_;
+  // In kJoining, the end of the wait for members. Later, the end of the wait for their SyncGroup.
+  MonotonicTime phase_ends_at_ = MonotonicTime::Never();
+  // Set while a group that was empty waits for more members.
+  std::optional<MonotonicTime> gathers_until_;
+  Effects effects_;
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_CLASSIC_CLASSIC_GROUP_H_
