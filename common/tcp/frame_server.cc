@@ -16,7 +16,11 @@ FrameServer::FrameServer(Options options, Executor& executor)
     : poller_(executor),
       receiving_(options.buffer_bytes, executor),
       sending_(options.buffer_bytes),
-      shared_{executor, poller_, receiving_, sending_, options.max_frame_bytes,
+      shared_{executor,
+              poller_,
+              receiving_,
+              sending_,
+              options.max_frame_bytes,
               std::move(options.explain_length)} {}
 
 absl::StatusOr<Endpoint> FrameServer::Listen(const Endpoint& address, StreamAcceptor accept) {

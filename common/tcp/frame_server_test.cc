@@ -56,7 +56,8 @@ class FrameServerTest : public testing::Test {
     const int small = 64 << 10;
     setsockopt(client.get(), SOL_SOCKET, SO_RCVBUF, &small, sizeof small);
     const sockaddr_in address = {AF_INET, htons(address_.port), {htonl(INADDR_LOOPBACK)}, {}};
-    EXPECT_EQ(connect(client.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
+    EXPECT_EQ(connect(client.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address),
+              0);
     return {std::move(client), accepted.get()};
   }
   static std::string Framed(const std::string& text) {

@@ -29,7 +29,8 @@ class ReceiveBudget {
     std::function<void()> on_too_slow;
   };
 
-  ReceiveBudget(size_t limit_bytes, Executor& executor) : limit_(limit_bytes), executor_(executor) {}
+  ReceiveBudget(size_t limit_bytes, Executor& executor)
+      : limit_(limit_bytes), executor_(executor) {}
   ~ReceiveBudget();
 
   // Returns true if the memory is reserved at once. Otherwise `on_granted` follows. A frame that

@@ -10,8 +10,8 @@ WireProtocol GuessProtocol(std::string_view first_bytes) {
   }
   // A request of Kafka begins with its length (4 bytes), its API key and its version (2 bytes
   // each). In a first request, all three are small.
-  const bool is_kafka = first_bytes.size() >= 8 && first_bytes[0] == 0 && first_bytes[4] == 0 &&
-                        first_bytes[6] == 0;
+  const bool is_kafka =
+      first_bytes.size() >= 8 && first_bytes[0] == 0 && first_bytes[4] == 0 && first_bytes[6] == 0;
   return is_kafka ? WireProtocol::kKafka : WireProtocol::kUnknown;
 }
 

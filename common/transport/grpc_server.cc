@@ -1,14 +1,14 @@
 #include "common/transport/grpc_server.h"
 
 #include <glog/logging.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
 #include <grpcpp/completion_queue.h>
 #include <grpcpp/generic/async_generic_service.h>
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/server.h>
 #include <grpcpp/server_builder.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include <chrono>
 #include <set>
@@ -19,10 +19,10 @@
 #include "common/error/status_macros.h"
 #include "common/transport/builtin_services.h"
 #include "common/transport/connection_acceptor.h"
+#include "common/transport/foreign_bytes.h"
 #include "common/transport/grpc_options.h"
 #include "common/transport/grpc_server_call.h"
 #include "common/transport/listening_sockets.h"
-#include "common/transport/foreign_bytes.h"
 
 namespace conclave::grpc_transport {
 namespace {

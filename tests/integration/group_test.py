@@ -268,7 +268,7 @@ class GroupTest(unittest.TestCase):
             "group": self.group, "state": "empty", "members": 0, "committed_partitions": 2,
             "lag": 40, "note": ""})
         table = self.cluster.must("group", "list")
-        self.assertRegex(table, rf"(?m)^{self.group} +empty +0 +2 +40$")
+        self.assertRegex(table, rf"(?m)^{self.group} +empty +0 +2 +40 +(consumer|-)$")
         described = {g["group"]: g for g in self.cluster.json("group", "describe", "--all")["groups"]}
         self.assertEqual(set(described), set(listed))
         self.assertEqual(described[self.group]["lag"], 40)
@@ -492,7 +492,7 @@ class CoordinatorAwayTest(unittest.TestCase):
                 "group": "other", "state": "empty", "members": 0, "committed_partitions": 1,
                 "lag": None, "note": "1 partition whose leader does not answer"})
             self.assertRegex(cluster.must("group", "list"),
-                             r"(?m)^new +stable +1 +0 +- +no committed offsets$")
+                             r"(?m)^new +stable +1 +0 +- +consumer +no committed offsets$")
             cluster.restart("broker-2")
             wait_until(lambda: groups()["new"]["lag"] == 0, "it has committed its first offset")
             self.assertEqual(member.end(), 0)

@@ -330,7 +330,8 @@ SegmentView Segment::View(Offset from) const {
     if (batch.header.base_offset == from) known = batch;
   }
   return SegmentView({log_, log_->size(), base_offset_, next_offset_, index_->View(),
-                      time_index_->View(), index_interval_bytes_, index_repairs_, known, max_timestamp_ms()});
+                      time_index_->View(), index_interval_bytes_, index_repairs_, known,
+                      max_timestamp_ms()});
 }
 
 bool Segment::FinishRead(const SegmentView& view) {

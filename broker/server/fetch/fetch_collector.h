@@ -123,8 +123,8 @@ class FetchCollector : private FetchCursor::Owner {
   const ReadClient client_;
   size_t max_bytes_;
   const std::function<void()> on_work_;
-  // These two have the order of the request. The cursor of a removed partition is nullptr. Its index
-  // is in `unused_`, and may still be in the other lists.
+  // These two have the order of the request. The cursor of a removed partition is nullptr. Its
+  // index is in `unused_`, and may still be in the other lists.
   std::vector<std::unique_ptr<FetchCursor>> cursors_;
   std::vector<Flags> flags_;
   std::vector<size_t> unused_;

@@ -36,8 +36,8 @@ class FetchCursor : private ReplicaWatcher {
   };
 
   // The references must outlive this object. `index` is the place of `asked` in the request.
-  FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPartition asked,
-              size_t index, bool decode);
+  FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPartition asked, size_t index,
+              bool decode);
   ~FetchCursor() override;
   FetchCursor(const FetchCursor&) = delete;
   FetchCursor& operator=(const FetchCursor&) = delete;

@@ -49,9 +49,9 @@ void FetchService::OnSessionResized(int64_t change) {
     const auto largest = std::ranges::max_element(
         sessions_, {}, [](const auto& entry) { return entry.second->size(); });
     largest->second->End(MakeError(
-        v1::OVERLOADED, absl::StrCat("the fetch sessions of this broker have more than ",
-                                     kMostSessionPartitions,
-                                     " partitions, and this one was the largest; open a new one")));
+        v1::OVERLOADED,
+        absl::StrCat("the fetch sessions of this broker have more than ", kMostSessionPartitions,
+                     " partitions, and this one was the largest; open a new one")));
   }
 }
 

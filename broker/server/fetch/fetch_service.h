@@ -8,6 +8,7 @@
 #include "broker/partition/reads/read_budget.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/fetch_session.h"
 #include "broker/server/fetch/fetch_stream.h"
 #include "broker/server/fetch/fetch_turns.h"
 #include "broker/server/fetch/offset_listing.h"
@@ -15,7 +16,6 @@
 #include "common/executor/executor.h"
 #include "common/rpc/server.h"
 #include "conclave/v1/fetch.pb.h"
-#include "broker/server/fetch/fetch_session.h"
 
 namespace conclave::broker {
 

@@ -54,6 +54,18 @@ TEST(GroupRecordTextTest, DecodesAnOffset) {
   EXPECT_EQ(Shown(key.SerializeAsString(), std::nullopt)["value"], Json(nullptr));
 }
 
+TEST(GroupRecordTextTest, DecodesAGeneration) {
+  v1::GroupRecordKey key;
+  key.mutable_classic()->set_group("g");
+  v1::GroupRecordValue value;
+  value.mutable_classic()->set_generation(4);
+  value.mutable_classic()->add_members()->set_assignment("\xff");
+  const Json json = Shown(key.SerializeAsString(), value.SerializeAsString());
+  EXPECT_EQ(json["key"], (Json{{"kind", "classic"}, {"group", "g"}}));
+  EXPECT_EQ(json["value"]["generation"], 4);
+  EXPECT_EQ(json["value"]["members"][0]["assignment_base64"], "/w==");
+}
+
 TEST(GroupRecordTextTest, DecodesThePartitionsOfAMember) {
   const TopicId id = TopicId::FromRandom(3, 4);
   v1::GroupRecordKey key;

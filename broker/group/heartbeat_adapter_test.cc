@@ -1,0 +1,207 @@
+#include "broker/group/heartbeat_adapter.h"
+
+#include <gtest/gtest.h>
+
+#include "broker/group/coordinator_harness.h"
+
+namespace conclave::group {
+namespace {
+
+// A member that sends heartbeats as Kafka's clients do: only the fields that have changed.
+struct PollingMember {
+  CoordinatorHarness& harness;
+  std::string id;
+  std::string instance = "";
+  int32_t epoch = 0;
+  PartitionSet assigned = {};
+  v1::ConsumerHeartbeatResponse last = {};
+
+  v1::ConsumerHeartbeatRequest Request() const {
+    v1::ConsumerHeartbeatRequest request;
+    request.set_group("g");
+    request.set_member_id(id);
+    request.set_instance_id(instance);
+    request.set_member_epoch(epoch);
+    if (epoch != 0) return request;
+    request.set_rebalance_timeout_ms(86'400'000);
+    request.mutable_topics()->add_names("t");
+    request.mutable_owned();
+    return request;
+  }
+  v1::ErrorCode Send(const v1::ConsumerHeartbeatRequest& request) {
+    const RequestId call = harness.NewRequest();
+    harness.adapter->Heartbeat(call, request, harness.now);
+    harness.Run();
+    const Reply& reply = harness.replies.at(call);
+    if (!reply.status.ok()) return ErrorCodeOf(reply.status);
+    last = std::get<v1::ConsumerHeartbeatResponse>(reply.response);
+    id = last.member_id();
+    epoch = last.member_epoch();
+    if (last.has_assignment()) assigned.clear();
+    for (const auto& topic : last.assignment().topics()) {
+      for (const int32_t index : topic.partitions())
+        assigned.insert({*TopicId::FromBytes(topic.topic_id()), PartitionIndex(index)});
+    }
+    return v1::NONE;
+  }
+  v1::ErrorCode Poll() { return Send(Request()); }
+  v1::ErrorCode Acknowledge() {
+    v1::ConsumerHeartbeatRequest request = Request();
+    request.mutable_owned();
+    for (const PartitionId& partition : assigned) {
+      auto& topic = *request.mutable_owned()->add_topics();
+      topic.set_topic_id(partition.topic.ToBytes());
+      topic.add_partitions(partition.index.value());
+    }
+    return Send(request);
+  }
+  v1::ErrorCode Leave(int32_t how = -1) {
+    epoch = how;
+    return Poll();
+  }
+};
+
+class HeartbeatAdapterTest : public ::testing::Test {
+ protected:
+  HeartbeatAdapterTest() { harness.SetTopic("t", 2); }
+  void Share() {
+    a.Poll();
+    b.Poll();
+    a.Poll();
+    a.Acknowledge();
+    b.Poll();
+  }
+
+  CoordinatorHarness harness;
+  PollingMember a{harness, "a"};
+  PollingMember b{harness, "b"};
+};
+
+TEST_F(HeartbeatAdapterTest, APartitionMovesAfterItsOwnerHasReportedTheRevocation) {
+  a.id = "";
+  ASSERT_EQ(a.Poll(), v1::NONE);
+  EXPECT_NE(a.id, "");
+  EXPECT_EQ(a.assigned.size(), 2u);
+  b.Poll();
+  EXPECT_EQ(b.last.heartbeat_interval_ms(), 200);
+  a.Poll();
+  a.Poll();
+  EXPECT_FALSE(a.last.has_assignment());
+  b.Poll();
+  EXPECT_EQ(b.assigned.size(), 0u);
+  a.Acknowledge();
+  b.Poll();
+  EXPECT_EQ(b.assigned.size(), 1u);
+  EXPECT_EQ(b.last.heartbeat_interval_ms(), 1000);
+}
+
+TEST_F(HeartbeatAdapterTest, ALostResponseIsRepeatedAlsoByANewCoordinator) {
+  a.Poll();
+  b.Poll();
+  PollingMember(a).Poll();
+  harness.FailOver();
+  harness.Wait(Duration::Seconds(44));
+  EXPECT_EQ(a.Poll(), v1::NONE);
+  EXPECT_EQ(a.assigned.size(), 1u);
+  harness.Wait(Duration::Seconds(1));
+  EXPECT_EQ(b.Poll(), v1::UNKNOWN_MEMBER_ID);
+}
+
+TEST_F(HeartbeatAdapterTest, APartitionThatTheMemberNeverHeardOfNeedsNoReport) {
+  Share();
+  b.Leave();
+  PollingMember c{harness, "c"};
+  c.Poll();
+  a.Poll();
+  a.Acknowledge();
+  c.Poll();
+  EXPECT_EQ(c.assigned.size(), 1u);
+
+  // `a` gets both partitions and loses both between two heartbeats. It has heard of only one.
+  c.Leave();
+  const PartitionSet known = a.assigned;
+  v1::ConsumerHeartbeatRequest unsubscribe = a.Request();
+  unsubscribe.mutable_topics();
+  a.Send(unsubscribe);
+  a.Poll();
+  EXPECT_EQ(harness.coordinator->committed().FindMember("g", "a")->Revoked(), known);
+}
+
+TEST_F(HeartbeatAdapterTest, AStaticMemberIsReplacedOnlyAfterItHasLeft) {
+  a.instance = "i";
+  Share();
+  PollingMember next{harness, "z", "i"};
+  EXPECT_EQ(next.Poll(), v1::UNRELEASED_INSTANCE_ID);
+  PollingMember zombie = a;
+  EXPECT_EQ(a.Leave(-2), v1::NONE);
+  EXPECT_EQ(a.epoch, -2);
+  EXPECT_EQ(next.Poll(), v1::NONE);
+  EXPECT_EQ(next.assigned, a.assigned);
+  EXPECT_EQ(zombie.Poll(), v1::FENCED_INSTANCE_ID);
+}
+
+TEST_F(HeartbeatAdapterTest, APatternFollowsTheTopicsWithoutCommittingOffsets) {
+  v1::ConsumerHeartbeatRequest request = a.Request();
+  request.clear_topics();
+  request.set_topic_pattern("(");
+  EXPECT_EQ(a.Send(request), v1::INVALID_REGULAR_EXPRESSION);
+  request.set_topic_pattern("log-.|__.*");
+  EXPECT_EQ(a.Send(request), v1::NONE);
+  for (const char* name : {"log-1", "log-12", "__consumer_offsets"}) harness.SetTopic(name, 1);
+  request = a.Request();
+  request.set_rack_id("the pattern is unchanged");
+  a.Send(request);
+  EXPECT_EQ(a.assigned, PartitionSet{harness.P("log-1", 0)});
+  EXPECT_TRUE(harness.coordinator->committed().Find("g")->offsets.empty());
+}
+
+TEST_F(HeartbeatAdapterTest, AnOlderEpochMayCommitOnlyItsOwnPartitions) {
+  a.Poll();
+  const int32_t old_epoch = a.epoch;
+  Share();
+  const auto commit = [&](int32_t epoch, const PollingMember& owner) {
+    return harness.CommitResult(harness.Commit("g", "a", epoch, *owner.assigned.begin(), 1));
+  };
+  EXPECT_EQ(commit(old_epoch, a), v1::NONE);
+  EXPECT_EQ(commit(old_epoch, b), v1::STALE_MEMBER_EPOCH);
+  EXPECT_EQ(commit(a.epoch, b), v1::NONE);
+}
+
+TEST_F(HeartbeatAdapterTest, AFailedAppendDoesNotRemoveTheMember) {
+  a.Poll();
+  b.Poll();
+  a.Poll();
+  harness.fail_appends = MakeError(v1::NOT_ENOUGH_REPLICAS, "test");
+  EXPECT_EQ(a.Acknowledge(), v1::NOT_ENOUGH_REPLICAS);
+  harness.fail_appends = absl::OkStatus();
+  harness.Wait(Duration::Seconds(5));
+  EXPECT_EQ(a.Acknowledge(), v1::NONE);
+}
+
+TEST_F(HeartbeatAdapterTest, PollingMembersShareAGroupWithMembersOnStreams) {
+  TestMember native(harness, "g");
+  native.Connect();
+  a.Poll();
+  native.ApplyAssignment();
+  a.Poll();
+  EXPECT_EQ(native.owned().size(), 1u);
+  EXPECT_EQ(a.assigned.size(), 1u);
+}
+
+TEST_F(HeartbeatAdapterTest, InvalidHeartbeatsAreRefused) {
+  v1::ConsumerHeartbeatRequest request = a.Request();
+  request.mutable_topics()->add_names("\xff");
+  EXPECT_EQ(a.Send(request), v1::INVALID_REQUEST);
+  request.clear_topics();
+  EXPECT_EQ(a.Send(request), v1::INVALID_REQUEST);
+  a.Poll();
+  EXPECT_EQ(harness.CommitResult(harness.Commit("g", "a", a.epoch, harness.P("t", 0), 1, "\xff")),
+            v1::INVALID_REQUEST);
+  ++a.epoch;
+  EXPECT_EQ(a.Poll(), v1::FENCED_MEMBER_EPOCH);
+  EXPECT_EQ(a.Leave(-2), v1::INVALID_REQUEST);
+}
+
+}  // namespace
+
+}  // namespace conclave::group
