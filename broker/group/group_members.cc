@@ -124,6 +124,8 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
   }
   writer.Put(RecordOfHolding(group, id, fresh));
   Rebalance(writer, group, topics_, reason);
+  if (description.polls && ReleaseUndelivered(writer, group, id, GroupEpoch(kJoinEpoch)))
+    Reconcile(writer, group);
   AttachStream(stream, {group, id}, now);
   Finish(writer, {MemberWelcome{{group, id}, stream}}, now);
   return absl::OkStatus();
@@ -215,14 +217,15 @@ absl::Status GroupCoordinator::ApplyMessage(const MemberName& name,
   if (changes_targets) StartNewPartitionsAtZero(writer, group, topics_);
   if (after != before) writer.Put(RecordOfMember(group, id, after));
   const GroupEpoch epoch(message.member_epoch());
-  bool has_freed = session.owned && ApplyRevocations(writer, group, id, epoch, *session.owned);
-  if (session.stream >= kFirstPollStream) {
-    session.reported_epoch = std::max(session.reported_epoch, epoch);
-    has_freed |= ReleaseUndelivered(writer, group, id, session.reported_epoch);
+  if (session.owned && ApplyRevocations(writer, group, id, epoch, *session.owned)) {
+    Reconcile(writer, group);
   }
-  if (has_freed) Reconcile(writer, group);
   if (changes_targets) {
     Rebalance(writer, group, topics_, absl::StrCat("member ", id, " changed its subscription"));
+  }
+  if (session.stream >= kFirstPollStream) {
+    session.reported_epoch = std::max(session.reported_epoch, epoch);
+    if (ReleaseUndelivered(writer, group, id, session.reported_epoch)) Reconcile(writer, group);
   }
   WatchRevocations(name, now);
   const bool heartbeat = writer.empty() && then.empty();

@@ -110,21 +110,29 @@ TEST_F(HeartbeatAdapterTest, ALostResponseIsRepeatedAlsoByANewCoordinator) {
 TEST_F(HeartbeatAdapterTest, APartitionThatTheMemberNeverHeardOfNeedsNoReport) {
   Share();
   b.Leave();
-  PollingMember c{harness, "c"};
-  c.Poll();
+  b.epoch = 0;
+  b.Poll();
   a.Poll();
-  a.Acknowledge();
-  c.Poll();
-  EXPECT_EQ(c.assigned.size(), 1u);
+  b.Poll();
+  EXPECT_EQ(a.assigned.size(), 1u);
+  EXPECT_EQ(b.assigned.size(), 1u);
 
-  // `a` gets both partitions and loses both between two heartbeats. It has heard of only one.
-  c.Leave();
+  // The heartbeat that would deliver the second partition also gives up the topic.
+  b.Leave();
   const PartitionSet known = a.assigned;
   v1::ConsumerHeartbeatRequest unsubscribe = a.Request();
   unsubscribe.mutable_topics();
   a.Send(unsubscribe);
-  a.Poll();
   EXPECT_EQ(harness.coordinator->committed().FindMember("g", "a")->Revoked(), known);
+}
+
+TEST_F(HeartbeatAdapterTest, AMemberThatJoinsAgainDoesNotRevokeWhatItHasLost) {
+  a.Poll();
+  v1::ConsumerHeartbeatRequest request = PollingMember{harness, "a"}.Request();
+  request.mutable_topics()->clear_names();
+  a.Send(request);
+  b.Poll();
+  EXPECT_EQ(b.assigned.size(), 2u);
 }
 
 TEST_F(HeartbeatAdapterTest, AStaticMemberIsReplacedOnlyAfterItHasLeft) {

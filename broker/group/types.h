@@ -26,6 +26,9 @@ inline constexpr int32_t kJoinEpoch = 0;
 inline constexpr int32_t kLeaveEpoch = -1;
 inline constexpr int32_t kTemporaryLeaveEpoch = -2;
 
+// No log reaches this offset. The limit keeps sums of offsets from overflowing.
+inline constexpr int64_t kMaxCommittedOffset = int64_t{1} << 62;
+
 // Identifies a call that waits for its response. The driver chooses the id and never uses it again.
 using RequestId = StrongInt<struct RequestIdTag, uint64_t>;
 

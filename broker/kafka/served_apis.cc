@@ -8,6 +8,7 @@
 #include "broker/kafka/admin/reassignments.h"
 #include "broker/kafka/admin/security.h"
 #include "broker/kafka/admin/topics.h"
+#include "broker/kafka/groups/group_apis.h"
 #include "broker/kafka/records/fetch.h"
 #include "broker/kafka/records/offsets.h"
 #include "broker/kafka/records/produce.h"
@@ -22,6 +23,7 @@ ApiTable ServedApis() {
   apis.Add(&HandleListOffsets);
   apis.Add(&HandleOffsetForLeaderEpoch);
   apis.Add(&HandleDeleteRecords);
+  AddGroupApis(apis);
 
   apis.Add(&HandleMetadata);
   apis.Add(&HandleDescribeCluster);

@@ -26,14 +26,12 @@ constexpr Duration kCreationTimeout = Duration::Seconds(10);
 // The newest segment is never compacted, so a broker replays all its records after a start.
 constexpr int64_t kOffsetsSegmentBytes = int64_t{8} << 20;
 
-// No log reaches this offset. The limit keeps sums of offsets from overflowing.
-constexpr int64_t kMaxOffset = int64_t{1} << 62;
-
 // Refuses offsets that cannot exist, and topic ids that belong to another topic than the request
 // names. The coordinator checks everything else.
 absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsRequest& request) {
   for (const v1::OffsetCommit& commit : request.offsets()) {
-    if (commit.offset() < 0 || commit.offset() > kMaxOffset || commit.leader_epoch() < -1) {
+    if (commit.offset() < 0 || commit.offset() > group::kMaxCommittedOffset ||
+        commit.leader_epoch() < -1) {
       return MakeError(
           v1::INVALID_REQUEST,
           absl::StrCat("group ", request.group(), ": cannot commit offset ", commit.offset(),

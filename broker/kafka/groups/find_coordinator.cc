@@ -1,0 +1,87 @@
+#include "broker/kafka/groups/find_coordinator.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/kafka/exchange/conversions.h"
+#include "broker/kafka/groups/call_each.h"
+#include "broker/kafka/groups/group_errors.h"
+#include "broker/kafka/groups/group_strings.h"
+#include "common/config/endpoint.h"
+#include "common/error/error.h"
+#include "common/rpc/group_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+using Coordinator = FindCoordinatorResponse::Coordinator;
+
+constexpr int8_t kGroupKeyType = 0;
+constexpr int8_t kTransactionKeyType = 1;
+
+Coordinator NoCoordinator(const std::string& key, ErrorCode code, std::string message) {
+  return {.key = key,
+          .node_id = -1,
+          .port = -1,
+          .error_code = code,
+          .error_message = std::move(message)};
+}
+
+Coordinator RefuseKeyType(const std::string& key, int8_t key_type) {
+  if (key_type != kTransactionKeyType) {
+    return NoCoordinator(key, ErrorCode::kInvalidRequest,
+                         "Conclave has coordinators only for consumer groups");
+  }
+  return NoCoordinator(key, ErrorCode::kClusterAuthorizationFailed,
+                       "Conclave does not support transactions; remove transactional.id from the "
+                       "settings of the producer");
+}
+
+Coordinator CoordinatorOf(const std::string& key,
+                          const absl::StatusOr<v1::FindCoordinatorResponse>& found) {
+  if (!found.ok()) {
+    return NoCoordinator(key,
+                         IsRetriable(found.status()) ? ErrorCode::kCoordinatorNotAvailable
+                                                     : GroupErrorOf(found.status()),
+                         std::string(found.status().message()));
+  }
+  const Endpoint address = ParseEndpoint(found->endpoint()).value_or(Endpoint());
+  return {.key = key, .node_id = found->broker_id(), .host = address.host, .port = address.port};
+}
+
+}  // namespace
+
+Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest request,
+                                                      Exchange& exchange) {
+  std::vector<std::string> keys = std::move(request.coordinator_keys);
+  if (exchange.version() < 4) keys.push_back(request.key);
+  FindCoordinatorResponse response;
+  if (absl::Status size = CheckItemCount(keys.size()); !size.ok()) {
+    exchange.CloseConnection(std::move(size));
+    co_return response;
+  }
+  if (request.key_type != kGroupKeyType) {
+    for (const std::string& key : keys)
+      response.coordinators.push_back(RefuseKeyType(key, request.key_type));
+  } else {
+    std::vector<v1::FindCoordinatorRequest> finds;
+    for (const std::string& key : keys) finds.emplace_back().set_group(NativeString(key));
+    auto calls = CallEach(exchange, group_methods::kFindCoordinator, std::move(finds));
+    const auto results = co_await calls;
+    for (size_t i = 0; i < keys.size(); ++i)
+      response.coordinators.push_back(CoordinatorOf(keys[i], results[i]));
+  }
+  for (const Coordinator& coordinator : response.coordinators)
+    exchange.Report(coordinator.error_code);
+  if (exchange.version() >= 4) co_return response;
+  const Coordinator& only = response.coordinators.front();
+  response.error_code = only.error_code;
+  response.error_message = only.error_message;
+  response.node_id = only.node_id;
+  response.host = only.host;
+  response.port = only.port;
+  co_return response;
+}
+
+}  // namespace conclave::kafka

@@ -1,0 +1,17 @@
+#ifndef CONCLAVE_BROKER_KAFKA_GROUPS_FIND_COORDINATOR_H_
+#define CONCLAVE_BROKER_KAFKA_GROUPS_FIND_COORDINATOR_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/find_coordinator.h"
+
+namespace conclave::kafka {
+
+// Finds the coordinators of groups. A transactional id gets CLUSTER_AUTHORIZATION_FAILED, because
+// only this error makes both librdkafka and Java's producer stop at once and show the message.
+Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest request,
+                                                      Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_GROUPS_FIND_COORDINATOR_H_

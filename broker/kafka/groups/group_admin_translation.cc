@@ -1,0 +1,194 @@
+#include "broker/kafka/groups/group_admin_translation.h"
+
+#include <algorithm>
+#include <string>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "broker/kafka/exchange/conversions.h"
+#include "broker/kafka/groups/group_errors.h"
+#include "broker/kafka/groups/group_strings.h"
+#include "common/error/error.h"
+#include "common/kafka/frame.h"
+#include "common/kafka/messages/consumer_protocol.h"
+#include "common/types/ids.h"
+
+namespace conclave::kafka {
+namespace {
+
+constexpr char kConsumerGroupType[] = "consumer";
+constexpr int8_t kConsumerMemberType = 1;
+
+std::string KafkaStateOf(const std::string& state) {
+  if (state == "empty") return "Empty";
+  if (state == "stable") return "Stable";
+  if (state == "joining") return "PreparingRebalance";
+  return state == "assigning" ? "CompletingRebalance" : "Reconciling";
+}
+
+// Kafka shows addresses in the format of Java's InetAddress.
+std::string KafkaHostOf(const v1::MemberDescription& member) { return "/" + member.client_host(); }
+
+v1::DescribeGroupsRequest DescribeRequestFor(const std::vector<std::string>& groups) {
+  v1::DescribeGroupsRequest describe;
+  for (const std::string& group : groups) describe.add_groups(NativeString(group));
+  return describe;
+}
+
+absl::Status StatusOfGroup(const absl::StatusOr<v1::DescribeGroupsResponse>& result, int index) {
+  return result.ok() ? StatusFromError(result->groups(index).error()) : result.status();
+}
+
+DescribeGroupsResponse::Member ClassicMemberOf(const v1::GroupDescription& group,
+                                               const v1::MemberDescription& member) {
+  DescribeGroupsResponse::Member out{member.member_id(),        NullIfEmpty(member.instance_id()),
+                                     member.client_id(),        KafkaHostOf(member),
+                                     member.classic_metadata(), member.classic_assignment()};
+  if (group.type() != kConsumerGroupType) return out;
+  ConsumerProtocolSubscription subscription;
+  subscription.topics.assign(member.topics().begin(), member.topics().end());
+  out.member_metadata = WriteEmbedded(0, subscription);
+  ConsumerProtocolAssignment assignment;
+  for (const v1::GroupTopicPartitions& topic : member.assignment()) {
+    assignment.assigned_partitions.push_back(
+        {topic.topic(), {topic.partitions().begin(), topic.partitions().end()}});
+  }
+  out.member_assignment = WriteEmbedded(0, assignment);
+  return out;
+}
+
+template <class Topics>
+ConsumerGroupDescribeResponse::Assignment DescribedAssignment(const Topics& topics) {
+  ConsumerGroupDescribeResponse::Assignment assignment;
+  for (const v1::GroupTopicPartitions& topic : topics) {
+    // A topic without a name has been deleted.
+    if (topic.topic().empty()) continue;
+    assignment.topic_partitions.push_back({TopicIdOf(topic.topic_id()),
+                                           topic.topic(),
+                                           {topic.partitions().begin(), topic.partitions().end()}});
+  }
+  return assignment;
+}
+
+ConsumerGroupDescribeResponse::Member ConsumerMemberOf(const v1::MemberDescription& member) {
+  return {.member_id = member.member_id(),
+          .instance_id = NullIfEmpty(member.instance_id()),
+          .rack_id = NullIfEmpty(member.rack_id()),
+          .member_epoch = member.member_epoch(),
+          .client_id = member.client_id(),
+          .client_host = KafkaHostOf(member),
+          .subscribed_topic_names = {member.topics().begin(), member.topics().end()},
+          .subscribed_topic_regex = NullIfEmpty(member.topic_pattern()),
+          .assignment = DescribedAssignment(member.assignment()),
+          .target_assignment = DescribedAssignment(member.target()),
+          .member_type = kConsumerMemberType};
+}
+
+bool PassesFilter(const std::vector<std::string>& filter, const std::string& value) {
+  return filter.empty() || std::ranges::any_of(filter, [&](const std::string& wanted) {
+           return absl::EqualsIgnoreCase(wanted, value);
+         });
+}
+
+}  // namespace
+
+v1::DescribeGroupsRequest ToNative(const DescribeGroupsRequest& request, int16_t) {
+  return DescribeRequestFor(request.groups);
+}
+
+DescribeGroupsResponse ToKafka(const DescribeGroupsRequest& request, int16_t version,
+                               const absl::StatusOr<v1::DescribeGroupsResponse>& result) {
+  DescribeGroupsResponse response;
+  for (int i = 0; i < std::ssize(request.groups); ++i) {
+    auto& out = response.groups.emplace_back();
+    out.group_id = request.groups[static_cast<size_t>(i)];
+    if (const absl::Status status = StatusOfGroup(result, i); !status.ok()) {
+      const bool is_missing = ErrorCodeOf(status) == v1::GROUP_ID_NOT_FOUND;
+      if (is_missing) out.group_state = "Dead";
+      // Before version 6, only the state shows that a group does not exist (KIP-1043).
+      if (is_missing && version < 6) continue;
+      out.error_code = GroupErrorOf(status);
+      out.error_message = std::string(status.message());
+      continue;
+    }
+    const v1::GroupDescription& group = result->groups(i);
+    // The clients of this API know only the states of classic groups.
+    out.group_state = KafkaStateOf(group.state() == "reconciling" ? "assigning" : group.state());
+    out.protocol_type = group.protocol_type();
+    out.protocol_data = group.protocol();
+    for (const v1::MemberDescription& member : group.members())
+      out.members.push_back(ClassicMemberOf(group, member));
+  }
+  return response;
+}
+
+v1::DescribeGroupsRequest ToNative(const ConsumerGroupDescribeRequest& request, int16_t) {
+  return DescribeRequestFor(request.group_ids);
+}
+
+ConsumerGroupDescribeResponse ToKafka(const ConsumerGroupDescribeRequest& request, int16_t,
+                                      const absl::StatusOr<v1::DescribeGroupsResponse>& result) {
+  ConsumerGroupDescribeResponse response;
+  for (int i = 0; i < std::ssize(request.group_ids); ++i) {
+    auto& out = response.groups.emplace_back();
+    out.group_id = request.group_ids[static_cast<size_t>(i)];
+    absl::Status status = StatusOfGroup(result, i);
+    // After this error, clients ask again with DescribeGroups.
+    if (status.ok() && result->groups(i).type() != kConsumerGroupType) {
+      status = MakeError(v1::GROUP_ID_NOT_FOUND,
+                         absl::StrCat("group ", result->groups(i).group(), " is a classic group"));
+    }
+    if (!status.ok()) {
+      out.error_code = GroupErrorOf(status);
+      out.error_message = std::string(status.message());
+      continue;
+    }
+    const v1::GroupDescription& group = result->groups(i);
+    out.group_state = KafkaStateOf(group.state());
+    out.group_epoch = group.epoch();
+    out.assignment_epoch = group.epoch();
+    out.assignor_name = group.protocol();
+    for (const v1::MemberDescription& member : group.members())
+      out.members.push_back(ConsumerMemberOf(member));
+  }
+  return response;
+}
+
+v1::ListGroupsRequest ToNative(const ListGroupsRequest&, int16_t) { return {}; }
+
+ListGroupsResponse ToKafka(const ListGroupsRequest& request, int16_t,
+                           const absl::StatusOr<v1::ListGroupsResponse>& result) {
+  ListGroupsResponse response{.error_code = GroupErrorOf(result.status())};
+  // This request is for a broker and not for a group, so clients do not expect NOT_COORDINATOR.
+  if (response.error_code == ErrorCode::kNotCoordinator)
+    response.error_code = ErrorCode::kCoordinatorNotAvailable;
+  if (!result.ok()) return response;
+  for (const v1::GroupListing& group : result->groups()) {
+    const std::string state = KafkaStateOf(group.state());
+    const std::string type = group.type().empty() ? "classic" : group.type();
+    if (PassesFilter(request.states_filter, state) && PassesFilter(request.types_filter, type)) {
+      response.groups.push_back({group.group(), group.protocol_type(), state, type});
+    }
+  }
+  return response;
+}
+
+std::vector<v1::DeleteGroupRequest> ToNative(const DeleteGroupsRequest& request, int16_t) {
+  std::vector<v1::DeleteGroupRequest> deletions;
+  for (const std::string& group : request.groups_names)
+    deletions.emplace_back().set_group(NativeString(group));
+  return deletions;
+}
+
+DeleteGroupsResponse ToKafka(const DeleteGroupsRequest& request, int16_t,
+                             const std::vector<absl::StatusOr<v1::DeleteGroupResponse>>& results) {
+  DeleteGroupsResponse response;
+  for (const std::string& group : request.groups_names) {
+    const absl::Status& status = results.at(response.results.size()).status();
+    response.results.push_back(
+        {group, GroupErrorOf(status), NullIfEmpty(std::string(status.message()))});
+  }
+  return response;
+}
+
+}  // namespace conclave::kafka

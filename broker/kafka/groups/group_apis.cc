@@ -1,0 +1,114 @@
+#include "broker/kafka/groups/group_apis.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <limits>
+#include <utility>
+
+#include "broker/kafka/exchange/conversions.h"
+#include "broker/kafka/groups/call_each.h"
+#include "broker/kafka/groups/find_coordinator.h"
+#include "broker/kafka/groups/group_admin_translation.h"
+#include "broker/kafka/groups/membership_translation.h"
+#include "broker/kafka/groups/offset_translation.h"
+#include "common/rpc/group_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+// JoinGroup and SyncGroup wait for the rebalance timeout of other members, which can be this long.
+// The coordinator limits the time of all other calls by itself.
+constexpr Duration kLongestGroupCall = Duration::Milliseconds(std::numeric_limits<int32_t>::max());
+
+// Calls `visit` for a message and for all groups, members, topics and partitions in it.
+template <class Part, class Visit>
+void ForEachPart(const Part& part, const Visit& visit) {
+  visit(part);
+  const auto descend = [&](const auto& list) {
+    if constexpr (requires { list.has_value(); }) {
+      if (!list) return;
+      for (const auto& item : *list) ForEachPart(item, visit);
+    } else {
+      for (const auto& item : list) ForEachPart(item, visit);
+    }
+  };
+  if constexpr (requires { part.groups; }) descend(part.groups);
+  if constexpr (requires { part.group_ids; }) descend(part.group_ids);
+  if constexpr (requires { part.groups_names; }) descend(part.groups_names);
+  if constexpr (requires { part.results; }) descend(part.results);
+  if constexpr (requires { part.members; }) descend(part.members);
+  if constexpr (requires { part.topics; }) descend(part.topics);
+  if constexpr (requires { part.partitions; }) descend(part.partitions);
+  if constexpr (requires { part.partition_indexes; }) descend(part.partition_indexes);
+}
+
+// Closes the connection and returns false if the request has too many items.
+template <class Request>
+bool AcceptSize(const Request& request, Exchange& exchange) {
+  size_t items = 0;
+  ForEachPart(request, [&](const auto&) { ++items; });
+  const absl::Status size = CheckItemCount(items);
+  if (!size.ok()) exchange.CloseConnection(size);
+  return size.ok();
+}
+
+template <class Response>
+Response WithErrorsReported(Response response, Exchange& exchange) {
+  ForEachPart(response, [&](const auto& part) {
+    if constexpr (requires { part.error_code; }) exchange.Report(part.error_code);
+  });
+  return response;
+}
+
+// Serves an API with one call of a native method.
+template <class Request, const auto& kMethod>
+Future<typename Request::Response> HandleWithOneCall(Request request, Exchange& exchange) {
+  if (!AcceptSize(request, exchange)) co_return typename Request::Response();
+  auto call = exchange.Call(kMethod, ToNative(request, exchange.version()), kLongestGroupCall);
+  const auto result = co_await call;
+  co_return WithErrorsReported(ToKafka(request, exchange.version(), result), exchange);
+}
+
+// Serves an API with one call of a native method for each group.
+template <class Request, const auto& kMethod>
+Future<typename Request::Response> HandleEachGroup(Request request, Exchange& exchange) {
+  if (!AcceptSize(request, exchange)) co_return typename Request::Response();
+  auto calls = CallEach(exchange, kMethod, ToNative(request, exchange.version()));
+  const auto results = co_await calls;
+  co_return WithErrorsReported(ToKafka(request, exchange.version(), results), exchange);
+}
+
+Future<ConsumerGroupHeartbeatResponse> HandleConsumerGroupHeartbeat(
+    ConsumerGroupHeartbeatRequest request, Exchange& exchange) {
+  auto heartbeat = ToNative(request, exchange.version());
+  if (!heartbeat.ok())
+    co_return WithErrorsReported(ToKafka(request, exchange.version(), heartbeat.status()),
+                                 exchange);
+  auto call = exchange.Call(group_methods::kConsumerHeartbeat, *std::move(heartbeat));
+  const auto result = co_await call;
+  co_return WithErrorsReported(ToKafka(request, exchange.version(), result), exchange);
+}
+
+}  // namespace
+
+void AddGroupApis(ApiTable& apis) {
+  namespace native = group_methods;
+  apis.Add(&HandleFindCoordinator);
+  apis.Add(&HandleWithOneCall<JoinGroupRequest, native::kJoinGroup>);
+  apis.Add(&HandleWithOneCall<SyncGroupRequest, native::kSyncGroup>);
+  apis.Add(&HandleWithOneCall<HeartbeatRequest, native::kClassicHeartbeat>);
+  apis.Add(&HandleWithOneCall<LeaveGroupRequest, native::kLeaveGroup>);
+  apis.Add(&HandleConsumerGroupHeartbeat);
+
+  apis.Add(&HandleWithOneCall<OffsetCommitRequest, native::kCommitOffsets>,
+           ApiTable::Order::kPipelined);
+  apis.Add(&HandleEachGroup<OffsetFetchRequest, native::kFetchOffsets>);
+  apis.Add(&HandleWithOneCall<OffsetDeleteRequest, native::kDeleteOffsets>);
+
+  apis.Add(&HandleWithOneCall<ListGroupsRequest, native::kListGroups>);
+  apis.Add(&HandleWithOneCall<DescribeGroupsRequest, native::kDescribeGroups>);
+  apis.Add(&HandleWithOneCall<ConsumerGroupDescribeRequest, native::kDescribeGroups>);
+  apis.Add(&HandleEachGroup<DeleteGroupsRequest, native::kDeleteGroup>);
+}
+
+}  // namespace conclave::kafka
