@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/coordinator_harness.h"
+#include "common/random/random.h"
 
 namespace conclave::group {
 namespace {
@@ -194,6 +195,75 @@ TEST_F(HeartbeatAdapterTest, PollingMembersShareAGroupWithMembersOnStreams) {
   a.Poll();
   EXPECT_EQ(native.owned().size(), 1u);
   EXPECT_EQ(a.assigned.size(), 1u);
+}
+
+// A client that applies its assignment some time after it has received it, and reports only
+// changes.
+struct SlowPollingClient {
+  PollingMember member;
+  PartitionSet owned = {};
+  bool must_report = false;
+
+  void Poll() {
+    const PartitionSet before = member.assigned;
+    must_report |= member.epoch == 0;
+    if (member.Poll() == v1::UNKNOWN_MEMBER_ID) Forget();
+    must_report |= member.assigned != before;
+  }
+  void Apply() {
+    if (!must_report || member.epoch == 0) return;
+    owned = member.assigned;
+    const v1::ErrorCode code = member.Acknowledge();
+    EXPECT_NE(code, v1::FENCED_MEMBER_EPOCH);
+    must_report = code != v1::NONE || member.assigned != owned;
+  }
+  void Forget() {
+    member.epoch = 0;
+    member.assigned.clear();
+    owned.clear();
+  }
+};
+
+TEST(HeartbeatAdapterRandomTest, NoPartitionHasTwoOwnersAndNoRebalanceNeedsATimeout) {
+  for (uint64_t seed = 1; seed <= 40 && !HasFailure(); ++seed) {
+    SCOPED_TRACE(seed);
+    Random random(seed);
+    CoordinatorHarness harness;
+    harness.SetTopic("t", 7);
+    std::vector<SlowPollingClient> clients;
+    for (const char* id : {"a", "b", "c", "d"}) clients.push_back({{harness, id}});
+    const auto count_owned = [&] {
+      PartitionSet all;
+      for (const SlowPollingClient& client : clients) {
+        for (const PartitionId& partition : client.owned) EXPECT_TRUE(all.insert(partition).second);
+      }
+      return all.size();
+    };
+    for (int step = 0; step < 200; ++step) {
+      SlowPollingClient& client = clients[random.Below(clients.size())];
+      harness.fail_appends =
+          random.Chance(0.1) ? MakeError(v1::NOT_ENOUGH_REPLICAS, "test") : absl::OkStatus();
+      if (random.Chance(0.03)) harness.FailOver();
+      // The response to this heartbeat is lost.
+      if (random.Chance(0.1)) PollingMember(client.member).Poll();
+      if (random.Chance(0.1)) {
+        if (random.Chance(0.7)) client.member.Leave();
+        client.Forget();
+      } else if (random.Chance(0.5)) {
+        client.Poll();
+      } else {
+        client.Apply();
+      }
+      count_owned();
+    }
+    harness.fail_appends = absl::OkStatus();
+    for (size_t step = 0; step < 8 * clients.size(); ++step) {
+      clients[step % clients.size()].Poll();
+      clients[step % clients.size()].Apply();
+    }
+    EXPECT_EQ(count_owned(), 7u);
+    EXPECT_TRUE(harness.coordinator->committed().Find("g")->IsStable());
+  }
 }
 
 TEST_F(HeartbeatAdapterTest, InvalidHeartbeatsAreRefused) {

@@ -331,7 +331,7 @@ SegmentView Segment::View(Offset from) const {
   }
   return SegmentView({log_, log_->size(), base_offset_, next_offset_, index_->View(),
                       time_index_->View(), index_interval_bytes_, index_repairs_, known,
-                      max_timestamp_ms()});
+                      max_timestamp_ms().value_or(-1)});
 }
 
 bool Segment::FinishRead(const SegmentView& view) {
