@@ -23,8 +23,11 @@ bool IsPossibleOffset(int64_t offset) {
 
 template <class Topic, class Native>
 void SetTopicOf(const Topic& topic, Native& out) {
-  out.set_topic(NativeTopicName(topic.name));
-  if (!topic.topic_id.IsNone()) out.set_topic_id(topic.topic_id.ToBytes());
+  if (topic.topic_id.IsNone()) {
+    out.set_topic(NativeTopicName(topic.name));
+  } else {
+    out.set_topic_id(topic.topic_id.ToBytes());
+  }
 }
 
 ErrorCode CommitErrorOf(v1::ErrorCode code, int16_t version) {
@@ -79,7 +82,7 @@ OffsetFetchResponse::Group FetchResultOf(const FetchedGroup& group, int16_t vers
       // For Kafka, an unknown name is a topic without offsets, but an unknown id is an error.
       const v1::CommittedOffset& offset = result->offsets(index++);
       partitions.push_back(FetchedPartition(offset));
-      if (version >= 10 && offset.topic().empty())
+      if (version >= 10 && (offset.topic().empty() || topic.topic_id.IsNone()))
         partitions.back().error_code = ErrorCode::kUnknownTopicId;
     }
   }

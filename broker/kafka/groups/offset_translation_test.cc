@@ -27,6 +27,13 @@ TEST(OffsetTranslation, EachCommittedPartitionGetsItsOwnError) {
             ErrorCode::kGroupIdNotFound);
 }
 
+TEST(OffsetTranslation, ATopicThatIsGivenByItsIdHasNoName) {
+  const TopicId id = TopicId::FromRandom(1, 2);
+  const OffsetCommitRequest request{.topics = {{.topic_id = id, .partitions = {{0, 5}}}}};
+  EXPECT_EQ(ToNative(request, 10).offsets(0).topic(), "");
+  EXPECT_EQ(ToNative(request, 10).offsets(0).topic_id(), id.ToBytes());
+}
+
 TEST(OffsetTranslation, OnlyNullFetchesAllTopics) {
   OffsetFetchRequest request;
   EXPECT_EQ(ToNative(request, 7).at(0).topics_size(), 1);
