@@ -133,7 +133,7 @@ class GroupTest(unittest.TestCase):
         self.assertEqual(len(records), 3000)
         group = self.describe()
         self.assertEqual(list(group), ["group", "state", "epoch", "coordinator", "members", "lag",
-                                       "offsets"])
+                                       "offsets", "type", "protocol_type", "protocol"])
         self.assertEqual((group["group"], group["state"], group["members"]),
                          (self.group, "empty", []))
         self.assertEqual(set(group["offsets"][0]),
@@ -266,9 +266,9 @@ class GroupTest(unittest.TestCase):
         listed = {g["group"]: g for g in self.cluster.json("group", "list")["groups"]}
         self.assertEqual(listed[self.group], {
             "group": self.group, "state": "empty", "members": 0, "committed_partitions": 2,
-            "lag": 40, "note": ""})
+            "lag": 40, "note": "", "type": "", "protocol_type": ""})
         table = self.cluster.must("group", "list")
-        self.assertRegex(table, rf"(?m)^{self.group} +empty +0 +2 +40 +(consumer|-)$")
+        self.assertRegex(table, rf"(?m)^{self.group} +empty +0 +2 +40 +-$")
         described = {g["group"]: g for g in self.cluster.json("group", "describe", "--all")["groups"]}
         self.assertEqual(set(described), set(listed))
         self.assertEqual(described[self.group]["lag"], 40)
@@ -487,10 +487,12 @@ class CoordinatorAwayTest(unittest.TestCase):
             wait_until(lambda: groups().get("new", {}).get("state") == "stable", "it has joined")
             self.assertEqual(groups()["new"], {
                 "group": "new", "state": "stable", "members": 1, "committed_partitions": 0,
-                "lag": None, "note": "no committed offsets"})
+                "lag": None, "note": "no committed offsets", "type": "consumer",
+                "protocol_type": "consumer"})
             self.assertEqual(groups()["other"], {
                 "group": "other", "state": "empty", "members": 0, "committed_partitions": 1,
-                "lag": None, "note": "1 partition whose leader does not answer"})
+                "lag": None, "note": "1 partition whose leader does not answer", "type": "",
+                "protocol_type": ""})
             self.assertRegex(cluster.must("group", "list"),
                              r"(?m)^new +stable +1 +0 +- +consumer +no committed offsets$")
             cluster.restart("broker-2")
