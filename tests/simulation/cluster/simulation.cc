@@ -17,6 +17,7 @@
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
 #include "tests/simulation/cluster/group_workload.h"
+#include "tests/simulation/cluster/kafka/kafka_workload.h"
 #include "tests/simulation/cluster/lasting_fault.h"
 #include "tests/simulation/cluster/metadata_coverage.h"
 #include "tests/simulation/cluster/nemesis.h"
@@ -39,6 +40,8 @@ constexpr Duration kWholeWithin = Duration::Seconds(60);
 constexpr Duration kQuietWithin = Duration::Seconds(90);
 // Enough for the members of a group to take over partitions, and for a session timeout.
 constexpr Duration kReadWithin = Duration::Seconds(60);
+// Enough for the session timeout of a Kafka member, and for a rebalance after it.
+constexpr Duration kKafkaWithin = Duration::Seconds(90);
 
 std::string SecondsText(Duration duration) {
   return std::to_string(duration.milliseconds() / 1000) + " s";
@@ -125,6 +128,11 @@ class Run : private control_sim::ControlPlane::Observer {
       group_->Start();
       for (const std::string& name : group_->names()) clients_.push_back(name);
     }
+    if (swarm_.cluster.has_kafka_listeners) {
+      kafka_.emplace(cluster_, random_.Fork("kafka"), recorder_, result_.coverage, kTopic,
+                     swarm_.partitions);
+      for (const std::string& name : kafka_->Names()) clients_.push_back(name);
+    }
     if (swarm_.between_removals) {
       removals_.emplace(cluster_, random_.Fork("removals"), kTopic, swarm_.partitions);
       removals_->Start(*swarm_.between_removals);
@@ -155,6 +163,17 @@ class Run : private control_sim::ControlPlane::Observer {
       cluster_.AlterLater(kConsumerOffsetsTopic,
                           {{"segment.bytes", "1024"}, {"delete.retention.ms", "500"}});
     });
+  }
+
+  // Returns true if the simulation can continue.
+  bool FinishKafkaClients() {
+    kafka_->Stop();
+    if (AwaitNowAndThen(kKafkaWithin, "the Kafka clients have not finished",
+                        [&] { return kafka_->WhatIsLeft().empty(); })) {
+      return true;
+    }
+    cluster_.plane().WriteTrace("Kafka clients: " + kafka_->WhatIsLeft());
+    return false;
   }
 
   // Returns true if the simulation can continue.
@@ -336,7 +355,7 @@ class Run : private control_sim::ControlPlane::Observer {
     cluster_.plane().admin().Stop();
     const bool quiet =
         Await(kQuietWithin, "requests had no outcome", [&] { return IsIdle(); }) &&
-        (!changelog_ || CheckChangelog()) &&
+        (!kafka_ || FinishKafkaClients()) && (!changelog_ || CheckChangelog()) &&
         AwaitNowAndThen(kReadWithin, "the consumer has not read everything",
                         [&] { return !consumer_ || consumer_->IsAtEnd(); }) &&
         AwaitNowAndThen(
@@ -439,6 +458,7 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<ReassignmentWorkload> changelog_moves_;
   std::optional<RemovalWorkload> changelog_removals_;
   std::unique_ptr<GroupWorkload> group_;
+  std::optional<KafkaWorkload> kafka_;
   std::vector<std::string> clients_;
 };
 

@@ -32,6 +32,12 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"records polled", 16'000},
     {"records polled again", 20},
     {"operations checked", 100'000},
+    {"Kafka records acknowledged", 1'000},
+    {"Kafka records fetched", 5'000},
+    {"incremental Kafka fetches", 800},
+    {"Kafka commits acknowledged", 400},
+    {"classic assignments", 30},
+    {"partitions assigned by heartbeats", 20},
     // Faults of processes and disks.
     {"broker crashes", 60},
     {"leader crashes", 38},

@@ -110,6 +110,7 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.retained_entries = quorum.Below(10);
   DrawPowerLoss(random.Fork("power loss"), swarm);
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
+  swarm.cluster.has_kafka_listeners = !swarm.retention && random.Fork("kafka").Chance(0.35);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -119,6 +120,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
   offsets = admin = changes_quorum = has_lasting_fault = false;
+  cluster.has_kafka_listeners = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

@@ -265,7 +265,15 @@ void ControlPlane::StartBroker(int node) {
   h.server = *h.transport->Listen(ToString(EndpointOf(node)), methods.ServerMethods());
   Endpoint advertised = EndpointOf(node);
   if (node == options_.broker_with_wrong_address) ++advertised.port;
-  h.executor->Post([raw = h.broker.get(), advertised] { raw->Start(ToString(advertised)); });
+  std::vector<v1::BrokerListener> listeners;
+  if (options_.has_kafka_listeners) {
+    h.kafka = std::make_unique<SimKafkaListener>(NameOf(node), BrokerId(node), std::move(methods),
+                                                 *h.broker, *h.transport, *h.executor);
+    listeners.push_back(h.kafka->Registration());
+  }
+  h.executor->Post([raw = h.broker.get(), advertised, listeners] {
+    raw->Start(ToString(advertised), listeners);
+  });
 }
 
 void ControlPlane::CheckBlockingCall(int node, const char* operation, const std::string& path) {
@@ -336,6 +344,7 @@ void ControlPlane::End(int node) {
   if (h.storage_executor != nullptr && disk_random_.Chance(0.5)) h.storage_executor->RunNext();
   for (std::unique_ptr<SimExecutor>* executor : ExecutorsOf(h)) (*executor)->Stop();
   h.server.reset();
+  h.kafka.reset();
   if (h.controller != nullptr)
     snapshots_of_ended_processes_ += RaftOf(node).counters().snapshots_installed;
   h.controller.reset();

@@ -25,6 +25,7 @@
 #include "controller/core/invariants.h"
 #include "controller/server/controller_node.h"
 #include "tests/simulation/controllers/admin_workload.h"
+#include "tests/simulation/controllers/sim_kafka_listener.h"
 #include "tests/simulation/controllers/sim_raft_disk.h"
 #include "tests/simulation/controllers/watched_file_system.h"
 
@@ -71,6 +72,7 @@ class ControlPlane {
     // before it. The defaults are small, so that controllers and brokers often need snapshots.
     uint64_t snapshot_bytes = 2000;
     uint64_t retained_entries = 5;
+    bool has_kafka_listeners = false;
     // The output for a readable trace, or null. Must outlive this object.
     std::ostream* text = nullptr;
   };
@@ -192,6 +194,7 @@ class ControlPlane {
     std::unique_ptr<controller::ControllerNode> controller;
     std::unique_ptr<broker::BrokerNode> broker;
     std::unique_ptr<Server> server;
+    std::unique_ptr<SimKafkaListener> kafka;
     std::unique_ptr<SimRaftDisk> disk;
     Endpoint endpoint;
     DirectoryId directory;

@@ -1,0 +1,55 @@
+#ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_KAFKA_KAFKA_CONSUMER_H_
+#define CONCLAVE_TESTS_SIMULATION_CLUSTER_KAFKA_KAFKA_CONSUMER_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/fetch.h"
+#include "tests/simulation/cluster/coverage.h"
+#include "tests/simulation/cluster/kafka/kafka_client.h"
+#include "tests/simulation/cluster/recorder.h"
+
+namespace conclave::cluster_sim {
+
+// A Kafka consumer that reads all partitions from their beginning, with a fetch session at each
+// leader (KIP-227). Now and then it discards records, or pauses a partition, as applications do.
+class KafkaConsumer {
+ public:
+  // The references must outlive this object.
+  KafkaConsumer(KafkaClient& client, Recorder& recorder, Coverage& coverage, int32_t partitions);
+
+  // Returns true if it has read all records.
+  bool IsAtEnd();
+
+ private:
+  // The offset and the leader epoch of each partition.
+  using Positions = std::map<int32_t, std::pair<int64_t, int32_t>>;
+  struct Session {
+    int32_t id = 0;
+    int32_t epoch = 0;
+    // What the broker was told last.
+    Positions told;
+  };
+
+  kafka::Future<bool> Run();
+  // Returns false if the metadata may be outdated.
+  kafka::Future<bool> FetchFrom(std::string leader, Positions wanted);
+  kafka::FetchRequest RequestFor(const Session& session, const Positions& wanted);
+  void Take(const kafka::FetchResponse::Partition& result, history::Time invoke);
+
+  KafkaClient& client_;
+  Recorder& recorder_;
+  Coverage& coverage_;
+  // The next offset of each partition.
+  std::vector<int64_t> next_;
+  std::map<std::string, Session> sessions_;
+  kafka::Future<bool> running_;
+};
+
+}  // namespace conclave::cluster_sim
+
+#endif  // CONCLAVE_TESTS_SIMULATION_CLUSTER_KAFKA_KAFKA_CONSUMER_H_

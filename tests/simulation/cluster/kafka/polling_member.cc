@@ -1,0 +1,131 @@
+#include "tests/simulation/cluster/kafka/polling_member.h"
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+
+namespace conclave::cluster_sim {
+namespace {
+
+// Less than the session timeout of 45 s, because a deposed coordinator may answer for a while.
+constexpr Duration kSafeSpan = Duration::Seconds(30);
+
+std::vector<kafka::ErrorCode> PollingErrors() {
+  return GroupLedger::CoordinatorErrorsAnd(
+      {kafka::ErrorCode::kUnknownMemberId, kafka::ErrorCode::kFencedMemberEpoch});
+}
+
+}  // namespace
+
+PollingKafkaMember::PollingKafkaMember(KafkaClient& client, GroupLedger& ledger, Owners& owners)
+    : client_(client),
+      ledger_(ledger),
+      owners_(owners),
+      id_(absl::StrCat(client.random().Next())),
+      running_(Run()) {}
+
+kafka::Future<bool> PollingKafkaMember::Run() {
+  for (;;) {
+    while (coordinator_.empty()) {
+      auto finding = client_.FindCoordinator(ledger_.group());
+      coordinator_ = co_await finding;
+    }
+    const bool has_coordinator = co_await Heartbeat();
+    if (!has_coordinator) {
+      coordinator_.clear();
+      continue;
+    }
+    auto committing = ledger_.CommitAndCheck(client_, coordinator_, id_, epoch_, owned_);
+    co_await committing;
+    if (!is_calm_ && client_.random().Chance(0.04)) co_await LeaveOrCrash();
+    co_await client_.Pause(must_report_ ? 50 : 1'500);
+  }
+  co_return true;
+}
+
+kafka::ConsumerGroupHeartbeatRequest PollingKafkaMember::NextHeartbeat() const {
+  kafka::ConsumerGroupHeartbeatRequest request;
+  request.group_id = ledger_.group();
+  request.member_id = id_;
+  request.member_epoch = epoch_;
+  if (must_send_all_) {
+    request.rebalance_timeout_ms = 60'000;
+    request.subscribed_topic_names = {client_.topic()};
+  }
+  if (!must_send_all_ && !must_report_) return request;
+  request.topic_partitions.emplace();
+  if (!owned_.empty()) request.topic_partitions->emplace_back().topic_id = client_.topic_id();
+  for (const auto& entry : owned_)
+    request.topic_partitions->back().partitions.push_back(entry.first);
+  return request;
+}
+
+kafka::Future<bool> PollingKafkaMember::Heartbeat() {
+  const MonotonicTime sent_at = client_.Now();
+  auto sending = client_.SocketTo(coordinator_).Call(1, NextHeartbeat(), KafkaClient::kTimeout);
+  const auto response = co_await sending;
+  must_send_all_ = !response || response->error_code != kafka::ErrorCode::kNone;
+  if (!response) co_return false;
+  const kafka::ErrorCode code = response->error_code;
+  client_.ExpectOneOf("ConsumerGroupHeartbeat", code, PollingErrors());
+  if (code == kafka::ErrorCode::kUnknownMemberId || code == kafka::ErrorCode::kFencedMemberEpoch) {
+    StartAgain();
+  }
+  if (code != kafka::ErrorCode::kNone) co_return false;
+  epoch_ = response->member_epoch;
+  safe_until_ = sent_at + kSafeSpan;
+  must_report_ = false;
+  if (response->assignment) Adopt(*response->assignment);
+  co_return true;
+}
+
+void PollingKafkaMember::Adopt(
+    const kafka::ConsumerGroupHeartbeatResponse::Assignment& assignment) {
+  std::set<int32_t> assigned;
+  for (const auto& topic : assignment.topic_partitions) {
+    assigned.insert(topic.partitions.begin(), topic.partitions.end());
+  }
+  for (const auto& [index, number] : GroupLedger::Owned(owned_)) {
+    if (!assigned.contains(index)) GiveUp(index);
+  }
+  for (const int32_t index : assigned) {
+    Ownership& ownership = owners_[index];
+    if (ownership.owner == this) continue;
+    if (ownership.owner != nullptr && client_.Now() < ownership.owner->safe_until_) {
+      return client_.cluster().Break(absl::StrCat(client_.host().name(), " got partition ", index,
+                                                  ", which another Kafka member still owns"));
+    }
+    ownership.owner = this;
+    owned_[index] = ++ownership.number;
+    must_report_ = true;
+    ledger_.coverage().Count("partitions assigned by heartbeats");
+  }
+}
+
+void PollingKafkaMember::GiveUp(int32_t partition) {
+  owned_.erase(partition);
+  if (owners_[partition].owner == this) owners_[partition].owner = nullptr;
+  must_report_ = true;
+}
+
+void PollingKafkaMember::StartAgain() {
+  while (!owned_.empty()) GiveUp(owned_.begin()->first);
+  epoch_ = 0;
+  must_send_all_ = true;
+}
+
+kafka::Future<bool> PollingKafkaMember::LeaveOrCrash() {
+  StartAgain();
+  kafka::ConsumerGroupHeartbeatRequest request;
+  request.group_id = ledger_.group();
+  request.member_id = std::exchange(id_, absl::StrCat(client_.random().Next()));
+  request.member_epoch = -1;
+  // After a crash, the group waits for the session timeout.
+  if (client_.random().Chance(0.1)) co_return true;
+  co_await client_.SocketTo(coordinator_).Call(1, std::move(request), KafkaClient::kTimeout);
+  co_return true;
+}
+
+}  // namespace conclave::cluster_sim
