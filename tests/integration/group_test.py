@@ -150,6 +150,7 @@ class GroupTest(unittest.TestCase):
         listed = {g["group"]: g for g in self.cluster.json("group", "list")["groups"]}
         for name in (self.group, self.group[:-2]):
             self.assertEqual(listed[name], {"group": name, "state": "empty", "members": 0,
+                                            "type": "consumer", "protocol_type": "consumer",
                                             "committed_partitions": 4, "lag": 0, "note": ""})
         got = self.cluster.json("offsets", "get", self.group)
         self.assertEqual(list(got), ["group", "offsets"])
