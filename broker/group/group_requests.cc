@@ -97,12 +97,21 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
+    if (offset.offset() < 0) {
+      // Kafka's clients commit a negative offset in order to have none.
+      const Group* group = speculative_.Find(commit.group());
+      if (group != nullptr && group->offsets.contains(partition)) {
+        writer.Put(OffsetTombstone(commit.group(), partition));
+      }
+      continue;
+    }
     writer.Put(RecordOfOffset(commit.group(), partition,
                               {Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
                                offset.metadata(), topic, now.wall}));
   }
-  if (!writer.empty() && MemberCount(commit.group()) == 0) {
-    const std::optional<WallTime> since = speculative_.Find(commit.group())->empty_since;
+  const Group* group = speculative_.Find(commit.group());
+  if (!writer.empty() && group != nullptr && MemberCount(commit.group()) == 0) {
+    const std::optional<WallTime> since = group->empty_since;
     if (!since || now.wall.unix_millis() - since->unix_millis() >= kEmptySinceStepMs) {
       writer.SetEmptySince(commit.group(), now.wall);
     }
@@ -168,7 +177,7 @@ absl::Status GroupCoordinator::CheckOffset(const v1::CommitOffsetsRequest& commi
                      absl::StrCat("topic ", topic, " has ", named->partitions,
                                   " partitions; it has no partition ", offset.partition()));
   }
-  if (offset.offset() < 0 || offset.leader_epoch() < -1) {
+  if ((offset.offset() < 0 && !commit.kafka_rules()) || offset.leader_epoch() < -1) {
     return MakeError(
         v1::INVALID_REQUEST,
         absl::StrCat("offset ", offset.offset(), " at leader epoch ", offset.leader_epoch(),
@@ -340,6 +349,7 @@ v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsReque
     }
     return response;
   }
+  PartitionSet answered;
   for (const v1::GroupTopicPartitions& topic : fetch.topics()) {
     for (const int32_t number : topic.partitions()) {
       const auto partition = Locate(topic.topic(), topic.topic_id(), number);
@@ -356,7 +366,9 @@ v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsReque
         const auto found = group->offsets.find(*partition);
         if (found != group->offsets.end()) offset = &found->second;
       }
-      *response.add_offsets() = OffsetToProto(*partition, offset);
+      v1::CommittedOffset& out = *response.add_offsets() = OffsetToProto(*partition, offset);
+      // Otherwise a small request could cause a huge response.
+      if (!answered.insert(*partition).second) out.clear_metadata();
     }
   }
   return response;

@@ -160,7 +160,7 @@ TEST_F(HeartbeatAdapterTest, APatternFollowsTheTopicsWithoutCommittingOffsets) {
   request = a.Request();
   request.set_rack_id("the pattern is unchanged");
   a.Send(request);
-  EXPECT_EQ(a.assigned, PartitionSet{harness.P("log-1", 0)});
+  EXPECT_EQ(a.assigned, (PartitionSet{harness.P("log-1", 0), harness.P("__consumer_offsets", 0)}));
   EXPECT_TRUE(harness.coordinator->committed().Find("g")->offsets.empty());
 }
 
@@ -174,6 +174,18 @@ TEST_F(HeartbeatAdapterTest, AnOlderEpochMayCommitOnlyItsOwnPartitions) {
   EXPECT_EQ(commit(old_epoch, a), v1::NONE);
   EXPECT_EQ(commit(old_epoch, b), v1::STALE_MEMBER_EPOCH);
   EXPECT_EQ(commit(a.epoch, b), v1::NONE);
+}
+
+TEST_F(HeartbeatAdapterTest, ADelayedCommitFromTheRevocationDoesNotOverwriteTheNextOwner) {
+  a.Poll();
+  b.Poll();
+  a.Poll();
+  const int32_t revoking_epoch = a.epoch;
+  a.Poll();
+  b.Poll();
+  ASSERT_FALSE(b.assigned.empty());
+  EXPECT_EQ(harness.CommitResult(harness.Commit("g", "a", revoking_epoch, *b.assigned.begin(), 1)),
+            v1::STALE_MEMBER_EPOCH);
 }
 
 TEST_F(HeartbeatAdapterTest, AFailedAppendDoesNotRemoveTheMember) {

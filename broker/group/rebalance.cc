@@ -175,6 +175,12 @@ bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std:
     it = given_up ? next.held.erase(it) : std::next(it);
   }
   if (next.held == writer.image().FindMember(group, member)->held) return false;
+  // A polling member may commit any partition with its current epoch. With a new epoch, a delayed
+  // commit of a revoked partition cannot overwrite the offset of the next owner.
+  if (next.description->polls) {
+    next.epoch = writer.IncreaseEpoch(group);
+    writer.MarkChanged(group, member);
+  }
   writer.Put(RecordOfHolding(group, member, next));
   return true;
 }

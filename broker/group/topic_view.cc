@@ -7,7 +7,6 @@
 #include "absl/strings/str_cat.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
 
 namespace conclave::group {
 namespace {
@@ -22,7 +21,7 @@ RE2::Options PatternOptions() {
 }
 
 bool Includes(const RE2& pattern, const std::string& topic) {
-  return pattern.ok() && topic != kConsumerOffsetsTopic && RE2::FullMatch(topic, pattern);
+  return pattern.ok() && RE2::FullMatch(topic, pattern);
 }
 
 }  // namespace

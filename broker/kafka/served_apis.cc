@@ -26,6 +26,7 @@ ApiTable ServedApis() {
   AddGroupApis(apis);
 
   apis.Add(&HandleMetadata);
+  apis.Add(&HandleDescribeTopicPartitions);
   apis.Add(&HandleDescribeCluster);
   apis.Add(&HandleCreateTopics);
   apis.Add(&HandleDeleteTopics);

@@ -57,6 +57,17 @@ void AddFixedBrokerSettings(const v1::DescribeBrokerResponse& broker, int broker
   }
 }
 
+// Kafka's tools expect that advertised.listeners has the address that they use, in Kafka's form.
+void ShowAdvertisedListener(const Exchange& exchange, std::vector<DescribedSetting>& settings) {
+  const Environment& broker = exchange.environment();
+  const auto address = broker.addresses.Find(broker.self, exchange.context().listener);
+  for (DescribedSetting& setting : settings) {
+    if (setting.key != "advertised.listeners" || !address) continue;
+    setting.value = "PLAINTEXT://" + address->endpoint;
+    setting.source = ConfigSource::kBrokerFile;
+  }
+}
+
 Future<DescribedSettings> DescribeBrokerSettings(const std::string& name, Exchange& exchange) {
   std::vector<DescribedSetting> settings;
   // The empty name asks for the dynamic defaults of all brokers. There are none.
@@ -82,6 +93,7 @@ Future<DescribedSettings> DescribeBrokerSettings(const std::string& name, Exchan
                         KafkaTypeOf(definition), definition.documentation,
                         native.is_given() ? definition.default_value : std::nullopt});
   }
+  ShowAdvertisedListener(exchange, settings);
   AddFixedBrokerSettings(*broker, cluster->brokers_size(), settings);
   co_return settings;
 }

@@ -119,6 +119,34 @@ Future<absl::Status> AddFencedBrokers(Exchange& exchange, DescribeClusterRespons
   co_return absl::OkStatus();
 }
 
+// Adds the partitions from `first` on, as long as there is room. Returns false if the page is full.
+bool AddToPage(const MetadataResponse::Topic& topic, int32_t first, int32_t& room,
+               DescribeTopicPartitionsResponse& page) {
+  if (room == 0) {
+    page.next_cursor = {*topic.name, first};
+    return false;
+  }
+  page.topics.push_back({topic.error_code,
+                         topic.name,
+                         topic.topic_id,
+                         topic.is_internal,
+                         {},
+                         topic.topic_authorized_operations});
+  for (const MetadataResponse::Partition& partition : topic.partitions) {
+    if (partition.partition_index < first) continue;
+    if (room == 0) {
+      page.next_cursor = {*topic.name, partition.partition_index};
+      return false;
+    }
+    --room;
+    page.topics.back().partitions.push_back(
+        {ErrorCode::kNone, partition.partition_index, partition.leader_id, partition.leader_epoch,
+         partition.replica_nodes, partition.isr_nodes, std::nullopt, std::nullopt,
+         partition.offline_replicas});
+  }
+  return true;
+}
+
 }  // namespace
 
 Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& exchange) {
@@ -151,6 +179,27 @@ Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& excha
   }
   AddInvalidTopics(request, exchange, response);
   co_return response;
+}
+
+Future<DescribeTopicPartitionsResponse> HandleDescribeTopicPartitions(
+    DescribeTopicPartitionsRequest request, Exchange& exchange) {
+  MetadataRequest lookup;
+  lookup.allow_auto_topic_creation = false;
+  lookup.include_topic_authorized_operations = true;
+  for (const auto& topic : request.topics) lookup.topics->emplace_back().name = topic.name;
+  if (request.topics.empty()) lookup.topics = std::nullopt;
+  auto looking = HandleMetadata(std::move(lookup), exchange);
+  MetadataResponse metadata = co_await looking;
+  std::ranges::sort(metadata.topics, {}, &MetadataResponse::Topic::name);
+  const auto cursor = request.cursor.value_or(DescribeTopicPartitionsRequest::Cursor());
+  int32_t room = std::max(request.response_partition_limit, 1);
+  DescribeTopicPartitionsResponse page;
+  for (const MetadataResponse::Topic& topic : metadata.topics) {
+    if (topic.name < cursor.topic_name) continue;
+    if (!AddToPage(topic, topic.name == cursor.topic_name ? cursor.partition_index : 0, room, page))
+      break;
+  }
+  co_return page;
 }
 
 Future<DescribeClusterResponse> HandleDescribeCluster(DescribeClusterRequest request,

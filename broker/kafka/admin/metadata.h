@@ -4,6 +4,7 @@
 #include "broker/kafka/exchange/exchange.h"
 #include "broker/kafka/exchange/future.h"
 #include "common/kafka/messages/describe_cluster.h"
+#include "common/kafka/messages/describe_topic_partitions.h"
 #include "common/kafka/messages/metadata.h"
 
 namespace conclave::kafka {
@@ -13,6 +14,11 @@ namespace conclave::kafka {
 Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& exchange);
 Future<DescribeClusterResponse> HandleDescribeCluster(DescribeClusterRequest request,
                                                       Exchange& exchange);
+
+// Returns the topics of Metadata in pages, sorted by name (KIP-966). The ELR is reported as
+// unknown.
+Future<DescribeTopicPartitionsResponse> HandleDescribeTopicPartitions(
+    DescribeTopicPartitionsRequest request, Exchange& exchange);
 
 }  // namespace conclave::kafka
 

@@ -52,6 +52,29 @@ TEST_F(KafkaMetadataTest, AnInvalidNameIsRefusedAndNeverCreated) {
   EXPECT_EQ(received_->back().topics_size(), 0);
 }
 
+TEST_F(KafkaMetadataTest, PagesContinueAtTheirCursor) {
+  for (const char* name : {"b", "a"}) {
+    v1::TopicMetadata& topic = *native_.add_topics();
+    topic.set_name(name);
+    for (int i = 0; i < 3; ++i) topic.add_partitions()->set_partition(i);
+  }
+  DescribeTopicPartitionsRequest request;
+  request.response_partition_limit = 2;
+  std::string seen;
+  do {
+    const auto page = Ask(0, request);
+    for (const auto& topic : page.topics) {
+      for (const auto& partition : topic.partitions)
+        seen += *topic.name + std::to_string(partition.partition_index);
+    }
+    seen += " ";
+    request.cursor = std::nullopt;
+    if (page.next_cursor)
+      request.cursor = {page.next_cursor->topic_name, page.next_cursor->partition_index};
+  } while (request.cursor);
+  EXPECT_EQ(seen, "a0a1 a2b0 b1b2 ");
+}
+
 TEST_F(KafkaMetadataTest, ABrokerThatIsCutOffSendsItsClientsAway) {
   native_.mutable_brokers(0)->set_broker_id(2);
   native_.add_topics()->mutable_error()->set_code(v1::NOT_READY);

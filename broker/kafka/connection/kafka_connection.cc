@@ -34,7 +34,6 @@ CloseReason ReasonOf(const absl::Status& why) {
 KafkaConnection::Running::Running(ConnectionState& state, RequestContext context,
                                   const Arrived& request, MonotonicTime now)
     : key(static_cast<ApiKey>(request.header.api_key)),
-      order(request.api->order),
       start(now),
       exchange(state, std::move(context), request.header.api_version, request.bytes) {}
 
@@ -141,7 +140,7 @@ bool KafkaConnection::MayStart(const Arrived& request) const {
   if (stream_->pending_bytes() > 0) return false;
   if (running_.empty()) return true;
   return request.api != nullptr && request.api->order == ApiTable::Order::kPipelined &&
-         running_.back().order == ApiTable::Order::kPipelined && running_.size() < kMaxRequests &&
+         !running_.back().exchange.runs_alone() && running_.size() < kMaxRequests &&
          running_bytes_ + request.bytes <= kMaxRequestBytes;
 }
 
@@ -155,13 +154,17 @@ void KafkaConnection::StartRequest(Arrived request) {
   context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);
   Running& running = running_.emplace_back(state_, std::move(context), request, Now());
   running_bytes_ += request.bytes;
+  if (request.api->order == ApiTable::Order::kAlone) running.exchange.RunAlone();
   running.response.emplace(
       request.api->start(*request.reader, request.header.correlation_id, running.exchange));
   if (!running.response->is_ready()) running.response->OnReady([this] { Advance(); });
 }
 
 void KafkaConnection::UpdateReading() {
-  const bool reading = arrived_.empty() && !shared_.memory.is_full();
+  // The end of the connection would destroy a produce request that has not called its operation.
+  const bool may_hold_records = !running_.empty() && running_.back().key == ApiKey::kProduce &&
+                                running_.back().exchange.runs_alone();
+  const bool reading = arrived_.empty() && !may_hold_records && !shared_.memory.is_full();
   if (std::exchange(is_reading_, reading) != reading) stream_->SetReading(reading);
 }
 

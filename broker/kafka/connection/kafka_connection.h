@@ -76,7 +76,6 @@ class KafkaConnection : private StreamHandler {
             MonotonicTime now);
 
     const ApiKey key;
-    const ApiTable::Order order;
     const MonotonicTime start;
     Exchange exchange;
     std::optional<Future<Buffer>> response;

@@ -27,8 +27,19 @@ class KafkaServerTest : public KafkaTest {
           if (keeps_contexts_) contexts_.push_back(std::move(context));
           waiting_.push_back(std::move(respond));
         });
+    ProvideProbe();
   }
 
+  // Returns a connection that has produced before, so that its requests are pipelined.
+  TestConnection& ConnectProducer() {
+    TestConnection& client = Connect();
+    Send(client, 9, Records());
+    Finish(waiting_.size() - 1);
+    waiting_.pop_back();
+    client.responses.clear();
+    correlation_id_ = 0;
+    return client;
+  }
   static ProduceRequest Records(size_t bytes = 100, int16_t acks = -1) {
     ProduceRequest request;
     request.acks = acks;
@@ -55,7 +66,7 @@ class KafkaServerTest : public KafkaTest {
 };
 
 TEST_F(KafkaServerTest, ProduceRequestsWaitSideBySideAndAreAnsweredInOrder) {
-  TestConnection& client = Connect();
+  TestConnection& client = ConnectProducer();
   Send(client, 9, Records());
   Send(client, 9, Records());
   Send(client, 2, ApiVersionsRequest());
@@ -94,7 +105,7 @@ TEST_F(KafkaServerTest, ClosesTheConnectionAfterAnUnknownOrMalformedRequest) {
 }
 
 TEST_F(KafkaServerTest, Acks0HasNoResponseAndAnErrorClosesTheConnection) {
-  TestConnection& client = Connect();
+  TestConnection& client = ConnectProducer();
   Send(client, 9, Records(100, 0));
   Send(client, 9, Records(100, 0));
   Finish(0);
@@ -104,7 +115,7 @@ TEST_F(KafkaServerTest, Acks0HasNoResponseAndAnErrorClosesTheConnection) {
 }
 
 TEST_F(KafkaServerTest, LimitsTheRequestsInProgress) {
-  TestConnection& client = Connect();
+  TestConnection& client = ConnectProducer();
   while (client.is_reading) Send(client, 9, Records());
   EXPECT_EQ(waiting_.size(), KafkaConnection::kMaxRequests);
   Finish(0);
@@ -124,7 +135,7 @@ TEST_F(KafkaServerTest, StartsNoRequestWhileTheClientDoesNotRead) {
 }
 
 TEST_F(KafkaServerTest, ReadsNothingWhileTooManyBytesWaitForTheirOperations) {
-  TestConnection& producer = Connect();
+  TestConnection& producer = ConnectProducer();
   TestConnection& other = Connect();
   Send(producer, 9, Records(600'000));
   EXPECT_TRUE(other.is_reading) << "a request that waits for its commit needs no memory";

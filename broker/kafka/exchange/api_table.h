@@ -25,7 +25,7 @@ class ApiTable {
     // requests in this way.
     kAlone,
     // It may start while earlier requests of this kind wait. Its handler must call its operation
-    // before it first waits, so that the operations keep their order.
+    // before it first waits, or use Exchange::RunAlone(), so that the operations keep their order.
     kPipelined,
   };
 

@@ -4,6 +4,12 @@
 
 namespace conclave::kafka {
 
+Future<bool> Exchange::Pause(Duration duration) {
+  const Future<bool>::Promise over;
+  environment().executor.PostAfter(duration, [over] { over.Set(true); });
+  return over.future();
+}
+
 ErrorCode Exchange::Report(ErrorCode code) {
   if (first_error_ == ErrorCode::kNone) first_error_ = code;
   return code;

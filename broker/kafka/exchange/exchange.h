@@ -13,6 +13,7 @@
 #include "broker/kafka/exchange/environment.h"
 #include "broker/kafka/exchange/first_batches.h"
 #include "broker/kafka/exchange/future.h"
+#include "broker/kafka/exchange/used_partitions.h"
 #include "common/error/error.h"
 #include "common/executor/executor.h"
 #include "common/kafka/error_code.h"
@@ -30,6 +31,7 @@ struct ConnectionState {
   Environment& environment;
   ConnectionFetches fetches;
   FirstBatches first_batches;
+  UsedPartitions used_partitions;
 };
 
 // One Kafka request, as its handler sees it. It exists until the handler has returned.
@@ -70,12 +72,22 @@ class Exchange {
                                });
     return promise.future();
   }
-  // Returns the context for an operation. The first one also gets the request's share of memory.
+  // Returns the context for an operation. The first one also gets the request's share of memory,
+  // unless KeepMemoryShare() is in effect.
   RequestContext TakeContext() {
     RequestContext context = context_;
-    context_.memory_share = nullptr;
+    if (!keeps_memory_share_) context_.memory_share = nullptr;
     return context;
   }
+  // Set this while a handler with a large request calls operations that do not take its bytes.
+  void KeepMemoryShare(bool keeps) { keeps_memory_share_ = keeps; }
+
+  // Waits for a fixed time.
+  Future<bool> Pause(Duration duration);
+  // Keeps later requests of the connection from starting before this one has ended. A pipelined
+  // handler must call it if it waits before it calls its operation.
+  void RunAlone() { runs_alone_ = true; }
+  bool runs_alone() const { return runs_alone_; }
 
   // Return the code for the response (see ToKafka), and count the request's first error in the
   // metrics.
@@ -110,6 +122,8 @@ class Exchange {
   const size_t request_bytes_;
   ErrorCode first_error_ = ErrorCode::kNone;
   bool has_response_ = true;
+  bool runs_alone_ = false;
+  bool keeps_memory_share_ = false;
   absl::Status close_reason_;
 };
 

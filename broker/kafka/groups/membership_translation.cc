@@ -133,6 +133,10 @@ absl::StatusOr<v1::ConsumerHeartbeatRequest> ToNative(const ConsumerGroupHeartbe
   if (version >= 1 && request.member_id.empty()) {
     return MakeError(v1::INVALID_REQUEST, "from version 1 on, a member must choose its own id");
   }
+  if (request.group_id.empty() || request.instance_id == "" || request.rack_id == "") {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the ids of the group, the instance and the rack must not be empty");
+  }
   v1::ConsumerHeartbeatRequest heartbeat;
   heartbeat.set_group(NativeString(request.group_id));
   heartbeat.set_member_id(NativeString(request.member_id));

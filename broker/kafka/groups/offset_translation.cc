@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -17,9 +18,7 @@ namespace {
 
 using FetchedGroup = OffsetFetchRequest::Group;
 
-bool IsPossibleOffset(int64_t offset) {
-  return offset >= 0 && offset <= group::kMaxCommittedOffset;
-}
+bool IsPossibleOffset(int64_t offset) { return offset <= group::kMaxCommittedOffset; }
 
 template <class Topic, class Native>
 void SetTopicOf(const Topic& topic, Native& out) {
@@ -36,8 +35,14 @@ ErrorCode CommitErrorOf(v1::ErrorCode code, int16_t version) {
 }
 
 std::vector<FetchedGroup> GroupsOf(const OffsetFetchRequest& request, int16_t version) {
-  if (version >= 8) return request.groups;
-  return {{.group_id = request.group_id, .topics = request.topics}};
+  if (version < 8) return {{.group_id = request.group_id, .topics = request.topics}};
+  // A group is answered once, because each answer can be large.
+  std::vector<FetchedGroup> groups;
+  std::set<std::string> named;
+  for (const FetchedGroup& group : request.groups) {
+    if (named.insert(group.group_id).second) groups.push_back(group);
+  }
+  return groups;
 }
 
 OffsetFetchResponse::Partition FetchedPartition(const v1::CommittedOffset& offset) {

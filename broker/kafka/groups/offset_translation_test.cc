@@ -11,7 +11,7 @@ using FetchResults = std::vector<absl::StatusOr<v1::FetchOffsetsResponse>>;
 
 TEST(OffsetTranslation, EachCommittedPartitionGetsItsOwnError) {
   const OffsetCommitRequest request{
-      .topics = {{.name = "t", .partitions = {{2, 5}, {1, -1}, {0, 6}}}}};
+      .topics = {{.name = "t", .partitions = {{2, 5}, {1, INT64_MAX}, {0, 6}}}}};
   ASSERT_EQ(ToNative(request, 8).offsets_size(), 2);
   v1::CommitOffsetsResponse native;
   native.add_offsets();

@@ -7,6 +7,7 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/exchange/errors.h"
 #include "broker/kafka/records/leader_hints.h"
+#include "broker/kafka/records/new_partitions.h"
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
@@ -144,6 +145,7 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
     const absl::Status invalid = MakeError(v1::INVALID_REQUIRED_ACKS, "acks must be 0, 1 or -1");
     co_return ToProduceResponse(request, invalid, exchange);
   }
+  co_await AwaitNewPartitions(native.message, exchange);
   const Clock& clock = exchange.environment().executor.clock();
   FirstBatches& first_batches = exchange.connection().first_batches;
   native.message.set_strict_first_sequence(first_batches.IsStrict(clock.Now()));

@@ -16,6 +16,8 @@ namespace {
 
 class KafkaProduceTest : public KafkaTest {
  protected:
+  KafkaProduceTest() { ProvideProbe(); }
+
   static ProduceRequest BatchWithSequence(int32_t sequence) {
     BatchBuilder builder;
     builder.Add(RecordView());
@@ -57,6 +59,20 @@ TEST_F(KafkaProduceTest, RefusesUnknownAcksWithoutStoring) {
   request.acks = 2;
   EXPECT_EQ(Result(9, request).error_code, ErrorCode::kInvalidRequiredAcks);
   EXPECT_TRUE(received_->empty());
+}
+
+TEST_F(KafkaProduceTest, TheFirstBatchesOfANewPartitionWaitForItsLogInTheirOrder) {
+  probe_result_ = v1::LEADER_NOT_AVAILABLE;
+  TestConnection& client = Connect();
+  Send(client, 9, BatchWithSequence(0));
+  EXPECT_FALSE(client.is_reading) << "the end of the connection must not drop the batch";
+  Send(client, 9, BatchWithSequence(1));
+  scheduler_.RunFor(Duration::Seconds(1));
+  EXPECT_TRUE(received_->empty());
+  probe_result_ = v1::NONE;
+  scheduler_.RunFor(Duration::Milliseconds(10));
+  ASSERT_EQ(received_->size(), 2u);
+  EXPECT_EQ(ParseBatchHeader(received_->at(0).payloads.at(0), 0)->base_sequence, 0);
 }
 
 TEST_F(KafkaProduceTest, ASecondBatchCannotOvertakeARefusedFirstOne) {

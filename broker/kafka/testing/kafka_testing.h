@@ -17,6 +17,7 @@
 #include "broker/kafka/served_apis.h"
 #include "broker/listener/advertised_addresses.h"
 #include "common/kafka/frame.h"
+#include "common/rpc/fetch_methods.h"
 #include "common/rpc/server.h"
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
@@ -41,6 +42,17 @@ class KafkaTest : public testing::Test {
   explicit KafkaTest(KafkaLimits limits = {})
       : server_({methods_, addresses_, executor_, BrokerId(1), /*default_partitions=*/4},
                 ServedApis(), limits) {}
+
+  // Provides the operation with which Produce asks whether a partition is served.
+  void ProvideProbe() {
+    Provide(fetch_methods::kListOffsets, [this](const auto& request) {
+      v1::ListOffsetsResponse response;
+      for (int i = 0; i < request.partitions_size(); ++i) {
+        response.add_partitions()->mutable_error()->set_code(probe_result_);
+      }
+      return response;
+    });
+  }
 
   // Registers an operation that answers at once, and returns the requests that it receives.
   template <class Request, class Response, class Answer>
@@ -97,6 +109,7 @@ class KafkaTest : public testing::Test {
   broker::AdvertisedAddresses addresses_;
   std::list<TestConnection> connections_;
   KafkaServer server_;
+  v1::ErrorCode probe_result_ = v1::NONE;
   // The correlation ids of the last request and of the last response that was read.
   int32_t correlation_id_ = 0;
   int32_t answered_id_ = 0;

@@ -30,8 +30,8 @@ constexpr int64_t kOffsetsSegmentBytes = int64_t{8} << 20;
 // names. The coordinator checks everything else.
 absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsRequest& request) {
   for (const v1::OffsetCommit& commit : request.offsets()) {
-    if (commit.offset() < 0 || commit.offset() > group::kMaxCommittedOffset ||
-        commit.leader_epoch() < -1) {
+    if ((commit.offset() < 0 && !request.kafka_rules()) ||
+        commit.offset() > group::kMaxCommittedOffset || commit.leader_epoch() < -1) {
       return MakeError(
           v1::INVALID_REQUEST,
           absl::StrCat("group ", request.group(), ": cannot commit offset ", commit.offset(),
@@ -415,8 +415,13 @@ void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
     description->set_group(group);
     description->set_coordinator(-1);
   }
+  std::set<std::string> named;
   for (int i = 0; i < request.groups_size(); ++i) {
-    const auto host = HostOf(request.groups(i));
+    // The description of a group can be large, so that repetitions could exhaust the memory.
+    const auto host =
+        named.insert(request.groups(i)).second
+            ? HostOf(request.groups(i))
+            : MakeError(v1::INVALID_REQUEST, "the request names the group more than once");
     if (!host.ok()) {
       *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(host.status());
       continue;
