@@ -1,0 +1,151 @@
+"""Local clusters of Conclave and of Kafka with the same interface.
+
+`brokers` maps each broker's id to the address of its Kafka listener. `settings` are broker
+settings that both systems know by the same name. Both create topics on first use."""
+
+import itertools
+import json
+import re
+import subprocess
+
+from kafka import CLUSTER_ID, MAINS
+from loopback import listens, new_addresses, new_host
+from processes import PROGRAM_TIMEOUT_S, check_alive
+from programs import java, write_properties
+from waiting import wait_until
+from wire import Connection
+
+
+class _Cluster:
+    def __init__(self, programs, directory):
+        self._programs = programs
+        self._directory = directory
+        self.brokers = {}
+
+    @property
+    def bootstrap(self):
+        return ",".join(self.brokers.values())
+
+    def _wait_until_ready(self):
+        def knows_all_brokers(address):
+            if not listens(address):
+                return False
+            with Connection(address) as connection:
+                return len(connection.call("metadata", 12).get("brokers", [])) == len(self.brokers)
+
+        for address in self.brokers.values():
+            wait_until(lambda at=address: knows_all_brokers(at),
+                       f"the broker at {address} knows all brokers", timeout=240)
+
+
+class ConclaveCluster(_Cluster):
+    def __init__(self, programs, directory, conclave):
+        super().__init__(programs, directory)
+        self._conclave = conclave
+
+    def _command(self, *arguments):
+        # The variable keeps this cluster out of the user's list of local clusters.
+        return ["env", f"XDG_STATE_HOME={self._directory}/state", str(self._conclave), "cluster",
+                *map(str, arguments), "--dir", f"{self._directory}/nodes", "--output", "json"]
+
+    def _run(self, *arguments):
+        return self._programs.output(self._command(*arguments))
+
+    def start(self, brokers, settings):
+        nodes = json.loads(self._run("start", "--host", new_host(), "--brokers", brokers,
+                                     "--controllers", min(brokers, 3)))["nodes"]
+        self.brokers = {node["id"]: node["kafka"] for node in nodes if node["role"] == "broker"}
+        if settings:
+            self._run("stop")
+            for broker in self.brokers:
+                self._configure(broker, settings)
+            self._run("start")
+        self._wait_until_ready()
+
+    def _configure(self, broker, settings):
+        path = self._directory / f"nodes/broker-{broker}/conclave.toml"
+        text = path.read_text(encoding="utf-8")
+        for key, value in settings.items():
+            text = f"{key} = {json.dumps(value)}\n" + re.sub(rf"(?m)^{re.escape(key)} *=.*\n", "", text)
+        path.write_text(text, encoding="utf-8")
+
+    def kill(self, broker):
+        self._run("kill", f"broker-{broker}", "--signal", "KILL")
+
+    def restart(self, broker):
+        self._run("restart", f"broker-{broker}")
+        self._wait_until_ready()
+
+    def ended_nodes(self):
+        status = subprocess.run(self._command("status"), capture_output=True, text=True,
+                                timeout=PROGRAM_TIMEOUT_S, check=False)
+        return [node["name"] for node in json.loads(status.stdout)["nodes"] if node["pid"] is None]
+
+    def close(self):
+        # The nodes are daemons. This also works after the other programs have been stopped.
+        subprocess.run(self._command("kill", "--all"), capture_output=True,
+                       timeout=PROGRAM_TIMEOUT_S, start_new_session=True, check=False)
+
+
+class KafkaCluster(_Cluster):
+    """A single broker is its own controller. Several brokers share one separate controller, so that
+    the death of a broker is not also the death of a controller."""
+
+    _CONTROLLER = 100
+
+    def __init__(self, programs, directory):
+        super().__init__(programs, directory)
+        self._processes = {}
+
+    def start(self, brokers, settings):
+        controller, *addresses = itertools.islice(new_addresses(), brokers + 1)
+        self.brokers = dict(enumerate(addresses, 1))
+        listeners = {node: {"broker": f"PLAINTEXT://{at}"} for node, at in self.brokers.items()}
+        voter = 1 if brokers == 1 else self._CONTROLLER
+        listeners.setdefault(voter, {})["controller"] = f"CONTROLLER://{controller}"
+        replicas = min(brokers, 3)
+        for node, roles in listeners.items():
+            config = write_properties(self._directory / f"{node}.properties", {
+                "node.id": node, "process.roles": ",".join(roles),
+                "listeners": ",".join(roles.values()), "log.dirs": self._directory / str(node),
+                "controller.quorum.voters": f"{voter}@{controller}",
+                "controller.listener.names": "CONTROLLER",
+                "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+                "default.replication.factor": replicas, "min.insync.replicas": min(brokers, 2),
+                "offsets.topic.replication.factor": replicas, "offsets.topic.num.partitions": 4,
+                "transaction.state.log.replication.factor": replicas,
+                "transaction.state.log.min.isr": 1, "log.cleaner.dedupe.buffer.size": 8 << 20,
+                **{key: json.dumps(value) for key, value in settings.items()}})
+            self._programs.output(java(*MAINS["storage"], "format", "-t", CLUSTER_ID, "-c", config))
+        for node in listeners:
+            self._launch(node)
+        self._wait_until_ready()
+
+    def _log(self, node):
+        return self._directory / f"{node}.log"
+
+    def _launch(self, node):
+        with open(self._log(node), "ab") as log:
+            self._processes[node] = self._programs.start(
+                java(*MAINS["server"], self._directory / f"{node}.properties"), stdout=log,
+                stderr=log, cwd=self._directory)
+
+    def _wait_until_ready(self):
+        for node, address in self.brokers.items():
+            wait_until(lambda it=node, at=address: check_alive(self._processes[it], self._log(it))
+                       or listens(at), f"Kafka listens on {address}", timeout=240)
+        super()._wait_until_ready()
+
+    def kill(self, broker):
+        self._programs.kill(self._processes[broker])
+
+    def restart(self, broker):
+        self._launch(broker)
+        self._wait_until_ready()
+
+    def ended_nodes(self):
+        return [f"node {node}" for node, it in self._processes.items() if it.poll() is not None]
+
+    def close(self):
+        for process in self._processes.values():
+            self._programs.kill(process)

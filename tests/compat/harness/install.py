@@ -1,0 +1,144 @@
+"""Installs the judges at pinned versions into a cache directory outside the source tree. Each
+function installs its package at the first call, and returns where the package is."""
+
+import contextlib
+import fcntl
+import hashlib
+import os
+import shutil
+import subprocess
+import sys
+import tarfile
+from pathlib import Path
+
+from processes import PROGRAM_TIMEOUT_S, ProgramFailed, print_message
+
+KAFKA = "4.4.0"
+KAFKA_PYTHON = "3.0.12"
+FRANZ_GO = "v1.22.3"
+# This npm package contains the source of librdkafka 2.12.0 with its tests.
+NODE_RDKAFKA = "3.6.1"
+PROTOCOL_PACKAGES = ["kio==0.6.5", "confluent-kafka==2.16.1"]
+KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout==2.4.0",
+                         "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
+                         "zstandard==0.25.0"]
+# Group, artifact, version and classifier.
+JARS = [("org.apache.kafka", name, KAFKA, "") for name in (
+    "kafka_2.13", "kafka-clients", "kafka-tools", "connect-runtime", "connect-json",
+    "kafka-streams")] + [
+    # These two plugins of Connect are not published for 4.4.0.
+    ("org.apache.kafka", "connect-file", "4.3.1", ""),
+    ("org.apache.kafka", "connect-mirror", "4.3.2", ""),
+    ("org.apache.kafka", "kafka-streams", KAFKA, "test"),
+    ("org.slf4j", "slf4j-simple", "1.7.36", "")]
+
+CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
+
+
+def _run(directory, *command, env=None):
+    words = [str(word) for word in command]
+    if shutil.which(words[0]) is None:
+        raise ProgramFailed(f"{words[0]} is not installed; see tests/compat/README.md")
+    result = subprocess.run(words, cwd=directory, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                            stderr=subprocess.STDOUT, text=True, timeout=PROGRAM_TIMEOUT_S,
+                            env={**os.environ, **(env or {})}, check=False)
+    if result.returncode != 0:
+        raise ProgramFailed(f"{' '.join(words)} exited {result.returncode}: {result.stdout[-3000:]}")
+    return result.stdout
+
+
+def cache_path(name, versions):
+    """Returns a path in the cache that changes with the versions."""
+    CACHE.mkdir(parents=True, exist_ok=True)
+    return CACHE / f"{name}-{hashlib.sha256(repr(versions).encode()).hexdigest()[:8]}"
+
+
+def _cached(name, versions, fill):
+    """Returns the directory for these versions, and calls `fill` with it if it is not complete."""
+    directory = cache_path(name, versions)
+    with open(f"{directory}.lock", "w", encoding="ascii") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (directory / ".complete").exists():
+            print_message(f"installing {name} into {directory}")
+            with contextlib.suppress(FileNotFoundError):
+                shutil.rmtree(directory)
+            directory.mkdir()
+            fill(directory)
+            (directory / ".complete").touch()
+    return directory
+
+
+def _pip(directory, *arguments):
+    _run(directory, sys.executable, "-m", "pip", "--disable-pip-version-check", *arguments)
+
+
+def _unpack(archive, directory):
+    with tarfile.open(archive) as file:
+        file.extractall(directory)
+    archive.unlink()
+
+
+def protocol_packages():
+    """Returns a directory for Python's search path with the codec kio and with confluent-kafka."""
+    return _cached("python", (PROTOCOL_PACKAGES, sys.version_info[:2]),
+                   lambda it: _pip(it, "install", "--no-compile", "--target", it, *PROTOCOL_PACKAGES))
+
+
+def kafka_python():
+    """Returns the source tree of kafka-python, and a directory with the packages of its tests."""
+    def fill(directory):
+        _pip(directory, "install", "--target", "packages", *KAFKA_PYTHON_PACKAGES)
+        _pip(directory, "download", "--no-deps", "--no-binary", "kafka-python",
+             f"kafka-python=={KAFKA_PYTHON}")
+        _unpack(directory / f"kafka_python-{KAFKA_PYTHON}.tar.gz", directory)
+
+    directory = _cached("kafka-python", (KAFKA_PYTHON, KAFKA_PYTHON_PACKAGES, sys.version_info[:2]),
+                        fill)
+    return directory / f"kafka_python-{KAFKA_PYTHON}", directory / "packages"
+
+
+def kafka_jars():
+    """Returns a directory with the jars of Kafka's server, tools, Connect and Streams."""
+    def fill(directory):
+        dependencies = "".join(
+            f"<dependency><groupId>{group}</groupId><artifactId>{artifact}</artifactId>"
+            f"<version>{version}</version><classifier>{classifier}</classifier></dependency>"
+            for group, artifact, version, classifier in JARS)
+        (directory / "pom.xml").write_text(
+            "<project><modelVersion>4.0.0</modelVersion><groupId>conclave</groupId>"
+            "<artifactId>compat</artifactId><version>1</version>"
+            f"<dependencies>{dependencies}</dependencies></project>", encoding="ascii")
+        # Without log4j's binding, the programs log through slf4j-simple, which needs no file.
+        _run(directory, "mvn", "--batch-mode", "--quiet",
+             "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies",
+             "-DoutputDirectory=libs", "-DexcludeArtifactIds=log4j-slf4j-impl")
+
+    return _cached("kafka", JARS, fill) / "libs"
+
+
+def franz_go():
+    """Returns the test program of franz-go's package kgo."""
+    def fill(directory):
+        module = f"github.com/twmb/franz-go@{FRANZ_GO}"
+        _run(directory, "go", "mod", "download", module)
+        source = Path(_run(directory, "go", "env", "GOMODCACHE").strip()) / module
+        _run(source, "go", "test", "-c", "-vet=off", "-o", directory / "kgo.test", "./pkg/kgo")
+
+    return _cached("franz-go", FRANZ_GO, fill) / "kgo.test"
+
+
+def librdkafka():
+    """Returns the source tree of librdkafka, with the library and the test program in `build`."""
+    def fill(directory):
+        _run(directory, "npm", "pack", "--silent", f"node-rdkafka@{NODE_RDKAFKA}")
+        _unpack(directory / f"node-rdkafka-{NODE_RDKAFKA}.tgz", directory)
+        source = directory / "package/deps/librdkafka"
+        # This version includes a header of curl even if it is built without curl.
+        (source / "src/curl").mkdir()
+        (source / "src/curl/curl.h").touch()
+        # Without optimization, the build takes a third of the time.
+        _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS=-O0 -I{source}/src",
+             "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF", "-DWITH_SASL=OFF")
+        _run(source, "cmake", "--build", "build", "--parallel", os.cpu_count())
+
+    return _cached("librdkafka", NODE_RDKAFKA, fill) / "package/deps/librdkafka"

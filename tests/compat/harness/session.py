@@ -1,0 +1,99 @@
+"""What a judge gets from the run: clusters, programs, a directory, and its part of the table."""
+
+import concurrent.futures
+import contextlib
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+from clusters import ConclaveCluster, KafkaCluster
+from processes import ProgramFailed
+from table import FAILED, PASSED, SKIPPED
+
+
+class Skipped(Exception):
+    """A test has decided that it does not apply."""
+
+
+def describe_failure(failure):
+    if isinstance(failure, (AssertionError, ProgramFailed)) and str(failure):
+        return str(failure)
+    return "".join(traceback.format_exception(failure, limit=-3))
+
+
+def expect_equal(actual, expected, what):
+    if actual != expected:
+        raise AssertionError(f"{what}: expected {str(expected)[:500]}, got {str(actual)[:500]}")
+
+
+class Session:
+    def __init__(self, judge, options, programs, table, directory):
+        self._judge = judge
+        self._table = table
+        self._conclave = options.programs / "conclave"
+        self.against = options.against
+        self.quick = options.quick
+        self.programs = programs
+        self.directory = directory
+
+    def new_directory(self, prefix):
+        return Path(tempfile.mkdtemp(prefix=f"{prefix}.", dir=self.directory))
+
+    @contextlib.contextmanager
+    def cluster(self, brokers=3, settings=None, system=None):
+        """Runs a new cluster of the system under test, or of `system`, while the block runs."""
+        system = system or self.against
+        directory = self.new_directory(system)
+        cluster = (KafkaCluster(self.programs, directory) if system == "kafka"
+                   else ConclaveCluster(self.programs, directory, self._conclave))
+        with contextlib.closing(cluster):
+            cluster.start(brokers, settings or {})
+            yield cluster
+            ended = cluster.ended_nodes()
+            if ended:
+                self.add("cluster", FAILED, f"these nodes ended by themselves: {', '.join(ended)}")
+
+    def admit(self, test):
+        """Returns true if the test is selected and not excluded."""
+        return self._table.admit(f"{self._judge}:{test}")
+
+    def may_admit(self, prefix):
+        return self._table.may_admit(f"{self._judge}:{prefix}")
+
+    def add(self, test, result, note="", seconds=None):
+        self._table.add(f"{self._judge}:{test}", result, note, seconds)
+
+    def admitted(self, functions):
+        """Returns those of the functions that should run as tests, by name."""
+        names = {function.__name__.replace("_", "-"): function for function in functions}
+        return {name: function for name, function in names.items() if self.admit(name)}
+
+    def run(self, tests, *arguments, jobs=1):
+        """Calls each function in the dictionary `tests` with the arguments. A test fails by raising
+        an exception, and may return a note for the table."""
+        def run_one(name):
+            begun = time.monotonic()
+            try:
+                result, note = PASSED, tests[name](*arguments) or ""
+            except Skipped as reason:
+                result, note = SKIPPED, str(reason)
+            except Exception as failure:
+                result, note = FAILED, describe_failure(failure)
+            if not self.programs.closed:
+                self.add(name, result, note, time.monotonic() - begun)
+
+        if jobs == 1:
+            for name in tests:
+                run_one(name)
+        else:
+            in_parallel(run_one, tests, jobs)
+
+
+def in_parallel(function, items, jobs):
+    """Returns the results for all items. After Ctrl+C, it does not wait for running calls."""
+    pool = concurrent.futures.ThreadPoolExecutor(jobs)
+    try:
+        return list(pool.map(function, items))
+    finally:
+        pool.shutdown(wait=False, cancel_futures=True)
