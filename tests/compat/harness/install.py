@@ -22,15 +22,13 @@ PROTOCOL_PACKAGES = ["kio==0.6.5", "confluent-kafka==2.16.1"]
 KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout==2.4.0",
                          "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
                          "zstandard==0.25.0"]
-# Group, artifact, version and classifier.
-JARS = [("org.apache.kafka", name, KAFKA, "") for name in (
-    "kafka_2.13", "kafka-clients", "kafka-tools", "connect-runtime", "connect-json",
-    "kafka-streams")] + [
+# Artifacts of the group org.apache.kafka: name, version and classifier.
+KAFKA_JARS = [(name, KAFKA, "") for name in (
+    "kafka_2.13", "kafka-clients", "kafka-tools", "connect-runtime", "connect-json")] + [
     # These two plugins of Connect are not published for 4.4.0.
-    ("org.apache.kafka", "connect-file", "4.3.1", ""),
-    ("org.apache.kafka", "connect-mirror", "4.3.2", ""),
-    ("org.apache.kafka", "kafka-streams", KAFKA, "test"),
-    ("org.slf4j", "slf4j-simple", "1.7.36", "")]
+    ("connect-file", "4.3.1", ""), ("connect-mirror", "4.3.2", "")]
+# Later versions do not publish the driver of the smoke test.
+STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
 
@@ -91,19 +89,26 @@ def kafka_python():
         _pip(directory, "download", "--no-deps", "--no-binary", "kafka-python",
              f"kafka-python=={KAFKA_PYTHON}")
         _unpack(directory / f"kafka_python-{KAFKA_PYTHON}.tar.gz", directory)
+        # The package lacks these files. With a running broker, the tests only keep its address.
+        tests = directory / f"kafka_python-{KAFKA_PYTHON}/test"
+        (tests / "__init__.py").touch()
+        (tests / "service.py").write_text(
+            "ExternalService = lambda host, port: (host, port)\nSpawnedService = None\n",
+            encoding="ascii")
 
     directory = _cached("kafka-python", (KAFKA_PYTHON, KAFKA_PYTHON_PACKAGES, sys.version_info[:2]),
                         fill)
     return directory / f"kafka_python-{KAFKA_PYTHON}", directory / "packages"
 
 
-def kafka_jars():
-    """Returns a directory with the jars of Kafka's server, tools, Connect and Streams."""
+def _jars(name, artifacts):
     def fill(directory):
         dependencies = "".join(
             f"<dependency><groupId>{group}</groupId><artifactId>{artifact}</artifactId>"
             f"<version>{version}</version><classifier>{classifier}</classifier></dependency>"
-            for group, artifact, version, classifier in JARS)
+            for group, artifact, version, classifier in [
+                *(("org.apache.kafka", *it) for it in artifacts),
+                ("org.slf4j", "slf4j-simple", "1.7.36", "")])
         (directory / "pom.xml").write_text(
             "<project><modelVersion>4.0.0</modelVersion><groupId>conclave</groupId>"
             "<artifactId>compat</artifactId><version>1</version>"
@@ -113,7 +118,17 @@ def kafka_jars():
              "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies",
              "-DoutputDirectory=libs", "-DexcludeArtifactIds=log4j-slf4j-impl")
 
-    return _cached("kafka", JARS, fill) / "libs"
+    return _cached(name, artifacts, fill) / "libs"
+
+
+def kafka_jars():
+    """Returns a directory with the jars of Kafka's server, its tools and Connect."""
+    return _jars("kafka", KAFKA_JARS)
+
+
+def streams_jars():
+    """Returns a directory with the jars of Kafka Streams and its smoke test."""
+    return _jars("streams", STREAMS_JARS)
 
 
 def franz_go():

@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import contextlib
+import re
 import tempfile
 import time
 import traceback
@@ -22,6 +23,13 @@ def describe_failure(failure):
     return "".join(traceback.format_exception(failure, limit=-3))
 
 
+def lines_about(log, pattern):
+    """Returns the first lines of a log file in which a regular expression matches, or its end."""
+    text = re.sub(r"\x1b\[\d*m", "", log.read_text(encoding="utf-8", errors="replace"))
+    lines = [it[0].strip()[:400] for it in re.finditer(f"(?m)^.*(?:{pattern}).*", text)]
+    return "\n".join(lines[:5]) or text[-600:]
+
+
 def expect_equal(actual, expected, what):
     if actual != expected:
         raise AssertionError(f"{what}: expected {str(expected)[:500]}, got {str(actual)[:500]}")
@@ -33,7 +41,6 @@ class Session:
         self._table = table
         self._conclave = options.programs / "conclave"
         self.against = options.against
-        self.quick = options.quick
         self.programs = programs
         self.directory = directory
 

@@ -1,0 +1,235 @@
+"""Runs Kafka's command-line tools, and checks what they print and do."""
+
+import json
+import re
+import time
+
+import topics
+from programs import java, write_properties
+from session import expect_equal
+from waiting import wait_until
+
+_GROUPS = "consumer.group.ConsumerGroupCommand"
+_REASSIGN = "reassign.ReassignPartitionsCommand"
+
+
+class _Tools:
+    def __init__(self, session, cluster):
+        self.session = session
+        self.cluster = cluster
+
+    def command(self, tool, arguments):
+        """SERVER in the arguments shows where the address belongs, if not at the beginning."""
+        server = f"--bootstrap-server {self.cluster.bootstrap}"
+        words = arguments.replace("SERVER", server) if "SERVER" in arguments else f"{server} {arguments}"
+        return java(f"org.apache.kafka.tools.{tool}", *words.split())
+
+    def run(self, tool, arguments, *patterns, text_input=""):
+        """Returns the output of a tool, in which each of the regular expressions must match."""
+        output = self.session.programs.output(self.command(tool, arguments), text_input=text_input)
+        for pattern in patterns:
+            assert re.search(pattern, output, re.MULTILINE), (
+                f"{tool} {arguments} does not print '{pattern}': {output[:1500]}")
+        return output
+
+    def json_file(self, content):
+        path = self.session.new_directory("input") / "input.json"
+        path.write_text(json.dumps(content), encoding="utf-8")
+        return path
+
+    def filled_topic(self, name, **options):
+        """Returns a new topic whose partition 0 has ten records."""
+        topics.create(self.cluster, name, **options)
+        topics.write(self.cluster, name, 0, [b"%d" % i for i in range(10)], round(time.time() * 1000))
+        return name
+
+
+def kafka_topics(it):
+    it.run("TopicCommand", "--create --topic t --partitions 2 --replication-factor 3 --config "
+           "retention.ms=600000", "Created topic t")
+    it.run("TopicCommand", "--create --topic t --if-not-exists")
+    it.run("TopicCommand", "--alter --topic t --partitions 3")
+    it.run("TopicCommand", "--describe --topic t", "PartitionCount: 3", "ReplicationFactor: 3",
+           "retention.ms=600000", r"Partition: 2\s+Leader: \d\s+Replicas: \d,\d,\d\s+Isr: \d,\d,\d")
+    it.run("TopicCommand", "--list", "^t$")
+    it.run("TopicCommand", "--describe --topic t --under-min-isr-partitions", r"\A\Z")
+    it.run("TopicCommand", "--delete --topic t")
+    wait_until(lambda: not topics.partitions(it.cluster, "t"), "the topic is gone")
+
+
+def kafka_configs(it):
+    topic = topics.create(it.cluster, "configs")
+    it.run("ConfigCommand", f"--alter --topic {topic} --add-config "
+           "retention.ms=600000,cleanup.policy=[compact,delete]", "Completed updating")
+    it.run("ConfigCommand", f"--alter --topic {topic} --delete-config retention.ms")
+    output = it.run("ConfigCommand", f"--describe --topic {topic}", "^ +cleanup.policy=compact,delete")
+    assert " retention.ms=" not in output, f"a deleted setting is still described: {output}"
+    it.run("ConfigCommand", f"--describe --topic {topic} --all", "^ +retention.ms=604800000")
+    it.run("ConfigCommand", "--describe --entity-type brokers", "configs for broker 3")
+    it.run("ConfigCommand", "--describe --broker 1 --all", "^ +num.partitions=")
+
+
+def kafka_configs_of_brokers(it):
+    it.run("ConfigCommand", "--alter --broker 1 --add-config log.cleaner.threads=2", "Completed")
+
+
+def kafka_consumer_groups(it):
+    group = topic = it.filled_topic("groups")
+    row = rf"^{group}\s+{topic}\s+0\s+"
+    it.run("consumer.ConsoleConsumer", f"--topic {topic} --group {group} --from-beginning "
+           "--max-messages 4", r"\A0\n1\n2\n3\n\Z")
+    it.run(_GROUPS, "--list --state --type", rf"^{group}\s+Classic\s+Empty")
+    it.run("GroupsCommand", "--list", rf"^{group}\s+Classic\s+consumer")
+    it.run(_GROUPS, f"--describe --group {group}", row + r"4\s+10\s+6\s")
+    it.run(_GROUPS, f"--reset-offsets --group {group} --topic {topic} --shift-by 3 --execute", row + "7")
+    expect_equal(topics.committed(it.cluster, group, topic), {0: 7}, "the offsets")
+    it.run(_GROUPS, f"--delete-offsets --group {group} --topic {topic}", "Successful")
+    expect_equal(topics.committed(it.cluster, group, topic), {}, "the offsets")
+    it.run(_GROUPS, f"--reset-offsets --group {group} --topic {topic} --to-latest --execute", row + "10")
+    it.run(_GROUPS, f"--delete --group {group}", "was successful")
+
+
+def kafka_delete_records_and_get_offsets(it):
+    topic = it.filled_topic("offsets", count=2)
+    offsets = it.json_file({"version": 1, "partitions": [{"topic": topic, "partition": 0, "offset": 3}]})
+    it.run("DeleteRecordsCommand", f"--offset-json-file {offsets}", r"low_watermark: 3$")
+    it.run("GetOffsetShell", f"--topic {topic}", f"^{topic}:0:10$", f"^{topic}:1:0$")
+    for when in ("earliest", "1000"):
+        it.run("GetOffsetShell", f"--topic {topic} --time {when}", f"^{topic}:0:3$")
+
+
+def _reassign(it, topic, replicas, options=""):
+    plan = it.json_file({"version": 1, "partitions": [
+        {"topic": topic, "partition": 0, "replicas": replicas}]})
+    it.run(_REASSIGN, f"--execute --additional --reassignment-json-file {plan} {options}",
+           "Successfully started")
+    wait_until(lambda: topics.partitions(it.cluster, topic)[0]["replica_nodes"] == replicas,
+               "the reassignment is complete")
+    return plan
+
+
+def kafka_reassign_partitions(it):
+    topic = it.filled_topic("moved", replicas=[1, 2])
+    wanted = it.json_file({"version": 1, "topics": [{"topic": topic}]})
+    it.run(_REASSIGN, f"--generate --topics-to-move-json-file {wanted} --broker-list 2,3", "Proposed")
+    plan = _reassign(it, topic, [3, 2])
+    it.run(_REASSIGN, "--list")
+    expect_equal(len(topics.read(it.cluster, topic)), 10, "the number of records")
+    it.run(_REASSIGN, f"--verify --reassignment-json-file {plan}", "is completed",
+           "Clearing topic-level throttles")
+
+
+def kafka_reassign_partitions_with_throttle(it):
+    _reassign(it, it.filled_topic("throttled", replicas=[1]), [2], "--throttle 1000000")
+
+
+def kafka_leader_election(it):
+    topic = it.filled_topic("elected", replicas=[1, 2])
+    _reassign(it, topic, [2, 1])
+    it.run("LeaderElectionCommand", f"--election-type preferred --topic {topic} --partition 0",
+           "Successfully completed|Valid replica already elected")
+    wait_until(lambda: topics.partitions(it.cluster, topic)[0]["leader_id"] == 2, "broker 2 leads")
+    it.run("LeaderElectionCommand", "--election-type preferred --all-topic-partitions")
+
+
+def kafka_log_dirs(it):
+    topic = it.filled_topic("sizes")
+    brokers = json.loads(it.run("LogDirsCommand", f"--describe --topic-list {topic}").splitlines()[-1])
+    expect_equal([(one["partition"], one["size"] > 0) for broker in brokers["brokers"]
+                  for one in broker["logDirs"][0]["partitions"]], [(f"{topic}-0", True)] * 3, "the logs")
+
+
+def kafka_metadata_quorum(it):
+    it.run("MetadataQuorumCommand", "describe --status", r"^LeaderId:\s+\d", r"^HighWatermark:\s+[1-9]")
+    it.run("MetadataQuorumCommand", "describe --replication --human-readable", r"\sLeader\s*$")
+
+
+def kafka_cluster(it):
+    it.run("ClusterTool", "cluster-id SERVER", r"^Cluster ID: \S{22}")
+    it.run("ClusterTool", "list-endpoints SERVER --include-fenced-brokers",
+           r"^3\s+" + it.cluster.brokers[3].replace(":", r"\s+") + r"\s.*unfenced")
+
+
+def kafka_broker_api_versions(it):
+    it.run("BrokerApiVersionsCommand", "", r"\(id: 3 ", r"Produce\(0\): 0 to 1\d \[usable: 1\d\]")
+
+
+def kafka_features(it):
+    it.run("FeatureCommand", "describe")
+
+
+def console_producer_and_consumer(it):
+    lines = "".join(f"k{i}\tv{i}\n" for i in range(100))
+    it.run("ConsoleProducer", "--topic console --reader-property parse.key=true", text_input=lines)
+    for options in ("--from-beginning --command-property group.protocol=consumer",
+                    "--partition 0 --offset earliest --isolation-level read_committed"):
+        expect_equal(it.run("consumer.ConsoleConsumer", "--topic console --max-messages 100 "
+                            f"--formatter-property print.key=true {options}"), lines, "the records")
+
+
+def performance_tools(it):
+    topic = topics.create(it.cluster, "performance", 3)
+    it.run("ProducerPerformance", f"--topic {topic} --num-records 20000 --record-size 100 "
+           "--throughput -1", "^20000 records sent")
+    it.run("ConsumerPerformance", f"--topic {topic} --num-records 20000 --timeout 60000", ", 20000, ")
+
+
+def client_compatibility(it):
+    cluster_id = "--cluster-id-supported true --num-cluster-nodes 3"
+    it.run("ClientCompatibilityTest", f"--topic {topics.create(it.cluster, 'compatibility')} "
+           f"{cluster_id} --describe-acls-supported true", "SUCCESS")
+
+
+def _events(log, name):
+    lines = log.read_text(encoding="utf-8").split("\n")[:-1]
+    return [event for event in map(json.loads, filter(lambda it: it.startswith("{"), lines))
+            if event["name"] == name]
+
+
+def _verifiable(it, protocol):
+    group = topic = topics.create(it.cluster, f"verifiable-{protocol}", 4)
+    logs = [it.session.directory / f"{topic}-{i}.log" for i in range(2)]
+    consumer = it.command("VerifiableConsumer", f"--topic {topic} --group-id {group} --verbose "
+                          f"--group-protocol {protocol} --reset-policy earliest")
+    config = write_properties(it.session.directory / f"{topic}.properties", {"retries": 100})
+
+    def produce(prefix):
+        it.run("VerifiableProducer", f"--topic {topic} --max-messages 1000 --value-prefix {prefix} "
+               f"--repeating-keys 50 --command-config {config}", '"sent":1000,"acked":1000')
+        wait_until(lambda: sum(topics.committed(it.cluster, group, topic).values()) == 1000 * prefix,
+                   "the consumers have committed all records", 120)
+
+    with it.session.programs.running(consumer, logs[0]):
+        with it.session.programs.running(consumer, logs[1]) as second:
+            wait_until(lambda: all(any(event["partitions"] for event in _events(log, "partitions_assigned"))
+                                   for log in logs), "both consumers have had partitions", 120)
+            produce(1)
+            it.run(_GROUPS, f"--describe --group {group} --members --verbose",
+                   rf"(?s)(\s2\s.*{topic}:\d,\d.*){{2}}")
+            it.run(_GROUPS, f"--describe --group {group} --state", r"Stable\s+2")
+            second.terminate()
+            second.wait(60)
+        produce(2)
+    expect_equal(sorted(event["value"] for log in logs for event in _events(log, "record_data")),
+                 sorted(f"{prefix}.{i}" for prefix in (1, 2) for i in range(1000)), "the records")
+
+
+def verifiable_classic(it):
+    _verifiable(it, "classic")
+
+
+def verifiable_848(it):
+    _verifiable(it, "consumer")
+
+
+def judge(session):
+    tests = session.admitted([
+        kafka_topics, kafka_configs, kafka_configs_of_brokers, kafka_consumer_groups,
+        kafka_delete_records_and_get_offsets, kafka_reassign_partitions,
+        kafka_reassign_partitions_with_throttle, kafka_leader_election, kafka_log_dirs,
+        kafka_metadata_quorum, kafka_cluster, kafka_broker_api_versions, kafka_features,
+        console_producer_and_consumer, performance_tools, client_compatibility, verifiable_classic,
+        verifiable_848])
+    if tests:
+        with session.cluster() as cluster:
+            session.run(tests, _Tools(session, cluster), jobs=2)
