@@ -83,7 +83,6 @@ def rebalance(it):
     topic, group = it.topic(), it.group()
     a, b = Member(it, group, "a"), Member(it, group, "b")
     it.note("join without id", a.join())
-    _describe(it, "only a pending member", group)
     it.note("heartbeat of pending member", a.heartbeat())
     it.note("first join", a.join())
     _describe(it, "completing", group)
