@@ -57,11 +57,9 @@ def metadata(it):
     ask("unknown id", 12, {"name": None, "topic_id": UNKNOWN_ID})
     ask("authorized operations", 10, topic, include_topic_authorized_operations=True,
         include_cluster_authorized_operations=True)
-    it.group()
     for version, topics in ((0, []), (1, None), (12, None)):
-        listed = {one["name"]: one for one in it.call("metadata", version, topics=topics)["topics"]}
-        it.note(f"v{version} all topics", {
-            "topic": listed.get(topic), "offsets": listed.get("__consumer_offsets", {}).get("is_internal")})
+        listed = it.call("metadata", version, topics=topics)["topics"]
+        it.note(f"v{version} all topics", {"topics": [one for one in listed if one["name"] == topic]})
 
 
 def create_topics(it):

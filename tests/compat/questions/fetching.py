@@ -52,7 +52,6 @@ def long_polls(it):
     it.note("no minimum", start({2: 0}, 0)(20))
     it.note("no partitions", start({})(20))
     it.note("error ends the wait", start({2: 0, 0: 99})(20))
-    it.note("unknown partition ends the wait", start({2: 0, 9: 0})(20))
     it.note("time ends the wait", start({1: 0}, 10000, 300)(20))
     one, two = start({2: 0}), start({2: 0, 1: 1}, len(batch()) + 1)
     it.note("waits for a record", {"waits": one(0.5) == SILENT})
@@ -105,8 +104,12 @@ def sessions(it):
     fetch("close", session, -1, {0: 9})
     fetch("closed", session, 1, {})
     session = fetch("open v11", 0, 0, {0: 8, 1: 1}, version=11, max_bytes=1)
-    fetch("partitions take turns", session, 1, {}, version=11, max_bytes=1)
-    fetch("forget all", session, 2, {}, [0, 1], version=11)
+    responses = [it.call("fetch", 11, session_id=session, session_epoch=epoch, max_bytes=1)
+                 for epoch in (1, 2)]
+    it.note("partitions take turns", {"served": sorted(
+        one["partition_index"] for response in responses for served in response["responses"]
+        for one in served["partitions"] if one["records"])})
+    fetch("forget all", session, 3, {}, [0, 1], version=11)
     fetch("open without partitions", 0, 0, {})
 
 

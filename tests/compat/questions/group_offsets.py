@@ -1,7 +1,7 @@
 """Questions about coordinators, committed offsets, and groups without members."""
 
 from .classic_groups import list_groups
-from .interview import UNKNOWN_ID
+from .interview import UNKNOWN_ID, batch, produce_request
 
 
 def coordinators(it):
@@ -9,6 +9,10 @@ def coordinators(it):
     for version in (0, 1, 3):
         it.ask(f"v{version}", "find_coordinator", version, key=group)
     it.ask("several", "find_coordinator", 4, coordinator_keys=[group, "", group])
+    listed = it.call("metadata", 12, topics=None)["topics"]
+    it.note("internal topics", {"names": [one["name"] for one in listed if one["is_internal"]]})
+    it.ask("produce to internal topic", "produce", 12,
+           **produce_request(it, "__consumer_offsets", batch()))
     it.ask("none", "find_coordinator", 4)
     it.ask("unknown type", "find_coordinator", 4, key_type=9, coordinator_keys=[group])
 

@@ -7,6 +7,7 @@ import time
 import uuid
 
 import kafka_format
+from topics import whole_batches
 from waiting import wait_until
 from wire import Connection
 
@@ -33,15 +34,9 @@ def now_ms():
 
 
 def _describe_batches(data):
-    described, at = [], 0
-    # A response may end with a part of a batch, which clients discard.
-    while at + 12 <= len(data) and at + 12 + struct.unpack_from(">i", data, at + 8)[0] <= len(data):
-        it = kafka_format.decode_batch(data, at)
-        described.append({"offsets": it.offsets, "epoch": it.leader_epoch,
-                          "attributes": struct.unpack_from(">h", data, at + 21)[0],
-                          "max_timestamp": it.max_timestamp, "sequence": it.producer[2]})
-        at += it.size
-    return described
+    return [{"offsets": it.offsets, "epoch": it.leader_epoch, "max_timestamp": it.max_timestamp,
+             "attributes": struct.unpack_from(">h", data, at + 21)[0], "sequence": it.producer[2]}
+            for at, it in whole_batches(data)]
 
 
 class Interview:
@@ -143,6 +138,8 @@ class Interview:
             for key, item in value.items():
                 if key == "error_message" and item:
                     self.messages.setdefault(question, []).append(item)
+                if key == "port" and item > 0:
+                    item = "<port>"
                 if key == "records" and item is not None:
                     item = _describe_batches(item)
                 if key not in _NOT_COMPARED:
@@ -162,8 +159,6 @@ class Interview:
             return "[" + ", ".join(map(self._text, value)) + "]"
         if isinstance(value, int) and abs(value - now_ms()) < 600_000:
             return "<now>"
-        if isinstance(value, int) and 21000 <= value < 22000 or value in (9092, 9093, 9094):
-            return "<port>"
         if value in self._aliases:
             return self._aliases[value]
         if isinstance(value, uuid.UUID):

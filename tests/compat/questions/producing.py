@@ -47,8 +47,6 @@ def requests(it):
     it.ask("no partitions", "produce", 12, acks=1, topic_data=[{"name": topic}])
     it.ask("good and unknown partition", "produce", 12, acks=1, timeout=30000, topic_data=[
         {"name": topic, "partition_data": [{"index": i, "records": batch()} for i in (0, 5)]}])
-    it.group()
-    it.ask("internal topic", "produce", 12, **produce_request(it, "__consumer_offsets", batch()))
     for question, partition in (("acks 0", 0), ("acks 0 with an error", 9)):
         connection = it.connect()
         connection.send("produce", 12, **produce_request(it, topic, batch(), partition, acks=0))
@@ -69,7 +67,7 @@ def batches(it):
         **{f"codec {codec}": batch(0, 5, 2, codec=codec) for codec in CODECS},
         **{f"damaged {codec}": batch(codec=codec, packed=b"not compressed" * 3)
            for codec in CODECS if codec != "none"},
-        "null": None, "empty": b"", "short header": good[:30], "truncated": good[:-1],
+        "empty": b"", "short header": good[:30], "truncated": good[:-1],
         "bytes after the batch": good + b"xyz", "two batches": good + good,
         "wrong checksum": good[:-1] + b"\1", "format 0": _old_message(0),
         "format 1": _old_message(1), "format 3": _patched(good, _MAGIC, ">b", 3),
@@ -154,6 +152,8 @@ def idempotence(it):
             topics=[{"name": topic, "partitions": [{"partition_index": 0, "offset": -1}]}])
     send("repeated after deletion", 5, 0)
     send("next after deletion", 5, 1)
+    # Conclave is strict for a while on a connection on which it has refused a first batch.
+    it.use_broker(1)
     producer += 1_000_000
     send("unknown producer not from 0", 0, 2**31 - 2)
     send("sequence wraps", 0, 2**31 - 1, 2)

@@ -42,7 +42,8 @@ def other_coordinator(it):
     partitions = [{"name": topic, "partitions": [{}], "partition_indexes": [0]}]
     fields = {"group_id": group, "member_id": "m", "session_timeout": 10000, "protocol_type": "t",
               "rebalance_timeout": 10000, "protocols": [{"name": "p"}], "topics": partitions,
-              "members": [{"member_id": "m"}], "groups_names": [group], "group_ids": [group]}
+              "members": [{"member_id": "m"}], "groups_names": [group], "group_ids": [group],
+              "subscribed_topic_names": [topic], "topic_partitions": []}
     for api, version in (("join_group", 9), ("sync_group", 3), ("heartbeat", 4), ("leave_group", 5),
                          ("offset_commit", 9), ("offset_fetch", 1), ("offset_fetch", 7),
                          ("offset_delete", 0), ("delete_groups", 2), ("consumer_group_describe", 1),

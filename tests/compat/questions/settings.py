@@ -69,7 +69,7 @@ def descriptions(it):
                 "log.cleanup.policy", "log.segment.bytes", "offsets.retention.minutes",
                 "group.min.session.timeout.ms", "group.max.session.timeout.ms"):
         it.note(f"broker's {key}", {"value": described.get(key, {}).get("value")})
-    it.note("group", _describe(it, it.group(), ["consumer.session.timeout.ms"], _GROUP))
+    it.note("group", _describe(it, it.name("g"), ["consumer.session.timeout.ms"], _GROUP))
     for kinds in ([_TOPIC], [_BROKER], [77]):
         response = it.call("list_config_resources", 1, resource_types=kinds)
         it.note(f"resources of type {kinds[0]}", {**response, "config_resources": [
@@ -111,7 +111,6 @@ def changes(it):
     change("nothing")
     change("unknown topic", (_SET, "retention.ms", "1"), name=it.name("none"))
     change("unknown type", (_SET, "retention.ms", "1"), kind=77)
-    change("lags contradict", (_SET, "min.compaction.lag.ms", "9"), (_SET, "max.compaction.lag.ms", "8"))
     change("static setting of a broker", (_SET, "node.id", "5"), name="1", kind=_BROKER)
     change("remove throttle of a broker", (_DELETE, "leader.replication.throttled.rate", None),
            name="1", kind=_BROKER)
@@ -120,6 +119,7 @@ def changes(it):
     change("replace with invalid", (_SET, "segment.ms", "x"), api="alter_configs")
     change("replace with nothing", api="alter_configs")
     change("replace in unknown topic", api="alter_configs", name=it.name("none"))
+    change("lags contradict", (_SET, "min.compaction.lag.ms", "9"), (_SET, "max.compaction.lag.ms", "8"))
 
 
 SCRIPTS = [defaults, values, descriptions, changes]
