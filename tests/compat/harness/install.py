@@ -151,8 +151,10 @@ def librdkafka():
         # This version includes a header of curl even if it is built without curl.
         (source / "src/curl").mkdir()
         (source / "src/curl/curl.h").touch()
-        # Without optimization, the build takes a third of the time.
-        _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS=-O0 -I{source}/src",
+        # Without optimization, the build is much faster. Tests name topics after their source file,
+        # so that name must not contain a directory.
+        flags = f"-O0 -I{source}/src -fmacro-prefix-map={source}/tests/="
+        _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS={flags}", f"-DCMAKE_CXX_FLAGS={flags}",
              "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF", "-DWITH_SASL=OFF")
         _run(source, "cmake", "--build", "build", "--parallel", os.cpu_count())
 

@@ -14,7 +14,7 @@ import typing
 
 import install
 
-sys.path.append(str(install.protocol_packages()))
+sys.path.insert(0, str(install.protocol_packages()))
 
 from kio.index import load_entity_schema  # noqa: E402
 from kio.schema.errors import ErrorCode  # noqa: E402

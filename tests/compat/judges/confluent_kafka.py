@@ -9,7 +9,8 @@ import topics
 from session import expect_equal
 from waiting import wait_until
 
-sys.path.append(str(install.protocol_packages()))
+# Debian's older version may be installed, too.
+sys.path.insert(0, str(install.protocol_packages()))
 
 import confluent_kafka as client  # noqa: E402
 from confluent_kafka import admin  # noqa: E402

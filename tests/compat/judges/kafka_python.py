@@ -13,6 +13,7 @@ _FILE_TIMEOUT_S = 1500
 def judge(session):
     source, packages = install.kafka_python()
     env = {"PYTHONPATH": f"{source}:{packages}", "KAFKA_VERSION": install.KAFKA,
+           "KAFKA_ROOT": str(session.directory),
            "PYTHONPYCACHEPREFIX": str(session.directory / "bytecode")}
     pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-q"]
     # pytest names a test "test/integration/test_admin_integration.py::test_describe_cluster".

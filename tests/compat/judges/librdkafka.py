@@ -56,8 +56,9 @@ def _write_topics_script(directory):
 
 def _run_test(session, source, scenario, name, env, cluster):
     directory = session.new_directory(name.replace("/", "."))
-    write_properties(directory / "test.conf",
-                     {"bootstrap.servers": cluster.bootstrap, "test.timeout.multiplier": 3})
+    write_properties(directory / "test.conf", {
+        "bootstrap.servers": cluster.bootstrap, "test.timeout.multiplier": 3,
+        "test.topic.random": "true"})
     log = directory / "log"
     code = session.programs.run_logged(
         [source / "build/tests/test-runner", "-p1", "-L", "-K", "-s", scenario,
@@ -65,10 +66,10 @@ def _run_test(session, source, scenario, name, env, cluster):
         env={**env, "TEST_KAFKA_VERSION": install.KAFKA, "KAFKA_PATH": str(session.directory),
              "BROKERS": cluster.bootstrap})
     assert code is not None, f"the test did not end within {_TEST_TIMEOUT_S} s; see {log}"
-    assert code == 0, lines_about(log, r"### Test .* failed.*\n|Assertion|timed out \(")
+    assert code == 0, lines_about(log, r'### Test "\d.* failed.*\n|timed out \(')
     text = log.read_text(encoding="utf-8", errors="replace")
-    if not re.search(r": PASS\b" if "SUBTESTS" in env else r"\| \d{4}_\S+ +\| +PASSED", text):
-        reason = re.search(r"(?:SKIPPING TEST|SKIP): ([^\n\x1b]*)", text)
+    if not re.search(r": PASS\b" if "SUBTESTS" in env else r" \d{4}_\S+ +\| +PASSED", text):
+        reason = re.search(r"(?:SKIPPING TEST|SKIP): (?!Filtered)([^\n\x1b]*)", text)
         raise Skipped(reason[1] if reason else "the suite does not run it with this group protocol")
 
 

@@ -149,7 +149,7 @@ def joins(it):
 
     refused("no group id", group_id="")
     refused("unknown member in unknown group", member_id="x")
-    refused("short session", session_timeout=5999)
+    refused("short session", session_timeout=5999, group_id=it.group("short"))
     refused("long session", session_timeout=1800001)
     refused("no protocols", protocols=[])
     refused("no protocol type", protocol_type="")

@@ -86,7 +86,7 @@ def joins(it):
             "epoch in unknown group": {"member_epoch": 3}, "leave unknown group": {"member_epoch": -1},
             "static leave without instance": {"member_epoch": -2}, "epoch -3": {"member_epoch": -3},
     }.items():
-        it.note(question, Member(it, group, "a", [topic]).heartbeat(**fields))
+        it.note(question, Member(it, it.group(question), "a", [topic]).heartbeat(**fields))
     for name, topics, fields in (
             ("empty subscription", [], {}), ("unknown topic", [it.name("none")], {}),
             ("invalid topic", ["a b"], {}), ("range", [], {"server_assignor": "range"}),
