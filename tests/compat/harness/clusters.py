@@ -42,6 +42,8 @@ class ConclaveCluster(_Cluster):
     def __init__(self, programs, directory, conclave):
         super().__init__(programs, directory)
         self._conclave = conclave
+        # After Ctrl+C, the thread that owns this cluster may not get to close it.
+        programs.at_close(self.close)
 
     def _command(self, *arguments):
         # The variable keeps this cluster out of the user's list of local clusters.

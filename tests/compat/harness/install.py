@@ -23,23 +23,23 @@ KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout
                          "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
                          "zstandard==0.25.0"]
 # Artifacts of the group org.apache.kafka: name, version and classifier.
-KAFKA_JARS = [(name, KAFKA, "") for name in (
-    "kafka_2.13", "kafka-clients", "kafka-tools", "connect-runtime", "connect-json")] + [
-    # These two plugins of Connect are not published for 4.4.0.
-    ("connect-file", "4.3.1", ""), ("connect-mirror", "4.3.2", "")]
+KAFKA_JARS = [(name, KAFKA, "") for name in ("kafka_2.13", "kafka-clients", "kafka-tools")]
+# The file connectors and MirrorMaker are not published for 4.4.0, and do not run with its jars.
+CONNECT_JARS = [(name, "4.3.1", "") for name in (
+    "connect-runtime", "connect-json", "connect-file", "connect-mirror")]
 # Later versions do not publish the driver of the smoke test.
 STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
 
 
-def _run(directory, *command, env=None):
+def _run(directory, *command):
     words = [str(word) for word in command]
     if shutil.which(words[0]) is None:
         raise ProgramFailed(f"{words[0]} is not installed; see tests/compat/README.md")
     result = subprocess.run(words, cwd=directory, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                             stderr=subprocess.STDOUT, text=True, timeout=PROGRAM_TIMEOUT_S,
-                            env={**os.environ, **(env or {})}, check=False)
+                            check=False)
     if result.returncode != 0:
         raise ProgramFailed(f"{' '.join(words)} exited {result.returncode}: {result.stdout[-3000:]}")
     return result.stdout
@@ -122,8 +122,13 @@ def _jars(name, artifacts):
 
 
 def kafka_jars():
-    """Returns a directory with the jars of Kafka's server, its tools and Connect."""
+    """Returns a directory with the jars of Kafka's server and its tools."""
     return _jars("kafka", KAFKA_JARS)
+
+
+def connect_jars():
+    """Returns a directory with the jars of Kafka Connect, its file connectors and MirrorMaker."""
+    return _jars("connect", CONNECT_JARS)
 
 
 def streams_jars():
@@ -132,14 +137,17 @@ def streams_jars():
 
 
 def franz_go():
-    """Returns the test program of franz-go's package kgo."""
+    """Returns the directory of franz-go's package kgo, with its test program kgo.test."""
     def fill(directory):
         module = f"github.com/twmb/franz-go@{FRANZ_GO}"
         _run(directory, "go", "mod", "download", module)
         source = Path(_run(directory, "go", "env", "GOMODCACHE").strip()) / module
         _run(source, "go", "test", "-c", "-vet=off", "-o", directory / "kgo.test", "./pkg/kgo")
+        # One test reads the source files.
+        for file in source.glob("pkg/kgo/*.go"):
+            shutil.copyfile(file, directory / file.name)
 
-    return _cached("franz-go", FRANZ_GO, fill) / "kgo.test"
+    return _cached("kgo", FRANZ_GO, fill)
 
 
 def librdkafka():

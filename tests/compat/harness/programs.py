@@ -33,6 +33,7 @@ class Programs:
     def __init__(self):
         self._lock = threading.Lock()
         self._processes = set()
+        self._cleanups = []
         self.closed = False
 
     def start(self, command, env=None, **options):
@@ -89,9 +90,16 @@ class Programs:
                                 f"{errors[:1000]}\n{errors[1000:][-1000:]}")
         return output
 
+    def at_close(self, function):
+        """Calls the function in close(), to end a daemon that a program has left behind."""
+        with self._lock:
+            self._cleanups.append(function)
+
     def close(self):
         with self._lock:
             self.closed = True
             processes = list(self._processes)
         for process in processes:
             self.kill(process)
+        for function in self._cleanups:
+            function()

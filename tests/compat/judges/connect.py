@@ -7,6 +7,7 @@ import json
 import urllib.error
 import urllib.request
 
+import install
 from loopback import unused_address
 from processes import check_alive
 from programs import java, write_properties
@@ -33,8 +34,8 @@ class Worker:
             **{f"{it}.storage.replication.factor": replicas for it in ("config", "offset", "status")}})
         self._log = directory / "log"
         self.process = stack.enter_context(session.programs.running(
-            java("org.apache.kafka.connect.cli.ConnectDistributed", config, log_level="info"),
-            self._log))
+            java("org.apache.kafka.connect.cli.ConnectDistributed", config, log_level="info",
+                 jars=install.connect_jars()), self._log))
 
     def request(self, path, body=None):
         """Returns the response of the REST API, or None while the worker is not ready for it."""

@@ -13,7 +13,7 @@ def _run_test(session, program, test, cluster):
     log = session.directory / f"{test}.log"
     code = session.programs.run_logged(
         [program, "-test.v", f"-test.run=^{test}$", f"-test.timeout={_TEST_TIMEOUT_S}s"], log,
-        _TEST_TIMEOUT_S + 30, cwd=session.directory,
+        _TEST_TIMEOUT_S + 30, cwd=program.parent,
         env={"KGO_SEEDS": cluster.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": str(_RECORDS),
              "KGO_TEST_MAX_TOPIC_PARTS": "11", "KGO_LOG_LEVEL": "warn"})
     assert code == 0, lines_about(log, r"--- FAIL|panic:|_test\.go:\d+: ")
@@ -22,7 +22,7 @@ def _run_test(session, program, test, cluster):
 
 
 def judge(session):
-    program = install.franz_go()
+    program = install.franz_go() / "kgo.test"
     tests = {test: functools.partial(_run_test, session, program, test)
              for test in session.programs.output([program, "-test.list=^Test"]).split()
              if session.admit(test)}

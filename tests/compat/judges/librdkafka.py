@@ -4,18 +4,19 @@ A test that subscribes runs a second time with the consumer protocol (KIP-848). 
 with "@848"."""
 
 import functools
+import itertools
 import re
 import shlex
 
 import install
 from programs import java, write_properties
-from session import Skipped, lines_about
+from session import Skipped, in_parallel, lines_about
 
 _TEST_TIMEOUT_S = 900
 # These tests are long lists of parts, and would end at the first part that fails.
-_SPLIT = ["0081", "0113"]
+_SPLIT = ["0081", "0113", "0137"]
 # These tests run in the suite's quick mode, because they would write hundreds of megabytes.
-_HEAVY = ["0011", "0038", "0041", "0044", "0082"]
+_HEAVY = ["0011", "0038", "0041", "0044"]
 # The scenarios of the suite, and whether their brokers create topics on first use.
 _SCENARIOS = {"default": True, "noautocreate": False}
 
@@ -29,20 +30,29 @@ def _numbers(source, scenario):
                    and ('"noautocreate"' in entry) == (scenario == "noautocreate")})
 
 
-def _variants(source, number, scenario):
-    """Yields the name and the environment of each run of a test."""
-    file, = (source / "tests").glob(f"{number}-*.c*")
-    text = file.read_text(encoding="utf-8", errors="replace")
-    parts = [None]
+def _parts(number, text):
+    """Returns the filter of each part of a test, by the name of the part."""
     if number in _SPLIT:
-        parts = [function[1] for function in re.finditer(r"(?ms)^(?:static )?void\s+(\w+)\(.*?^}", text)
-                 if "SUB_TEST" in function[0] and "test_mock_cluster_new" not in function[0]]
-    for part in parts:
-        name = "/".join(filter(None, [file.stem, scenario != "default" and scenario, part]))
-        env = {"TESTS": number, **({"SUBTESTS": f"{part}:"} if part else {})}
-        yield name, env
-        if re.search(r"subscribe(_txn)?\(", text):
-            yield f"{name}@848", {**env, "TEST_CONSUMER_GROUP_PROTOCOL": "consumer"}
+        return {function[1]: function[1] + ":"
+                for function in re.finditer(r"(?ms)^(?:static )?void\s+(\w+)\(.*?^}", text)
+                if "SUB_TEST" in function[0] and "test_mock_cluster_new" not in function[0]}
+    if number == "0061":
+        return {f"{word}-transactions": f"{word} transactions" for word in ("without", "with")}
+    return {None: None}
+
+
+def _tests(source, scenario, protocol):
+    """Yields the name and the environment of each test for this scenario and group protocol."""
+    for number in _numbers(source, scenario):
+        file, = (source / "tests").glob(f"{number}-*.c*")
+        text = file.read_text(encoding="utf-8", errors="replace")
+        if protocol == "consumer" and "subscribe(" not in text:
+            continue
+        for part, part_filter in _parts(number, text).items():
+            name = "/".join(filter(None, [file.stem, scenario != "default" and scenario, part]))
+            yield name + ("@848" if protocol == "consumer" else ""), {
+                "TESTS": number, "TEST_CONSUMER_GROUP_PROTOCOL": protocol,
+                **({"SUBTESTS": part_filter} if part else {})}
 
 
 def _write_topics_script(directory):
@@ -70,18 +80,22 @@ def _run_test(session, source, scenario, name, env, cluster):
     text = log.read_text(encoding="utf-8", errors="replace")
     if not re.search(r": PASS\b" if "SUBTESTS" in env else r" \d{4}_\S+ +\| +PASSED", text):
         reason = re.search(r"(?:SKIPPING TEST|SKIP): (?!Filtered)([^\n\x1b]*)", text)
-        raise Skipped(reason[1] if reason else "the suite does not run it with this group protocol")
+        raise Skipped(reason[1].rstrip(" ]") if reason else "the suite does not run it with this group protocol")
 
 
 def judge(session):
     source = install.librdkafka()
     _write_topics_script(session.directory)
-    for scenario, creates_topics in _SCENARIOS.items():
+
+    def run_on_own_cluster(kind):
+        scenario, protocol = kind
         tests = {name: functools.partial(_run_test, session, source, scenario, name, env)
-                 for number in _numbers(source, scenario)
-                 for name, env in _variants(source, number, scenario) if session.admit(name)}
+                 for name, env in _tests(source, scenario, protocol) if session.admit(name)}
         if tests:
             with session.cluster(3, {"num.partitions": 4,
-                                     "auto.create.topics.enable": creates_topics}) as cluster:
+                                     "auto.create.topics.enable": _SCENARIOS[scenario]}) as cluster:
                 # The tests sleep most of the time.
-                session.run(tests, cluster, jobs=12)
+                session.run(tests, cluster, jobs=8)
+
+    # The two runs of a test need separate clusters, because their patterns match the same topics.
+    in_parallel(run_on_own_cluster, itertools.product(_SCENARIOS, ["classic", "consumer"]), jobs=2)

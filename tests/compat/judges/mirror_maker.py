@@ -2,6 +2,7 @@
 
 import time
 
+import install
 import topics
 from processes import check_alive
 from programs import java, write_properties
@@ -38,8 +39,9 @@ def topic_and_offsets(session, source, target):
         **{f"{it}.interval.seconds": 2 for it in (
             "sync.group.offsets", "emit.checkpoints", "refresh.groups", "sync.topic.configs")}})
     log = session.directory / "mirror-maker.log"
-    with session.programs.running(java("org.apache.kafka.connect.mirror.MirrorMaker", config,
-                                       "--clusters", "new", log_level="info"), log) as process:
+    command = java("org.apache.kafka.connect.mirror.MirrorMaker", config, "--clusters", "new",
+                   log_level="info", jars=install.connect_jars())
+    with session.programs.running(command, log) as process:
         wait_until(lambda: check_alive(process, log) or topics.committed(target, "billing", "orders")
                    == {0: _RECORDS, 1: _RECORDS}, f"the offsets are copied; see {log}", _TIMEOUT_S)
     for partition in (0, 1):

@@ -175,9 +175,11 @@ def performance_tools(it):
 
 
 def client_compatibility(it):
-    cluster_id = "--cluster-id-supported true --num-cluster-nodes 3"
+    features = " ".join(f"--{feature}-supported true" for feature in (
+        "offsets-for-times", "cluster-id", "create-topics", "describe-acls", "describe-configs",
+        "idempotent-producer"))
     it.run("ClientCompatibilityTest", f"--topic {topics.create(it.cluster, 'compatibility')} "
-           f"{cluster_id} --describe-acls-supported true", "SUCCESS")
+           f"{features} --num-cluster-nodes 3 --expect-record-too-large-exception false", "SUCCESS")
 
 
 def _events(log, name):
