@@ -28,7 +28,8 @@ KAFKA_JARS = [(name, KAFKA, "") for name in ("kafka_2.13", "kafka-clients", "kaf
 CONNECT_JARS = [(name, "4.3.1", "") for name in (
     "connect-runtime", "connect-json", "connect-file", "connect-mirror")]
 # Later versions do not publish the driver of the smoke test.
-STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test")]
+STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test"),
+                ("kafka-clients", "3.9.2", "test")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
 

@@ -28,11 +28,12 @@ def partitions(cluster, topic, broker=1):
     return sorted(described["partitions"], key=lambda it: it["partition_index"])
 
 
-def create(cluster, topic, count=1, replicas=None):
+def create(cluster, topic, count=1, replicas=None, settings=None):
     """`replicas` has the brokers of each partition, the leader first."""
     fields = ({"num_partitions": count, "replication_factor": len(cluster.brokers)} if not replicas
               else {"num_partitions": -1, "replication_factor": -1, "assignments": [
                   {"partition_index": i, "broker_ids": replicas} for i in range(count)]})
+    fields["configs"] = [{"name": key, "value": value} for key, value in (settings or {}).items()]
     created = call(cluster, 1, "create_topics", 4, topics=[{"name": topic, **fields}])["topics"][0]
     assert created["error_code"] == "NONE", f"cannot create topic {topic}: {created}"
     for broker in cluster.brokers:

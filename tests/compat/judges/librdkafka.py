@@ -14,7 +14,7 @@ from session import Skipped, in_parallel, lines_about
 
 _TEST_TIMEOUT_S = 900
 # These tests are long lists of parts, and would end at the first part that fails.
-_SPLIT = ["0081", "0113", "0137"]
+_SPLIT = ["0045", "0081", "0113", "0137"]
 # These tests run in the suite's quick mode, because they would write hundreds of megabytes.
 _HEAVY = ["0011", "0038", "0041", "0044"]
 # The scenarios of the suite, and whether their brokers create topics on first use.
@@ -80,7 +80,7 @@ def _run_test(session, source, scenario, name, env, cluster):
     text = log.read_text(encoding="utf-8", errors="replace")
     if not re.search(r": PASS\b" if "SUBTESTS" in env else r" \d{4}_\S+ +\| +PASSED", text):
         reason = re.search(r"(?:SKIPPING TEST|SKIP): (?!Filtered)([^\n\x1b]*)", text)
-        raise Skipped(reason[1].rstrip(" ]") if reason else "the suite does not run it with this group protocol")
+        raise Skipped(reason[1].rstrip(" ]") if reason else "it is for another scenario or group protocol")
 
 
 def judge(session):
