@@ -2,6 +2,7 @@
 
 import collections
 import fnmatch
+import re
 import textwrap
 import threading
 
@@ -48,7 +49,7 @@ class Table:
 
     def may_admit(self, prefix):
         """Returns false if the selection has no test whose name begins with the prefix."""
-        starts = [pattern.partition("*")[0] for pattern in self._selection]
+        starts = [re.split(r"[*?[]", pattern)[0] for pattern in self._selection]
         return any(prefix.startswith(start) or start.startswith(prefix) for start in starts)
 
     def add(self, name, result, note="", seconds=None):

@@ -50,7 +50,7 @@ def requests(it):
     for question, partition in (("acks 0", 0), ("acks 0 with an error", 9)):
         connection = it.connect()
         connection.send("produce", 12, **produce_request(it, topic, batch(), partition, acks=0))
-        it.note(question, connection.call("list_offsets", 7, **offsets_request(topic, -1)))
+        it.note(question, connection.call("list_offsets", 7, **offsets_request(topic, -2)))
     connection = it.connect()
     pending = [connection.send("produce", 12, **produce_request(it, topic, batch()))
                for _ in range(3)] + [connection.send("list_offsets", 7, **offsets_request(topic, -1))]

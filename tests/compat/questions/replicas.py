@@ -83,6 +83,13 @@ def dead_broker(it):
     strict = it.topic("strict", settings={"min.insync.replicas": "2"}, assignments=[[1, 3]])
     alone, moved = it.topic("alone", assignments=[[3]]), it.topic("moved", assignments=[[1]])
     it.cluster.kill(3)
+    try:
+        _ask_without_broker_3(it, strict, alone, moved)
+    finally:
+        it.cluster.restart(3)
+
+
+def _ask_without_broker_3(it, strict, alone, moved):
     _wait_until_known(it, alone, lambda one: one["leader_id"] == -1, "that there is no leader", [1])
     wait_until(lambda: it.partitions(strict)[0]["isr_nodes"] == [1], "the ISR shrinks")
     for version in (0, 12):
@@ -90,9 +97,6 @@ def dead_broker(it):
         it.note(f"metadata v{version}", {**response, "controller_id": None})
     it.note("cluster", {**it.call("describe_cluster", 2, include_fenced_brokers=True),
                         "controller_id": None})
-    for acks in (-1, 1):
-        it.ask(f"acks {acks}", "produce", 12, **produce_request(it, strict, batch(), acks=acks))
-    it.ask("high watermark", "list_offsets", 10, **offsets_request(strict, -1))
     for kind in (0, 1):
         it.ask(f"election type {kind}", "elect_leaders", 2, election_type=kind,
                topic_partitions=[{"topic": alone, "partitions": [0]}])
@@ -101,10 +105,10 @@ def dead_broker(it):
     for question, replicas in (("reassign to it", [2, 3]), ("cancel", None)):
         it.ask(question, "alter_partition_reassignments", 1,
                topics=[{"name": moved, "partitions": [{"replicas": replicas}]}])
-        wait_until(lambda: (len(it.partitions(moved)[0]["replica_nodes"]) > 1) == bool(replicas),
-                   "broker 1 knows the replicas")
         it.ask(f"list after {question}", "list_partition_reassignments", 0, topics=None)
-    it.cluster.restart(3)
+    for acks in (-1, 1):
+        it.ask(f"acks {acks}", "produce", 12, **produce_request(it, strict, batch(), acks=acks))
+    it.ask("high watermark", "list_offsets", 10, **offsets_request(strict, -1))
 
 
 SCRIPTS = [other_brokers, other_coordinator, new_leader, dead_broker]
