@@ -1,0 +1,101 @@
+"""Runs those of librdkafka's own tests that need a broker, each in its own process.
+
+A test that subscribes runs a second time with the consumer protocol (KIP-848). Its name then ends
+with "@848"."""
+
+import functools
+import itertools
+import re
+import shlex
+
+import install
+from programs import java, write_properties
+from session import Skipped, in_parallel, lines_about
+
+_TEST_TIMEOUT_S = 900
+# These tests are long lists of parts, and would end at the first part that fails.
+_SPLIT = ["0045", "0081", "0113", "0137"]
+# These tests run in the suite's quick mode, because they would write hundreds of megabytes.
+_HEAVY = ["0011", "0038", "0041", "0044"]
+# The scenarios of the suite, and whether their brokers create topics on first use.
+_SCENARIOS = {"default": True, "noautocreate": False}
+
+
+def _numbers(source, scenario):
+    """Returns the numbers of the tests that need a broker of this scenario."""
+    entries = re.split(r"\b_TEST\((?=\d)", (source / "tests/test.c").read_text(encoding="utf-8")
+                       .partition("struct test tests[] = {")[2].partition("{NULL}")[0])[1:]
+    return sorted({entry[:4] for entry in entries
+                   if not re.search(r"TEST_F_(LOCAL|MANUAL|KNOWN_ISSUE)\b|^\w+_mock\b", entry)
+                   and ('"noautocreate"' in entry) == (scenario == "noautocreate")})
+
+
+def _parts(number, text):
+    """Returns the filter of each part of a test, by the name of the part."""
+    if number in _SPLIT:
+        return {function[1]: function[1] + ":"
+                for function in re.finditer(r"(?ms)^(?:static )?void\s+(\w+)\(.*?^}", text)
+                if "SUB_TEST" in function[0] and "test_mock_cluster_new" not in function[0]}
+    if number == "0061":
+        return {f"{word}-transactions": f"{word} transactions" for word in ("without", "with")}
+    return {None: None}
+
+
+def _tests(source, scenario, protocol):
+    """Yields the name and the environment of each test for this scenario and group protocol."""
+    for number in _numbers(source, scenario):
+        file, = (source / "tests").glob(f"{number}-*.c*")
+        text = file.read_text(encoding="utf-8", errors="replace")
+        if protocol == "consumer" and "subscribe(" not in text:
+            continue
+        for part, part_filter in _parts(number, text).items():
+            name = "/".join(filter(None, [file.stem, scenario != "default" and scenario, part]))
+            yield name + ("@848" if protocol == "consumer" else ""), {
+                "TESTS": number, "TEST_CONSUMER_GROUP_PROTOCOL": protocol,
+                **({"SUBTESTS": part_filter} if part else {})}
+
+
+def _write_topics_script(directory):
+    """Some tests call this script of a Kafka release."""
+    script = directory / "bin/kafka-topics.sh"
+    script.parent.mkdir()
+    command = shlex.join(map(str, java("org.apache.kafka.tools.TopicCommand")))
+    script.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
+    script.chmod(0o755)
+
+
+def _run_test(session, source, scenario, name, env, cluster):
+    directory = session.new_directory(name.replace("/", "."))
+    write_properties(directory / "test.conf", {
+        "bootstrap.servers": cluster.bootstrap, "test.timeout.multiplier": 3,
+        "test.topic.random": "true"})
+    log = directory / "log"
+    code = session.programs.run_logged(
+        [source / "build/tests/test-runner", "-p1", "-L", "-K", "-s", scenario,
+         *(["-Q"] if env["TESTS"] in _HEAVY else [])], log, _TEST_TIMEOUT_S, cwd=directory,
+        env={**env, "TEST_KAFKA_VERSION": install.KAFKA, "KAFKA_PATH": str(session.directory),
+             "BROKERS": cluster.bootstrap})
+    assert code is not None, f"the test did not end within {_TEST_TIMEOUT_S} s; see {log}"
+    assert code == 0, lines_about(log, r'### Test "\d.* failed.*\n|timed out \(')
+    text = log.read_text(encoding="utf-8", errors="replace")
+    if not re.search(r": PASS\b" if "SUBTESTS" in env else r" \d{4}_\S+ +\| +PASSED", text):
+        reason = re.search(r"(?:SKIPPING TEST|SKIP): (?!Filtered)([^\n\x1b]*)", text)
+        raise Skipped(reason[1].rstrip(" ]") if reason else "it is for another scenario or group protocol")
+
+
+def judge(session):
+    source = install.librdkafka()
+    _write_topics_script(session.directory)
+
+    def run_on_own_cluster(kind):
+        scenario, protocol = kind
+        tests = {name: functools.partial(_run_test, session, source, scenario, name, env)
+                 for name, env in _tests(source, scenario, protocol) if session.admit(name)}
+        if tests:
+            with session.cluster(3, {"num.partitions": 4,
+                                     "auto.create.topics.enable": _SCENARIOS[scenario]}) as cluster:
+                # The tests sleep most of the time.
+                session.run(tests, cluster, jobs=8)
+
+    # The two runs of a test need separate clusters, because their patterns match the same topics.
+    in_parallel(run_on_own_cluster, itertools.product(_SCENARIOS, ["classic", "consumer"]), jobs=2)
