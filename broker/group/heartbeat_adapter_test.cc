@@ -181,7 +181,7 @@ TEST_F(HeartbeatAdapterTest, ADelayedCommitFromTheRevocationDoesNotOverwriteTheN
   b.Poll();
   a.Poll();
   const int32_t revoking_epoch = a.epoch;
-  a.Poll();
+  a.Acknowledge();
   b.Poll();
   ASSERT_FALSE(b.assigned.empty());
   EXPECT_EQ(harness.CommitResult(harness.Commit("g", "a", revoking_epoch, *b.assigned.begin(), 1)),

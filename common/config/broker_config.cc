@@ -1,5 +1,7 @@
 #include "common/config/broker_config.h"
 
+#include <map>
+
 #include "absl/strings/str_cat.h"
 #include "common/config/definitions.h"
 #include "common/config/topic_config.h"
@@ -37,6 +39,19 @@ absl::StatusOr<std::vector<ListenerConfig>> FurtherListeners(const Settings& set
                      "kafka.advertised.listener has no effect without kafka.listener; set both");
   }
   return listeners;
+}
+
+absl::Status CheckDistinctAddresses(const BrokerConfig& config) {
+  std::map<std::string, std::string> names = {{ToString(config.listener), kDefaultListener}};
+  for (const ListenerConfig& listener : config.further_listeners) {
+    const auto [other, is_new] = names.emplace(ToString(listener.address), listener.name);
+    if (is_new || listener.address.port == 0) continue;
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat("the listeners \"", other->second, "\" and \"", listener.name,
+                                  "\" both have the address ", other->first,
+                                  "; give each listener a port of its own"));
+  }
+  return absl::OkStatus();
 }
 
 KafkaLimits KafkaLimitsOf(const Settings& settings) {
@@ -178,6 +193,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.kafka = KafkaLimitsOf(settings);
   config.settings = settings;
   ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));
+  RETURN_IF_ERROR(CheckDistinctAddresses(config));
   RETURN_IF_ERROR(CheckAdvertised(config.listener, config.advertised_listener));
   return config;
 }

@@ -37,7 +37,8 @@ absl::StatusOr<std::vector<NamedEntry>> SplitEntries(const char* key, std::strin
     const std::string entry(absl::StripAsciiWhitespace(part));
     const size_t equals = entry.find('=');
     if (equals == std::string::npos) return InvalidEntry(key, entry, absl::StrCat("write ", form));
-    NamedEntry named{entry.substr(0, equals), entry.substr(equals + 1)};
+    NamedEntry named{std::string(absl::StripAsciiWhitespace(entry.substr(0, equals))),
+                     std::string(absl::StripAsciiWhitespace(entry.substr(equals + 1)))};
     if (const absl::Status valid = CheckListenerName(named.name); !valid.ok()) {
       return InvalidEntry(key, entry, std::string(valid.message()));
     }
@@ -98,8 +99,10 @@ absl::StatusOr<std::vector<ListenerConfig>> ParseListeners(std::string_view list
   for (const NamedEntry& entry : addresses) {
     const auto listener = std::ranges::find(parsed, entry.name, &ListenerConfig::name);
     if (listener == parsed.end()) {
-      return InvalidEntry(kKey, entry.name + "=" + entry.value,
-                          "the setting listeners has no listener with this name");
+      return InvalidEntry(
+          kKey, entry.name + "=" + entry.value,
+          "the setting listeners has no listener with this name. The settings listener and "
+          "kafka.listener have advertised.listener and kafka.advertised.listener");
     }
     ASSIGN_OR_RETURN(listener->advertised, EndpointOfEntry(kKey, entry, entry.value));
   }

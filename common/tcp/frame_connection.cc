@@ -14,7 +14,7 @@ namespace conclave {
 namespace {
 
 // One read takes up to this many bytes beyond the current frame. Frames up to this size need no
-// reservation, so that heartbeats never wait for large requests of other clients.
+// admission, so that heartbeats never wait for large requests of other clients.
 constexpr size_t kReadAheadBytes = 16 << 10;
 // After this many bytes or frames, other connections get their turn.
 constexpr size_t kBytesPerTurn = 1 << 20;
@@ -113,19 +113,17 @@ bool FrameConnection::BeginFrame() {
     return false;
   }
   if (*length > kReadAheadBytes && memory_ == Memory::kNone) {
-    const auto on_granted = [this] {
-      memory_ = Memory::kReserved;
+    const auto on_admitted = [this] {
+      memory_ = Memory::kAdmitted;
       ScheduleRead();
     };
-    const auto on_too_slow = [this] {
-      // The handler has stopped the delivery, and the client has sent what was read.
-      if (!wants_frames_ && received_.Missing().empty()) return;
+    const auto give_up = [this] {
       Close(MakeError(v1::OVERLOADED,
-                      "the client sends its request too slowly, while other clients wait for the "
-                      "memory of that request"));
+                      "the memory for arriving requests is used up, and the request of this client "
+                      "was the largest or too slow"));
     };
-    const bool is_reserved = shared_.receiving.Reserve(id_, *length, {on_granted, on_too_slow});
-    memory_ = is_reserved ? Memory::kReserved : Memory::kAwaited;
+    const bool is_admitted = shared_.receiving.Admit(id_, {on_admitted, give_up});
+    memory_ = is_admitted ? Memory::kAdmitted : Memory::kAwaited;
   }
   if (memory_ == Memory::kAwaited) return false;
   received_.Begin();
@@ -146,6 +144,7 @@ size_t FrameConnection::Receive() {
   const auto bytes = static_cast<size_t>(result);
   const size_t into_frame = std::min(bytes, missing.size());
   received_.Filled(into_frame);
+  if (into_frame > 0) shared_.receiving.Add(id_, into_frame);
   received_.Add({ahead, bytes - into_frame});
   // After a short read the socket is empty, and the poller reports the next bytes.
   if (bytes < missing.size() + sizeof ahead && !has_peer_closed_) is_readable_ = false;
@@ -160,12 +159,11 @@ void FrameConnection::Send(Buffer message) {
 
 void FrameConnection::Write() {
   if (is_closed_) return;
-  const size_t before = unsent_.bytes();
   if (is_writable_) {
     if (const absl::Status sent = unsent_.WriteTo(socket_.get()); !sent.ok()) return Close(sent);
     is_writable_ = unsent_.bytes() == 0;
   }
-  shared_.sending.Report(id_, unsent_.bytes(), unsent_.bytes() < before, [this] {
+  shared_.sending.Report(id_, unsent_.bytes(), [this] {
     Close(MakeError(v1::OVERLOADED,
                     "the client does not read its responses, and the memory for the responses of "
                     "all clients is used up"));

@@ -82,7 +82,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   uint64_t id_ = 0;
   FrameAssembler received_;
   SendQueue unsent_;
-  enum class Memory { kNone, kAwaited, kReserved } memory_ = Memory::kNone;
+  enum class Memory { kNone, kAwaited, kAdmitted } memory_ = Memory::kNone;
   bool wants_frames_ = true;
   // True if the socket may have bytes to read, or room for more bytes.
   bool is_readable_ = false;

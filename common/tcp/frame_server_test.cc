@@ -118,8 +118,9 @@ TEST_F(FrameServerTest, GivesUpAClientThatDoesNotReadAndServesTheOthers) {
   EXPECT_EQ(Read(stalled, 1).size(), 1u);
   const Client reading = Connect();
   Write(reading, Framed("large"));
-  EXPECT_EQ(Read(reading, (8 << 20) + 4).size(), size_t{(8 << 20) + 4});
+  // The second client reads only afterwards. Otherwise its response might need no memory at all.
   EXPECT_EQ(ErrorCodeOf(stalled.closed.get()), v1::OVERLOADED);
+  EXPECT_EQ(Read(reading, (8 << 20) + 4).size(), size_t{(8 << 20) + 4});
 }
 
 }  // namespace

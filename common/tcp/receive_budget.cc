@@ -10,51 +10,54 @@ ReceiveBudget::~ReceiveBudget() {
   if (timer_) executor_.Cancel(*timer_);
 }
 
-bool ReceiveBudget::TryGrant(uint64_t connection, Claim& claim) {
-  if (used_ > 0 && used_ + claim.bytes > limit_) return false;
-  used_ += claim.bytes;
-  claim.since = executor_.clock().Now();
-  granted_.emplace(connection, std::move(claim));
-  return true;
-}
-
-bool ReceiveBudget::Reserve(uint64_t connection, size_t bytes, Callbacks callbacks) {
-  Claim claim{bytes, std::move(callbacks), executor_.clock().Now()};
-  if (TryGrant(connection, claim)) return true;
-  waiting_.emplace(connection, std::move(claim));
+bool ReceiveBudget::Admit(uint64_t connection, Callbacks callbacks) {
+  if (HasRoom()) {
+    admitted_[connection] = {std::move(callbacks), 0, executor_.clock().Now()};
+    return true;
+  }
+  waiting_[connection] = {std::move(callbacks)};
   WatchSlowConnections();
   return false;
 }
 
-void ReceiveBudget::Release(uint64_t connection) {
-  waiting_.erase(connection);
-  const auto claim = granted_.extract(connection);
-  if (claim.empty()) return;
-  used_ -= claim.mapped().bytes;
-  if (!waiting_.empty()) GrantWaiting();
+void ReceiveBudget::Add(uint64_t connection, size_t bytes) {
+  const auto frame = admitted_.find(connection);
+  if (frame == admitted_.end()) return;
+  frame->second.bytes += bytes;
+  used_ += bytes;
+  while (used_ > limit_ && admitted_.size() > 1) {
+    const auto largest = std::ranges::max_element(
+        admitted_, {}, [](const auto& entry) { return entry.second.bytes; });
+    GiveUp(largest->first);
+  }
 }
 
-// The connection that has waited longest goes first, but a frame that does not fit lets smaller
-// ones pass.
-void ReceiveBudget::GrantWaiting() {
-  std::vector<std::pair<MonotonicTime, uint64_t>> order;
-  for (const auto& [connection, claim] : waiting_) order.emplace_back(claim.since, connection);
-  std::ranges::sort(order);
-  for (const auto& [since, connection] : order) {
-    if (!TryGrant(connection, waiting_.at(connection))) continue;
-    waiting_.erase(connection);
-    granted_.at(connection).callbacks.on_granted();
+void ReceiveBudget::GiveUp(uint64_t connection) {
+  admitted_.at(connection).callbacks.give_up();
+  Release(connection);
+}
+
+void ReceiveBudget::Release(uint64_t connection) {
+  waiting_.erase(connection);
+  if (const auto frame = admitted_.extract(connection)) used_ -= frame.mapped().bytes;
+  if (!HasRoom()) return;
+  for (auto& [id, frame] : waiting_) {
+    frame.admitted_at = executor_.clock().Now();
+    frame.callbacks.on_admitted();
   }
+  admitted_.merge(waiting_);
 }
 
 void ReceiveBudget::WatchSlowConnections() {
   if (timer_ || waiting_.empty()) return;
   timer_ = executor_.PostAfter(kPatience / 5, [this] {
     timer_.reset();
-    for (const auto& [connection, claim] : granted_) {
-      if (!waiting_.empty() && executor_.clock().Now() - claim.since >= kPatience) {
-        claim.callbacks.on_too_slow();
-      }
+    std::vector<uint64_t> slow;
+    for (const auto& [connection, frame] : admitted_) {
+      if (frame.admitted_at + kPatience <= executor_.clock().Now()) slow.push_back(connection);
+    }
+    for (const uint64_t connection : slow) {
+      if (!waiting_.empty()) GiveUp(connection);
     }
     WatchSlowConnections();
   });

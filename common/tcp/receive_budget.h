@@ -12,9 +12,11 @@
 
 namespace conclave {
 
-// Limits the memory of the frames that all connections are receiving. A connection reserves the
-// whole frame before it reads it, so that every frame that has begun can be finished. While others
-// wait, a connection must finish its frame within kPatience.
+// Limits the memory of the frames that all connections are receiving. Only bytes that have arrived
+// count, so a client cannot take memory by announcing a length.
+//
+// Above half of the limit, new frames wait, and those that have begun must end within kPatience.
+// Above the limit, the connection with the largest frame is given up.
 //
 // Not thread-safe; use it on `executor`, which must outlive it.
 class ReceiveBudget {
@@ -23,41 +25,42 @@ class ReceiveBudget {
 
   // The callbacks of a connection. They must not call this object.
   struct Callbacks {
-    // The memory for which the connection has waited is reserved now.
-    std::function<void()> on_granted;
-    // The connection has taken too long, and should be closed.
-    std::function<void()> on_too_slow;
+    // The frame for which the connection has waited may begin now.
+    std::function<void()> on_admitted;
+    // The connection must drop its frame and close. Its bytes do not count any more.
+    std::function<void()> give_up;
   };
 
   ReceiveBudget(size_t limit_bytes, Executor& executor)
       : limit_(limit_bytes), executor_(executor) {}
   ~ReceiveBudget();
 
-  // Returns true if the memory is reserved at once. Otherwise `on_granted` follows. A frame that
-  // exceeds the limit gets its memory when no other frame has any. `connection` is a unique id.
-  bool Reserve(uint64_t connection, size_t bytes, Callbacks callbacks);
-  // Ends the reservation or the wait of a connection, if it has one.
+  // Returns true if the frame may begin at once. Otherwise `on_admitted` follows. `connection` is a
+  // unique id.
+  bool Admit(uint64_t connection, Callbacks callbacks);
+  // Counts bytes that have arrived for an admitted frame. A single frame may exceed the limit.
+  void Add(uint64_t connection, size_t bytes);
+  // Ends the frame or the wait of a connection, if it has one.
   void Release(uint64_t connection);
 
   size_t used_bytes() const { return used_; }
 
  private:
-  struct Claim {
-    size_t bytes = 0;
+  struct Frame {
     Callbacks callbacks;
-    // The start of the wait, or of the reservation.
-    MonotonicTime since;
+    size_t bytes = 0;
+    MonotonicTime admitted_at = MonotonicTime::Never();
   };
 
-  bool TryGrant(uint64_t connection, Claim& claim);
-  void GrantWaiting();
+  bool HasRoom() const { return used_ < limit_ / 2; }
+  void GiveUp(uint64_t connection);
   void WatchSlowConnections();
 
   const size_t limit_;
   Executor& executor_;
   size_t used_ = 0;
-  std::map<uint64_t, Claim> granted_;
-  std::map<uint64_t, Claim> waiting_;
+  std::map<uint64_t, Frame> admitted_;
+  std::map<uint64_t, Frame> waiting_;
   std::optional<TimerId> timer_;
 };
 

@@ -13,39 +13,46 @@ namespace {
 
 class ReceiveBudgetTest : public testing::Test {
  protected:
-  bool Reserve(uint64_t id, size_t bytes) {
-    return budget_.Reserve(
-        id, bytes, {[this, id] { granted_.push_back(id); }, [this, id] { slow_.push_back(id); }});
+  bool Begin(uint64_t id, size_t bytes) {
+    const bool is_admitted = budget_.Admit(
+        id, {[this, id] { admitted_.push_back(id); }, [this, id] { given_up_.push_back(id); }});
+    budget_.Add(id, bytes);
+    return is_admitted;
   }
 
   SimScheduler scheduler_;
   SimClock clock_{scheduler_};
   SimExecutor executor_{scheduler_, clock_};
   ReceiveBudget budget_{100, executor_};
-  std::vector<uint64_t> granted_;
-  std::vector<uint64_t> slow_;
+  std::vector<uint64_t> admitted_;
+  std::vector<uint64_t> given_up_;
 };
 
-TEST_F(ReceiveBudgetTest, AFrameWaitsForMemoryAndLetsSmallerOnesPass) {
-  EXPECT_TRUE(Reserve(1, 60));
-  EXPECT_FALSE(Reserve(2, 500));
-  EXPECT_TRUE(Reserve(3, 40));
-  EXPECT_FALSE(Reserve(4, 50));
+TEST_F(ReceiveBudgetTest, NewFramesWaitAboveHalfOfTheLimit) {
+  for (uint64_t id = 10; id < 1000; ++id) EXPECT_TRUE(Begin(id, 0));
+  EXPECT_TRUE(Begin(1, 60));
+  EXPECT_FALSE(Begin(2, 0));
+  EXPECT_FALSE(Begin(3, 0));
   budget_.Release(1);
-  EXPECT_EQ(granted_, std::vector<uint64_t>{4});
-  budget_.Release(3);
-  budget_.Release(4);
-  EXPECT_EQ(granted_, (std::vector<uint64_t>{4, 2}));
-  EXPECT_EQ(budget_.used_bytes(), 500u);
+  EXPECT_EQ(admitted_, (std::vector<uint64_t>{2, 3}));
+}
+
+TEST_F(ReceiveBudgetTest, GivesUpTheLargestFrameAboveTheLimitButNotTheOnlyOne) {
+  Begin(1, 30);
+  Begin(2, 80);
+  EXPECT_EQ(given_up_, std::vector<uint64_t>{2});
+  budget_.Add(1, 500);
+  EXPECT_EQ(budget_.used_bytes(), 530u);
 }
 
 TEST_F(ReceiveBudgetTest, AConnectionIsTooSlowOnlyWhileOthersWait) {
-  EXPECT_TRUE(Reserve(1, 100));
+  EXPECT_TRUE(Begin(1, 60));
   scheduler_.RunFor(ReceiveBudget::kPatience * 2);
-  EXPECT_TRUE(slow_.empty());
-  EXPECT_FALSE(Reserve(2, 1));
+  EXPECT_TRUE(given_up_.empty());
+  EXPECT_FALSE(Begin(2, 0));
   scheduler_.RunFor(ReceiveBudget::kPatience / 4);
-  EXPECT_EQ(slow_, std::vector<uint64_t>{1});
+  EXPECT_EQ(given_up_, std::vector<uint64_t>{1});
+  EXPECT_EQ(admitted_, std::vector<uint64_t>{2});
 }
 
 }  // namespace

@@ -7,23 +7,21 @@
 namespace conclave {
 namespace {
 
-TEST(SendBudgetTest, GivesUpTheConnectionThatHasNotProgressedForTheLongestTime) {
+TEST(SendBudgetTest, GivesUpTheLargestBacklogButNotTheOnlyOne) {
   SendBudget budget(100);
   std::vector<uint64_t> given_up;
-  const auto report = [&](uint64_t id, size_t bytes, bool has_progressed) {
-    budget.Report(id, bytes, has_progressed, [&given_up, id] { given_up.push_back(id); });
+  const auto report = [&](uint64_t id, size_t bytes) {
+    budget.Report(id, bytes, [&given_up, id] { given_up.push_back(id); });
   };
-  report(1, 40, false);
-  report(2, 30, false);
-  report(1, 39, true);
-  report(2, 40, false);
-  report(3, 40, false);
+  report(1, 60);
+  report(1, 20);
+  report(2, 50);
+  report(3, 40);
   EXPECT_EQ(given_up, std::vector<uint64_t>{2});
-  EXPECT_EQ(budget.used_bytes(), 79u);
-  report(3, 500, true);
-  EXPECT_EQ(given_up, (std::vector<uint64_t>{2, 1}));
-  budget.Remove(3);
-  EXPECT_EQ(budget.used_bytes(), 0u);
+  EXPECT_EQ(budget.used_bytes(), 60u);
+  budget.Remove(1);
+  report(3, 500);
+  EXPECT_EQ(budget.used_bytes(), 500u);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "controller/core/describe.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -92,8 +93,16 @@ v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
     for (const auto& [id, topic] : image.topics()) by_name.emplace(topic->name, &*topic);
     for (const auto& [name, topic] : by_name) FillTopic(*topic, reports, *response.add_topics());
   }
+  std::set<std::string> named;
   for (const std::string& name : request.names()) {
     v1::TopicDescription& out = *response.add_topics();
+    // A description can be large, so that repetitions could exhaust the memory.
+    if (!named.insert(name).second) {
+      out.set_name(name);
+      *out.mutable_error() = ErrorFromStatus(MakeError(
+          v1::INVALID_REQUEST, absl::StrCat("the request names topic ", name, " more than once")));
+      continue;
+    }
     if (const Topic* topic = image.FindTopic(name); topic != nullptr) {
       FillTopic(*topic, reports, out);
       continue;

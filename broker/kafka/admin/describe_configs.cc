@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -132,6 +133,14 @@ void AddConfigs(const DescribeConfigsRequest& request,
   }
 }
 
+// Keeps only the first mention of each resource, because each answer is large.
+void RemoveRepeatedResources(std::vector<DescribeConfigsRequest::Resource>& resources) {
+  std::set<std::pair<int8_t, std::string>> seen;
+  std::erase_if(resources, [&seen](const DescribeConfigsRequest::Resource& resource) {
+    return !seen.emplace(resource.resource_type, resource.resource_name).second;
+  });
+}
+
 bool IsResourceWithoutSettings(int8_t type) {
   return type == kBrokerLoggerResource || type == kClientMetricsResource || type == kGroupResource;
 }
@@ -147,6 +156,7 @@ Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest req
                                                     kMaxDescribedResources, " resources")));
     co_return response;
   }
+  RemoveRepeatedResources(request.resources);
   v1::DescribeTopicsRequest names;
   for (const DescribeConfigsRequest::Resource& asked : request.resources) {
     if (asked.resource_type == kTopicResource)

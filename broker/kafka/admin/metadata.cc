@@ -141,8 +141,8 @@ bool AddToPage(const MetadataResponse::Topic& topic, int32_t first, int32_t& roo
     --room;
     page.topics.back().partitions.push_back(
         {ErrorCode::kNone, partition.partition_index, partition.leader_id, partition.leader_epoch,
-         partition.replica_nodes, partition.isr_nodes, std::nullopt, std::nullopt,
-         partition.offline_replicas});
+         partition.replica_nodes, partition.isr_nodes, std::vector<int32_t>(),
+         std::vector<int32_t>(), partition.offline_replicas});
   }
   return true;
 }

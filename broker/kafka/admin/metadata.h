@@ -15,8 +15,7 @@ Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& excha
 Future<DescribeClusterResponse> HandleDescribeCluster(DescribeClusterRequest request,
                                                       Exchange& exchange);
 
-// Returns the topics of Metadata in pages, sorted by name (KIP-966). The ELR is reported as
-// unknown.
+// Returns the topics of Metadata in pages, sorted by name (KIP-966). The ELR is always empty.
 Future<DescribeTopicPartitionsResponse> HandleDescribeTopicPartitions(
     DescribeTopicPartitionsRequest request, Exchange& exchange);
 

@@ -1,6 +1,8 @@
 #include "broker/kafka/admin/reassignments.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -86,13 +88,13 @@ Future<ReassignmentResult> Reassign(const Reassignments& request, const std::str
 }
 
 // `wanted` is nullptr for all partitions.
-void AddMovingPartitions(const v1::TopicDescription& described, const std::vector<int32_t>* wanted,
+void AddMovingPartitions(const v1::TopicDescription& described, const std::set<int32_t>* wanted,
                          ListPartitionReassignmentsResponse& response) {
   ListPartitionReassignmentsResponse::Topic topic;
   topic.name = described.name();
   for (const v1::PartitionDescription& native : described.partitions()) {
     if (!IsMoving(native)) continue;
-    if (wanted != nullptr && std::ranges::count(*wanted, native.partition()) == 0) continue;
+    if (wanted != nullptr && !wanted->contains(native.partition())) continue;
     topic.partitions.push_back({native.partition(),
                                 ReplicasWithout(native, {}),
                                 {native.adding().begin(), native.adding().end()},
@@ -128,20 +130,23 @@ Future<AlterPartitionReassignmentsResponse> HandleAlterPartitionReassignments(
 Future<ListPartitionReassignmentsResponse> HandleListPartitionReassignments(
     ListPartitionReassignmentsRequest request, Exchange& exchange) {
   ListPartitionReassignmentsResponse response;
-  response.error_message = std::nullopt;
-  if (request.topics && request.topics->empty()) co_return response;
-  v1::DescribeTopicsRequest describe;
+  std::map<std::string, std::set<int32_t>> wanted;
   for (size_t i = 0; request.topics && i < request.topics->size(); ++i) {
-    describe.add_names(NativeTopicName((*request.topics)[i].name));
+    const ListPartitionReassignmentsRequest::Topic& topic = (*request.topics)[i];
+    wanted[NativeTopicName(topic.name)].insert(topic.partition_indexes.begin(),
+                                               topic.partition_indexes.end());
   }
+  exchange.SetError(response, CheckItemCount(wanted.size()));
+  if (response.error_code != ErrorCode::kNone || (request.topics && wanted.empty()))
+    co_return response;
+  v1::DescribeTopicsRequest describe;
+  for (const auto& entry : wanted) describe.add_names(entry.first);
   const auto found = co_await exchange.Call(admin_methods::kDescribeTopics, std::move(describe),
                                             TimeoutOf(request.timeout_ms));
   exchange.SetError(response, found.status());
   for (int i = 0; found.ok() && i < found->topics_size(); ++i) {
-    AddMovingPartitions(
-        found->topics(i),
-        request.topics ? &(*request.topics)[static_cast<size_t>(i)].partition_indexes : nullptr,
-        response);
+    const v1::TopicDescription& topic = found->topics(i);
+    AddMovingPartitions(topic, request.topics ? &wanted[topic.name()] : nullptr, response);
   }
   co_return response;
 }

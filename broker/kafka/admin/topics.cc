@@ -21,6 +21,9 @@
 namespace conclave::kafka {
 namespace {
 
+// The response has all settings of each topic.
+constexpr size_t kMaxCreatedTopics = 10'000;
+
 absl::Status NamedTwice() {
   return MakeError(v1::INVALID_REQUEST, "the request names this topic more than once");
 }
@@ -164,6 +167,12 @@ Future<absl::Status> AddPartitions(const CreatePartitionsRequest& request,
 
 Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exchange& exchange) {
   CreateTopicsResponse response;
+  if (request.topics.size() > kMaxCreatedTopics) {
+    exchange.CloseConnection(
+        MakeError(v1::INVALID_REQUEST,
+                  absl::StrCat("one request can create at most ", kMaxCreatedTopics, " topics")));
+    co_return response;
+  }
   const std::set<std::string> repeated = RemoveRepetitions(request.topics);
   v1::CreateTopicsRequest native;
   native.set_validate_only(request.validate_only);

@@ -17,6 +17,12 @@ constexpr size_t kMaxClientIdBytes = 256;
 // The memory that a request needs in addition to its frame, roughly.
 constexpr size_t kRequestOverheadBytes = 1024;
 
+// Returns true for the requests that can wait for minutes, because other clients decide when they
+// end.
+bool WaitsForOthers(ApiKey key) {
+  return key == ApiKey::kFetch || key == ApiKey::kJoinGroup || key == ApiKey::kSyncGroup;
+}
+
 CloseReason ReasonOf(const absl::Status& why) {
   switch (ErrorCodeOf(why)) {
     case v1::INVALID_REQUEST:
@@ -64,7 +70,7 @@ void KafkaConnection::OnMessage(Buffer frame) {
     context_.client_id = ToValidUtf8(id->substr(0, kMaxClientIdBytes));
   }
   if (!readable.ok()) return End(CloseReason::kInvalidRequest, readable);
-  held_bytes_ += request.bytes;
+  arrived_bytes_ += request.bytes;
   arrived_.push_back(std::move(request));
   Advance();
 }
@@ -108,20 +114,30 @@ void KafkaConnection::Advance() {
   for (;;) {
     if (!running_.empty() && running_.front().response->is_ready()) {
       if (const absl::Status why = FinishFirst(); !why.ok()) return End(ReasonOf(why), why);
+    } else if (has_client_closed_ && !running_.empty() && WaitsForOthers(running_.front().key)) {
+      AbandonFirst();
     } else if (!arrived_.empty() && MayStart(arrived_.front())) {
       Arrived request = std::move(arrived_.front());
       arrived_.pop_front();
-      held_bytes_ -= request.bytes;
+      arrived_bytes_ -= request.bytes;
       StartRequest(std::move(request));
     } else {
       break;
     }
   }
-  // Other requests are finished, because a producer with acks=0 closes its connection at once.
-  if (has_client_closed_ && state_.fetches.is_waiting()) return End(std::nullopt, absl::OkStatus());
   UpdateReading();
-  if (held_bytes_ != reported_bytes_)
-    shared_.on_held(*this, std::exchange(reported_bytes_, held_bytes_));
+  // A request that runs alone keeps its bytes until it ends.
+  const bool runs_alone = !running_.empty() && running_.back().exchange.runs_alone();
+  const size_t held = arrived_bytes_ + (runs_alone ? running_.back().exchange.request_bytes() : 0);
+  if (held != held_bytes_) shared_.on_held(*this, std::exchange(held_bytes_, held));
+}
+
+// The later requests still run, because a producer with acks=0 closes its connection at once.
+void KafkaConnection::AbandonFirst() {
+  running_bytes_ -= running_.front().exchange.request_bytes();
+  running_.pop_front();
+  state_.fetches.Cancel();
+  sends_responses_ = false;
 }
 
 absl::Status KafkaConnection::FinishFirst() {
@@ -130,7 +146,7 @@ absl::Status KafkaConnection::FinishFirst() {
   last_request_ended_ = Now();
   shared_.statistics.Finished(first.key, last_request_ended_ - first.start, exchange.first_error());
   RETURN_IF_ERROR(exchange.close_reason());
-  if (exchange.has_response()) stream_->Send(first.response->Take());
+  if (exchange.has_response() && sends_responses_) stream_->Send(first.response->Take());
   running_bytes_ -= exchange.request_bytes();
   running_.pop_front();
   return absl::OkStatus();
@@ -148,6 +164,7 @@ void KafkaConnection::StartRequest(Arrived request) {
   if (request.api == nullptr) {
     last_request_ended_ = Now();
     shared_.statistics.Finished(ApiKey::kApiVersions, Duration(), ErrorCode::kNone);
+    if (!sends_responses_) return;
     return stream_->Send(AnswerApiVersions(shared_.apis, request.header, *request.reader));
   }
   RequestContext context = context_;
@@ -164,7 +181,11 @@ void KafkaConnection::UpdateReading() {
   // The end of the connection would destroy a produce request that has not called its operation.
   const bool may_hold_records = !running_.empty() && running_.back().key == ApiKey::kProduce &&
                                 running_.back().exchange.runs_alone();
-  const bool reading = arrived_.empty() && !may_hold_records && !shared_.memory.is_full();
+  // A client that has closed only its own direction still gets its responses before the end.
+  const bool is_finishing =
+      has_client_closed_ && (!running_.empty() || stream_->pending_bytes() > 0);
+  const bool reading =
+      arrived_.empty() && !may_hold_records && !is_finishing && !shared_.memory.is_full();
   if (std::exchange(is_reading_, reading) != reading) stream_->SetReading(reading);
 }
 

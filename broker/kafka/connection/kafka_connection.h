@@ -56,9 +56,9 @@ class KafkaConnection : private StreamHandler {
   // Returns since when the connection has had no request in progress; Never() if it has one.
   MonotonicTime idle_since() const;
   const std::string& listener() const { return context_.listener; }
-  // The size of the requests that wait for earlier requests of this connection, as `on_held` was
-  // last told.
-  size_t held_bytes() const { return reported_bytes_; }
+  // The size of the requests that the connection keeps in memory: those that wait for earlier ones,
+  // and one that runs alone.
+  size_t held_bytes() const { return held_bytes_; }
   // Returns the client's address and id, for the log.
   std::string DescribeClient() const;
 
@@ -92,6 +92,7 @@ class KafkaConnection : private StreamHandler {
   void Advance();
   // Returns the reason to close the connection, if the first running request has one.
   absl::Status FinishFirst();
+  void AbandonFirst();
   bool MayStart(const Arrived& request) const;
   void StartRequest(Arrived request);
   void End(std::optional<CloseReason> reason, const absl::Status& why);
@@ -103,13 +104,15 @@ class KafkaConnection : private StreamHandler {
   RequestContext context_;
   ConnectionState state_;
   std::deque<Arrived> arrived_;
+  size_t arrived_bytes_ = 0;
   size_t held_bytes_ = 0;
-  size_t reported_bytes_ = 0;
   std::list<Running> running_;
   size_t running_bytes_ = 0;
   MonotonicTime last_request_ended_;
   bool is_reading_ = true;
   bool has_client_closed_ = false;
+  // False after a request was abandoned, because later responses would be out of order.
+  bool sends_responses_ = true;
 };
 
 }  // namespace conclave::kafka

@@ -61,8 +61,9 @@ void KafkaServer::Close(uint64_t id, std::optional<CloseReason> reason, const ab
                     "\": ", Printable(std::string(why.message()))));
 }
 
-// A request can wait for minutes behind a long poll, or behind a response that its client does not
-// read. Other clients must not wait for its memory, so the broker closes that connection instead.
+// A request can wait for minutes in a rebalance, behind a long poll, or behind a response that its
+// client does not read. Other clients must not wait for its memory, so the broker closes that
+// connection instead.
 void KafkaServer::OnHeld(const KafkaConnection& connection, size_t before) {
   const size_t now_held = connection.held_bytes();
   held_bytes_ = held_bytes_ - before + now_held;
@@ -72,7 +73,7 @@ void KafkaServer::OnHeld(const KafkaConnection& connection, size_t before) {
         connections_, {}, [](const auto& entry) { return entry.second->held_bytes(); });
     Close(largest->first, CloseReason::kLimit,
           MakeError(v1::OVERLOADED,
-                    "too many bytes wait behind the earlier requests of their connections, and "
+                    "the requests that wait in the broker have too many bytes, and "
                     "this connection had the most. Raise kafka.buffer.bytes if the client works "
                     "correctly"));
   }

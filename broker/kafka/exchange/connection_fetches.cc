@@ -8,13 +8,20 @@ namespace {
 
 constexpr int32_t kOpenSessionEpoch = 0;
 constexpr int32_t kNoSessionEpoch = -1;
+// The kernel usually takes this much at once, so that it needs no memory of the broker.
+constexpr size_t kSmallestShareBytes = 128 << 10;
 
 int32_t NextPositive(int32_t number) { return number == INT32_MAX ? 1 : number + 1; }
 
 }  // namespace
 
-ConnectionFetches::~ConnectionFetches() {
+ConnectionFetches::~ConnectionFetches() { Cancel(); }
+
+void ConnectionFetches::Cancel() {
   if (stream_) --environment_.fetching_connections;
+  stream_.reset();
+  waiting_.reset();
+  session_id_ = 0;
 }
 
 ErrorCode ConnectionFetches::BeginRequest(int32_t session_id, int32_t epoch, bool uses_topic_ids) {
@@ -47,7 +54,8 @@ Future<ConnectionFetches::Result> ConnectionFetches::Fetch(v1::FetchSessionReque
     ++environment_.fetching_connections;
   }
   // The other half of the memory is for single batches that exceed a share, and for other APIs.
-  const size_t share = environment_.buffer_bytes / 2 / environment_.fetching_connections;
+  const size_t share = std::max(environment_.buffer_bytes / 2 / environment_.fetching_connections,
+                                kSmallestShareBytes);
   v1::FetchRequest& fetch = *request.mutable_fetch();
   fetch.set_max_bytes(static_cast<int32_t>(
       std::max<int64_t>(1, std::min<int64_t>(fetch.max_bytes(), static_cast<int64_t>(share)))));
@@ -61,11 +69,10 @@ void ConnectionFetches::OnMessage(fetch_methods::FetchResponse response) {
 }
 
 void ConnectionFetches::OnClosed(absl::Status status) {
-  stream_.reset();
-  --environment_.fetching_connections;
-  session_id_ = 0;
+  const auto waiting = waiting_;
+  Cancel();
   if (status.ok()) status = absl::CancelledError("the broker has ended the fetch session");
-  if (waiting_) std::exchange(waiting_, std::nullopt)->Set(std::move(status));
+  if (waiting) waiting->Set(std::move(status));
 }
 
 }  // namespace conclave::kafka

@@ -39,7 +39,8 @@ class ConnectionFetches : private MessageHandler<fetch_methods::FetchResponse> {
   // Starts a fetch; the previous one must have ended. Lowers `max_bytes` to the share that this
   // connection has of the memory for responses. After an error there is no session.
   Future<Result> Fetch(v1::FetchSessionRequest request, const RequestContext& caller);
-  bool is_waiting() const { return waiting_.has_value(); }
+  // Ends the session, and the fetch in progress without a result.
+  void Cancel();
 
  private:
   void OnMessage(fetch_methods::FetchResponse response) override;

@@ -72,15 +72,12 @@ class Exchange {
                                });
     return promise.future();
   }
-  // Returns the context for an operation. The first one also gets the request's share of memory,
-  // unless KeepMemoryShare() is in effect.
+  // Returns the context for an operation. The first one also gets the request's share of memory.
   RequestContext TakeContext() {
     RequestContext context = context_;
-    if (!keeps_memory_share_) context_.memory_share = nullptr;
+    context_.memory_share = nullptr;
     return context;
   }
-  // Set this while a handler with a large request calls operations that do not take its bytes.
-  void KeepMemoryShare(bool keeps) { keeps_memory_share_ = keeps; }
 
   // Waits for a fixed time.
   Future<bool> Pause(Duration duration);
@@ -123,7 +120,6 @@ class Exchange {
   ErrorCode first_error_ = ErrorCode::kNone;
   bool has_response_ = true;
   bool runs_alone_ = false;
-  bool keeps_memory_share_ = false;
   absl::Status close_reason_;
 };
 

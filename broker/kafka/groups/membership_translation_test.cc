@@ -47,8 +47,9 @@ TEST(MembershipTranslation, TheErrorOfALeaverIsAtTheTopOnlyInOldVersions) {
 
 TEST(MembershipTranslation, NullAndEmptyDifferInAHeartbeat) {
   ConsumerGroupHeartbeatRequest request;
+  request.group_id = "g";
   EXPECT_EQ(ErrorCodeOf(ToNative(request, 1).status()), v1::INVALID_REQUEST);
-  EXPECT_EQ(ToNative(request, 0)->ByteSizeLong(), 0u);
+  EXPECT_EQ(ToNative(request, 0)->ShortDebugString(), R"(group: "g")");
   request.subscribed_topic_names.emplace();
   request.topic_partitions.emplace();
   EXPECT_TRUE(ToNative(request, 0)->has_topics());

@@ -8,7 +8,9 @@
 
 #include "broker/kafka/testing/kafka_testing.h"
 #include "common/error/error.h"
+#include "common/kafka/messages/produce.h"
 #include "common/rpc/fetch_methods.h"
+#include "common/rpc/produce_methods.h"
 
 namespace conclave::kafka {
 namespace {
@@ -88,10 +90,24 @@ TEST_F(KafkaFetchTest, AClosedConnectionEndsItsLongPoll) {
   TestConnection& client = Connect();
   Send(client, 12, Poll(0, -1));
   ASSERT_NE(stream_, nullptr);
+  client.handler->OnClosed(absl::CancelledError(""));
+  Settle();
+  EXPECT_EQ(stream_, nullptr);
+}
+
+TEST_F(KafkaFetchTest, RecordsBehindALongPollAreStoredAfterTheClientHasClosed) {
+  ProvideProbe();
+  const auto produced = Provide(produce_methods::kProduceWithPayloads,
+                                [](const auto&) { return v1::ProduceResponse(); });
+  answers_ = false;
+  TestConnection& client = Connect();
+  Send(client, 12, Poll(0, -1));
+  Send(client, 9, ProduceRequest());
   client.handler->OnHalfClose();
   Settle();
-  EXPECT_TRUE(client.is_closed);
   EXPECT_EQ(stream_, nullptr);
+  EXPECT_EQ(produced->size(), 1u);
+  EXPECT_TRUE(client.is_reading && client.responses.empty());
 }
 
 TEST_F(KafkaFetchTest, SendsOnlyErrorsThatConsumersKnow) {

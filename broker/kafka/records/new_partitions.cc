@@ -36,7 +36,6 @@ Future<bool> AwaitNewPartitions(const v1::ProduceRequest& request, Exchange& exc
   const Clock& clock = exchange.environment().executor.clock();
   for (const MonotonicTime start = clock.Now(); !probe.partitions().empty();) {
     exchange.RunAlone();
-    exchange.KeepMemoryShare(true);
     auto probing = exchange.Call(fetch_methods::kListOffsets, probe);
     const auto found = co_await probing;
     v1::ListOffsetsRequest rest;
@@ -48,7 +47,6 @@ Future<bool> AwaitNewPartitions(const v1::ProduceRequest& request, Exchange& exc
     probe = std::move(rest);
     if (!probe.partitions().empty()) co_await exchange.Pause(kProbeInterval);
   }
-  exchange.KeepMemoryShare(false);
   co_return true;
 }
 

@@ -19,6 +19,8 @@ namespace {
 // Earlier versions do not know KAFKA_STORAGE_ERROR.
 constexpr int16_t kFirstProduceWithStorageError = 4;
 constexpr int16_t kFirstProduceWithTopicIds = 13;
+// Further errors have no text, so that a small request cannot cause a huge response.
+constexpr size_t kMaxErrorMessages = 100;
 
 v1::Acks NativeAcks(int16_t acks) {
   if (acks == -1) return v1::ACKS_ALL;
@@ -89,8 +91,7 @@ void FillProducePartition(const v1::ProducePartitionResult& result, Exchange& ex
   partition.error_message = result.error().message();
   for (const v1::RefusedRecords& refused : result.refused_records()) {
     for (const int32_t index : refused.indexes()) {
-      // The limit keeps a batch of tiny records from causing a huge response.
-      const bool has_message = partition.record_errors.size() < 100;
+      const bool has_message = partition.record_errors.size() < kMaxErrorMessages;
       partition.record_errors.push_back(
           {index, has_message ? std::optional(refused.error().message()) : std::nullopt});
     }
@@ -105,6 +106,7 @@ ProduceResponse ToProduceResponse(const ProduceRequest& request,
   if (!native.ok()) *failed.mutable_error() = ErrorFromStatus(native.status());
   ProduceResponse response;
   int next = 0;
+  size_t messages = 0;
   for (const ProduceRequest::Topic& asked : request.topic_data) {
     ProduceResponse::Topic& topic = response.responses.emplace_back();
     topic.name = asked.name;
@@ -115,6 +117,8 @@ ProduceResponse ToProduceResponse(const ProduceRequest& request,
       partition.index = sent.index;
       FillProducePartition(result, exchange, partition);
       AddLeaderHint(result.error(), exchange, partition, response);
+      if (partition.error_message && ++messages > kMaxErrorMessages)
+        partition.error_message.reset();
     }
   }
   return response;

@@ -1,6 +1,7 @@
 #include "broker/server/services/cluster_metadata.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -8,6 +9,9 @@
 
 namespace conclave::broker {
 namespace {
+
+// A request may name a topic by its name and by its id.
+constexpr int kMaxMentions = 2;
 
 // Returns the topics of which the broker leads a partition that is not unconfirmed.
 std::set<TopicId> ServedTopics(const MetadataImage& image, const BrokerContact& contact) {
@@ -82,8 +86,16 @@ v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
     endpoint->set_endpoint(broker.EndpointOf(listener));
     endpoint->set_rack(broker.rack);
   }
+  std::map<TopicId, int> mentions;
   const auto add = [&](const std::string& name, const Topic* topic) {
     v1::TopicMetadata* metadata = response.add_topics();
+    // Otherwise a small request could cause a huge response.
+    if (topic != nullptr && ++mentions[topic->id] > kMaxMentions) {
+      metadata->set_name(name);
+      *metadata->mutable_error() =
+          ErrorFromStatus(MakeError(v1::INVALID_REQUEST, "the request names this topic too often"));
+      return;
+    }
     if (topic != nullptr && (!is_cut_off || served.contains(topic->id))) {
       return FillTopic(*topic, contact.unconfirmed, metadata);
     }

@@ -1,5 +1,6 @@
 #include "broker/server/services/produce_call.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -14,6 +15,8 @@ namespace conclave::broker {
 namespace {
 
 constexpr int32_t kDefaultProduceTimeoutMs = 30000;
+// All partitions wait while batches are checked, and a tiny batch can decompress to 256 MiB.
+constexpr Duration kMaxCheckTime = Duration::Milliseconds(500);
 
 absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
   return MakeError(
@@ -97,8 +100,9 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
   ASSIGN_OR_RETURN(const auto batch,
                    BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now));
   const ProduceLimits limits = LimitsOf(replica, now);
-  const auto checked = CheckProduced(batch, limits);
+  const auto checked = CheckInTime(batch, limits);
   if (checked.ok()) return Store(replica, *checked, index);
+  if (ErrorCodeOf(checked.status()) == v1::OVERLOADED) return checked.status();
   AddRefusedRecords(batch, limits, checked.status(), result);
   if (request_.acks() != v1::ACKS_NONE) return checked.status();
 
@@ -110,6 +114,23 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
     if (!status.ok()) break;
   }
   return status;
+}
+
+absl::StatusOr<ProducedBatch> ProduceCall::CheckInTime(const Buffer& batch,
+                                                       const ProduceLimits& limits) {
+  // The longest check does not count, because the whole process may have been paused during it.
+  if (check_time_ - longest_check_ > kMaxCheckTime) {
+    return MakeError(v1::OVERLOADED,
+                     "the other batches of this request took too long to decompress, so this one "
+                     "was not stored. Send it again in a smaller request");
+  }
+  const Clock& clock = context_.executor.clock();
+  const MonotonicTime start = clock.Now();
+  auto checked = CheckProduced(batch, limits);
+  const Duration took = clock.Now() - start;
+  check_time_ = check_time_ + took;
+  longest_check_ = std::max(longest_check_, took);
+  return checked;
 }
 
 absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, int index) {

@@ -57,6 +57,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // Appends the records of one partition. The caller writes a returned error into the result. With
   // acks=all, Committed() sets the base offset later.
   absl::Status ProduceOne(const v1::ProducePartition& partition, int index);
+  // Calls CheckProduced(), unless the checks of this request have taken too long already.
+  absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;
   absl::Status Store(Replica& replica, const ProducedBatch& batch, int index);
   void StoreLate(Replica& replica, int index, absl::Status status);
@@ -76,6 +78,9 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   std::vector<Wait> waits_;
   int waiting_ = 0;
   size_t unappended_bytes_ = 0;
+  // The time of all checks of batches, and of the longest one.
+  Duration check_time_;
+  Duration longest_check_;
   std::optional<TimerId> timer_;
 };
 
