@@ -68,7 +68,8 @@ class ConclaveCluster(_Cluster):
         path = self._directory / f"nodes/broker-{broker}/conclave.toml"
         text = path.read_text(encoding="utf-8")
         for key, value in settings.items():
-            text = f"{key} = {json.dumps(value)}\n" + re.sub(rf"(?m)^{re.escape(key)} *=.*\n", "", text)
+            others = re.sub(rf"(?m)^{re.escape(key)} *=.*\n", "", text)
+            text = f"{key} = {json.dumps(value)}\n{others}"
         path.write_text(text, encoding="utf-8")
 
     def kill(self, broker):

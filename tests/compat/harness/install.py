@@ -42,7 +42,8 @@ def _run(directory, *command):
                             stderr=subprocess.STDOUT, text=True, timeout=PROGRAM_TIMEOUT_S,
                             check=False)
     if result.returncode != 0:
-        raise ProgramFailed(f"{' '.join(words)} exited {result.returncode}: {result.stdout[-3000:]}")
+        raise ProgramFailed(
+            f"{' '.join(words)} exited {result.returncode}: {result.stdout[-3000:]}")
     return result.stdout
 
 
@@ -79,8 +80,9 @@ def _unpack(archive, directory):
 
 def protocol_packages():
     """Returns a directory for Python's search path with the codec kio and with confluent-kafka."""
-    return _cached("python", (PROTOCOL_PACKAGES, sys.version_info[:2]),
-                   lambda it: _pip(it, "install", "--no-compile", "--target", it, *PROTOCOL_PACKAGES))
+    return _cached(
+        "python", (PROTOCOL_PACKAGES, sys.version_info[:2]),
+        lambda it: _pip(it, "install", "--no-compile", "--target", it, *PROTOCOL_PACKAGES))
 
 
 def kafka_python():
@@ -163,8 +165,9 @@ def librdkafka():
         # Without optimization, the build is much faster. Tests name topics after their source file,
         # so that name must not contain a directory.
         flags = f"-O0 -I{source}/src -fmacro-prefix-map={source}/tests/="
-        _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS={flags}", f"-DCMAKE_CXX_FLAGS={flags}",
-             "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF", "-DWITH_SASL=OFF")
+        _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS={flags}",
+             f"-DCMAKE_CXX_FLAGS={flags}", "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF",
+             "-DWITH_SASL=OFF")
         _run(source, "cmake", "--build", "build", "--parallel", os.cpu_count())
 
     return _cached("librdkafka", NODE_RDKAFKA, fill) / "package/deps/librdkafka"

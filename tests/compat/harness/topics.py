@@ -1,4 +1,4 @@
-"""Prepares topics for a judge and checks their contents, without the client that is being judged."""
+"""Prepares topics and checks their contents, without the client that is being judged."""
 
 import struct
 
@@ -37,7 +37,8 @@ def create(cluster, topic, count=1, replicas=None, settings=None):
     created = call(cluster, 1, "create_topics", 4, topics=[{"name": topic, **fields}])["topics"][0]
     assert created["error_code"] == "NONE", f"cannot create topic {topic}: {created}"
     for broker in cluster.brokers:
-        wait_until(lambda it=broker: partitions(cluster, topic, it), f"broker {broker} knows {topic}")
+        wait_until(lambda it=broker: partitions(cluster, topic, it),
+                   f"broker {broker} knows {topic}")
     return topic
 
 
@@ -56,9 +57,10 @@ def read(cluster, topic, partition=0):
     """Returns the value at each offset of a partition, or nothing if there is no such partition."""
     def fetch():
         found = partitions(cluster, topic)[partition]["leader_id"]
-        response = call(cluster, max(found, 1), "fetch", 12, topics=[{"topic": topic, "partitions": [
-            {"partition": partition, "fetch_offset": max(values, default=-1) + 1,
-             "partition_max_bytes": 1 << 20}]}])["responses"][0]["partitions"][0]
+        wanted = {"partition": partition, "fetch_offset": max(values, default=-1) + 1,
+                  "partition_max_bytes": 1 << 20}
+        response = call(cluster, max(found, 1), "fetch", 12, topics=[
+            {"topic": topic, "partitions": [wanted]}])["responses"][0]["partitions"][0]
         return response["error_code"] == "NONE" and response
 
     values = {}
@@ -82,7 +84,8 @@ def coordinator(cluster, group):
 def ask_coordinator(cluster, group, api, version, /, **fields):
     """Repeats a request until the coordinator of the group is ready."""
     def ask():
-        response = call(cluster, coordinator(cluster, group), api, version, group_id=group, **fields)
+        response = call(cluster, coordinator(cluster, group), api, version, group_id=group,
+                        **fields)
         return "COORDINATOR" not in str(response) and response
 
     return wait_until(ask, f"the coordinator of group {group} answers")

@@ -68,7 +68,8 @@ def _reason_to_accept(question, field):
 def _compare(session, script, kafka, tested):
     for system, result in (("Kafka", kafka), ("the system under test", tested)):
         if result["failure"]:
-            session.add(script, FAILED, f"the script ended early with {system}: {result['failure']}")
+            session.add(script, FAILED,
+                        f"the script ended early with {system}: {result['failure']}")
     for question, expected in kafka["answers"].items():
         name = f"{script}/{question}"
         if not session.admit(name) or tested["failure"] and question not in tested["answers"]:
@@ -93,9 +94,9 @@ def _compare(session, script, kafka, tested):
 
 def judge(session):
     for brokers, modules in _MODULES.items():
-        scripts = {f"{module.__name__.partition('.')[2]}.{script.__name__}".replace("_", "-"): script
-                   for module in modules for script in module.SCRIPTS}
-        scripts = {name: script for name, script in scripts.items() if session.may_admit(name + "/")}
+        named = {f"{module.__name__.partition('.')[2]}.{it.__name__}".replace("_", "-"): it
+                 for module in modules for it in module.SCRIPTS}
+        scripts = {name: it for name, it in named.items() if session.may_admit(name + "/")}
         if scripts:
             kafka = _answers_of_kafka(session, brokers, scripts)
             for name, result in _ask(session, session.against, brokers, scripts).items():

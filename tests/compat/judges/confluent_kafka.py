@@ -1,4 +1,4 @@
-"""Uses the Python client confluent-kafka, which contains a recent librdkafka, as a service would."""
+"""Uses the Python client confluent-kafka, which contains a recent librdkafka."""
 
 import contextlib
 import functools
@@ -56,7 +56,8 @@ class _Reader(contextlib.AbstractContextManager):
         return self
 
     def read(self, count):
-        wait_until(lambda: len(self.poll().messages) >= count, f"{count} records arrive", _TIMEOUT_S)
+        wait_until(lambda: len(self.poll().messages) >= count, f"{count} records arrive",
+                   _TIMEOUT_S)
         return self
 
     def numbers(self):
@@ -90,14 +91,16 @@ def _two_members(protocol, cluster):
             b.read(50)
         _produce(cluster, topic, _numbered(200, 300, 4))
         expect_equal(sorted(a.read(250).numbers() + b.numbers()), list(range(300)), "the records")
-    expect_equal(topics.committed(cluster, topic, topic), dict.fromkeys(range(4), 75), "the offsets")
+    expect_equal(topics.committed(cluster, topic, topic), dict.fromkeys(range(4), 75),
+                 "the offsets")
 
 
 def _static_member(protocol, cluster):
     topic = topics.create(cluster, f"static-{protocol}", 2)
     for first in (0, 10):
         _produce(cluster, topic, _numbered(first, first + 10, 2))
-        with _Reader(cluster, topic, topic, {**_PROTOCOLS[protocol], "group.instance.id": "i"}) as it:
+        with _Reader(cluster, topic, topic,
+                     {**_PROTOCOLS[protocol], "group.instance.id": "i"}) as it:
             expect_equal(it.read(10).numbers(), list(range(first, first + 10)), "the records")
 
 
@@ -127,15 +130,19 @@ def administration(cluster):
     topic = topics.create(cluster, "administered")
     _result(it.create_partitions([admin.NewPartitions(topic, 2)]))
     wait_until(lambda: len(topics.partitions(cluster, topic)) == 2, "the new partition is known")
-    _result(it.incremental_alter_configs([admin.ConfigResource("topic", topic, incremental_configs=[
-        admin.ConfigEntry("retention.ms", "-1", incremental_operation=admin.AlterConfigOpType.SET)])]))
+    setting = admin.ConfigEntry("retention.ms", "-1",
+                                incremental_operation=admin.AlterConfigOpType.SET)
+    _result(it.incremental_alter_configs(
+        [admin.ConfigResource("topic", topic, incremental_configs=[setting])]))
     wait_until(lambda: _result(it.describe_configs([admin.ConfigResource("topic", topic)]))[
         "retention.ms"].value == "-1", "the new setting is described")
-    _produce(cluster, topic, [{"value": "0", "partition": 0, "timestamp": at} for at in (10, 30, 20)])
+    _produce(cluster, topic,
+             [{"value": "0", "partition": 0, "timestamp": at} for at in (10, 30, 20)])
     for spec, offset in ((admin.OffsetSpec.latest(), 3), (admin.OffsetSpec.max_timestamp(), 1),
                          (admin.OffsetSpec.for_timestamp(15), 1)):
-        expect_equal(_result(it.list_offsets({client.TopicPartition(topic, 0): spec})).offset, offset,
-                     "the offset")
+        expect_equal(
+            _result(it.list_offsets({client.TopicPartition(topic, 0): spec})).offset, offset,
+            "the offset")
     expect_equal(_result(it.delete_records([client.TopicPartition(topic, 0, 1)])).low_watermark, 1,
                  "the start of the log")
     with _Reader(cluster, topic, topic, _PROTOCOLS["848"]) as reader:

@@ -25,13 +25,14 @@ class Worker:
         directory = session.new_directory("worker")
         converter = "org.apache.kafka.connect.converters.ByteArrayConverter"
         replicas = len(cluster.brokers)
+        stores = ("config", "offset", "status")
         config = write_properties(directory / "worker.properties", {
             "bootstrap.servers": cluster.bootstrap, "group.id": "connect",
             "listeners": f"http://{self.address}", "key.converter": converter,
             "value.converter": converter, "plugin.discovery": "service_load",
             "offset.flush.interval.ms": 1000, "scheduled.rebalance.max.delay.ms": 0,
-            **{f"{it}.storage.topic": f"connect-{it}" for it in ("config", "offset", "status")},
-            **{f"{it}.storage.replication.factor": replicas for it in ("config", "offset", "status")}})
+            **{f"{it}.storage.topic": f"connect-{it}" for it in stores},
+            **{f"{it}.storage.replication.factor": replicas for it in stores}})
         self._log = directory / "log"
         self.process = stack.enter_context(session.programs.running(
             java("org.apache.kafka.connect.cli.ConnectDistributed", config, log_level="info",
@@ -54,7 +55,8 @@ class Worker:
             return None
 
     def wait_until_ready(self):
-        wait_until(lambda: self.request("health"), f"the worker is ready; see {self._log}", _TIMEOUT_S)
+        wait_until(lambda: self.request("health"), f"the worker is ready; see {self._log}",
+                   _TIMEOUT_S)
         return self
 
     def add(self, connector, config):
@@ -63,7 +65,9 @@ class Worker:
 
     def workers_of_tasks(self):
         """Returns the addresses of the workers with running tasks. Fails if a task has failed."""
-        statuses = [it["status"] for it in (self.request("connectors?expand=status") or {}).values()]
+        statuses = [
+            it["status"] for it in (self.request("connectors?expand=status") or {}).values()
+        ]
         for part in (part for it in statuses for part in [it["connector"], *it["tasks"]]):
             assert part["state"] != "FAILED", f"a connector has failed: {part['trace'][:1500]}"
         return {task["worker_id"] for it in statuses for task in it["tasks"]

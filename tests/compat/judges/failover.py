@@ -1,5 +1,5 @@
-"""Kills the leader of a partition or the coordinator of a group with SIGKILL while a client with its
-default settings produces, consumes and commits. Reports the longest pause of each activity.
+"""Kills the leader of a partition or the coordinator of a group with SIGKILL while a client with
+its default settings produces, consumes and commits. Reports the longest pause of each.
 
 A load program in `loads` gets the bootstrap address, the topic and the group protocol. The group
 has the name of the topic. The program produces 200 numbers a second until it gets a line of input.
@@ -92,11 +92,14 @@ def _kill(client, victim, protocol, session, cluster):
     coordinator = topics.coordinator(cluster, topic)
     replicas = sorted(cluster.brokers, key=lambda broker: broker == coordinator)
     topics.create(cluster, topic, replicas=replicas)
-    program = java(_LOADS / "Load.java") if client == "java" else [sys.executable, _LOADS / "load.py"]
+    program = [sys.executable, _LOADS / "load.py"]
+    if client == "java":
+        program = java(_LOADS / "Load.java")
     path, log = session.directory / f"{topic}.events", session.directory / f"{topic}.log"
-    with open(path, "wb") as writer, open(path, encoding="utf-8") as reader, session.programs.running(
-            [*program, cluster.bootstrap, topic, protocol], log, stdin=subprocess.PIPE, stdout=writer,
-            env={"PYTHONPATH": str(install.protocol_packages())}) as process:
+    with (open(path, "wb") as writer, open(path, encoding="utf-8") as reader,
+          session.programs.running(
+              [*program, cluster.bootstrap, topic, protocol], log, stdin=subprocess.PIPE,
+              stdout=writer, env={"PYTHONPATH": str(install.protocol_packages())}) as process):
         output = _Output(process, reader, log)
         output.wait_until(lambda: output.events["committed"], "the client commits")
         output.wait_for_progress()

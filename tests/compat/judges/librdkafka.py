@@ -80,7 +80,8 @@ def _run_test(session, source, scenario, name, env, cluster):
     text = log.read_text(encoding="utf-8", errors="replace")
     if not re.search(r": PASS\b" if "SUBTESTS" in env else r" \d{4}_\S+ +\| +PASSED", text):
         reason = re.search(r"(?:SKIPPING TEST|SKIP): (?!Filtered)([^\n\x1b]*)", text)
-        raise Skipped(reason[1].rstrip(" ]") if reason else "it is for another scenario or group protocol")
+        raise Skipped(
+            reason[1].rstrip(" ]") if reason else "it is for another scenario or group protocol")
 
 
 def judge(session):

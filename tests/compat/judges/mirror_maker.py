@@ -16,7 +16,8 @@ _RECORDS = 50
 def _fill_source(source):
     topics.create(source, "orders", 2)
     for partition in (0, 1):
-        topics.write(source, "orders", partition, [b"%d.%d" % (partition, i) for i in range(_RECORDS)],
+        topics.write(source, "orders",
+                     partition, [b"%d.%d" % (partition, i) for i in range(_RECORDS)],
                      round(time.time() * 1000))
     topics.call(source, 1, "incremental_alter_configs", 1, resources=[{
         "resource_type": 2, "resource_name": "orders",
@@ -42,10 +43,12 @@ def topic_and_offsets(session, source, target):
     command = java("org.apache.kafka.connect.mirror.MirrorMaker", config, "--clusters", "new",
                    log_level="info", jars=install.connect_jars())
     with session.programs.running(command, log) as process:
-        wait_until(lambda: check_alive(process, log) or topics.committed(target, "billing", "orders")
-                   == {0: _RECORDS, 1: _RECORDS}, f"the offsets are copied; see {log}", _TIMEOUT_S)
+        wait_until(
+            lambda: check_alive(process, log) or topics.committed(target, "billing", "orders") ==
+            {0: _RECORDS, 1: _RECORDS}, f"the offsets are copied; see {log}", _TIMEOUT_S)
     for partition in (0, 1):
-        expect_equal(topics.read(target, "orders", partition), topics.read(source, "orders", partition),
+        expect_equal(topics.read(target, "orders", partition),
+                     topics.read(source, "orders", partition),
                      f"the records of partition {partition}")
     described = topics.call(target, 1, "describe_configs", 4, resources=[
         {"resource_type": 2, "resource_name": "orders", "configuration_keys": ["retention.ms"]}])

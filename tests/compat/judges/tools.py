@@ -21,7 +21,9 @@ class _Tools:
     def command(self, tool, arguments):
         """SERVER in the arguments shows where the address belongs, if not at the beginning."""
         server = f"--bootstrap-server {self.cluster.bootstrap}"
-        words = arguments.replace("SERVER", server) if "SERVER" in arguments else f"{server} {arguments}"
+        if "SERVER" not in arguments:
+            arguments = f"SERVER {arguments}"
+        words = arguments.replace("SERVER", server)
         return java(f"org.apache.kafka.tools.{tool}", *words.split())
 
     def run(self, tool, arguments, *patterns, text_input=""):
@@ -40,7 +42,8 @@ class _Tools:
     def filled_topic(self, name, **options):
         """Returns a new topic whose partition 0 has ten records."""
         topics.create(self.cluster, name, **options)
-        topics.write(self.cluster, name, 0, [b"%d" % i for i in range(10)], round(time.time() * 1000))
+        topics.write(self.cluster, name, 0, [b"%d" % i for i in range(10)],
+                     round(time.time() * 1000))
         return name
 
 
@@ -62,7 +65,8 @@ def kafka_configs(it):
     it.run("ConfigCommand", f"--alter --topic {topic} --add-config "
            "retention.ms=600000,cleanup.policy=[compact,delete]", "Completed updating")
     it.run("ConfigCommand", f"--alter --topic {topic} --delete-config retention.ms")
-    output = it.run("ConfigCommand", f"--describe --topic {topic}", "^ +cleanup.policy=compact,delete")
+    output = it.run("ConfigCommand", f"--describe --topic {topic}",
+                    "^ +cleanup.policy=compact,delete")
     assert " retention.ms=" not in output, f"a deleted setting is still described: {output}"
     it.run("ConfigCommand", f"--describe --topic {topic} --all", "^ +retention.ms=604800000")
     it.run("ConfigCommand", "--describe --entity-type brokers", "configs for broker 3")
@@ -81,17 +85,20 @@ def kafka_consumer_groups(it):
     it.run(_GROUPS, "--list --state --type", rf"^{group}\s+Classic\s+Empty")
     it.run("GroupsCommand", "--list", rf"^{group}\s+Classic\s+consumer")
     it.run(_GROUPS, f"--describe --group {group}", row + r"4\s+10\s+6\s")
-    it.run(_GROUPS, f"--reset-offsets --group {group} --topic {topic} --shift-by 3 --execute", row + "7")
+    it.run(_GROUPS, f"--reset-offsets --group {group} --topic {topic} --shift-by 3 --execute",
+           row + "7")
     expect_equal(topics.committed(it.cluster, group, topic), {0: 7}, "the offsets")
     it.run(_GROUPS, f"--delete-offsets --group {group} --topic {topic}", "Successful")
     expect_equal(topics.committed(it.cluster, group, topic), {}, "the offsets")
-    it.run(_GROUPS, f"--reset-offsets --group {group} --topic {topic} --to-latest --execute", row + "10")
+    it.run(_GROUPS, f"--reset-offsets --group {group} --topic {topic} --to-latest --execute",
+           row + "10")
     it.run(_GROUPS, f"--delete --group {group}", "was successful")
 
 
 def kafka_delete_records_and_get_offsets(it):
     topic = it.filled_topic("offsets", count=2)
-    offsets = it.json_file({"version": 1, "partitions": [{"topic": topic, "partition": 0, "offset": 3}]})
+    offsets = it.json_file(
+        {"version": 1, "partitions": [{"topic": topic, "partition": 0, "offset": 3}]})
     it.run("DeleteRecordsCommand", f"--offset-json-file {offsets}", r"low_watermark: 3$")
     it.run("GetOffsetShell", f"--topic {topic}", f"^{topic}:0:10$", f"^{topic}:1:0$")
     for when in ("earliest", "1000"):
@@ -111,7 +118,8 @@ def _reassign(it, topic, replicas, options=""):
 def kafka_reassign_partitions(it):
     topic = it.filled_topic("moved", replicas=[1, 2])
     wanted = it.json_file({"version": 1, "topics": [{"topic": topic}]})
-    it.run(_REASSIGN, f"--generate --topics-to-move-json-file {wanted} --broker-list 2,3", "Proposed")
+    it.run(_REASSIGN, f"--generate --topics-to-move-json-file {wanted} --broker-list 2,3",
+           "Proposed")
     plan = _reassign(it, topic, [3, 2])
     it.run(_REASSIGN, "--list")
     expect_equal(len(topics.read(it.cluster, topic)), 10, "the number of records")
@@ -134,13 +142,16 @@ def kafka_leader_election(it):
 
 def kafka_log_dirs(it):
     topic = it.filled_topic("sizes")
-    brokers = json.loads(it.run("LogDirsCommand", f"--describe --topic-list {topic}").splitlines()[-1])
+    brokers = json.loads(
+        it.run("LogDirsCommand", f"--describe --topic-list {topic}").splitlines()[-1])
     expect_equal([(one["partition"], one["size"] > 0) for broker in brokers["brokers"]
-                  for one in broker["logDirs"][0]["partitions"]], [(f"{topic}-0", True)] * 3, "the logs")
+                  for one in broker["logDirs"][0]["partitions"]], [(f"{topic}-0", True)] * 3,
+                 "the logs")
 
 
 def kafka_metadata_quorum(it):
-    it.run("MetadataQuorumCommand", "describe --status", r"^LeaderId:\s+\d", r"^HighWatermark:\s+[1-9]")
+    it.run("MetadataQuorumCommand", "describe --status", r"^LeaderId:\s+\d",
+           r"^HighWatermark:\s+[1-9]")
     it.run("MetadataQuorumCommand", "describe --replication --human-readable", r"\sLeader\s*$")
 
 
@@ -171,7 +182,8 @@ def performance_tools(it):
     topic = topics.create(it.cluster, "performance", 3)
     it.run("ProducerPerformance", f"--topic {topic} --num-records 20000 --record-size 100 "
            "--throughput -1", "^20000 records sent")
-    it.run("ConsumerPerformance", f"--topic {topic} --num-records 20000 --timeout 60000", ", 20000, ")
+    it.run("ConsumerPerformance", f"--topic {topic} --num-records 20000 --timeout 60000",
+           ", 20000, ")
 
 
 def client_compatibility(it):
@@ -198,13 +210,16 @@ def _verifiable(it, protocol):
     def produce(prefix):
         it.run("VerifiableProducer", f"--topic {topic} --max-messages 1000 --value-prefix {prefix} "
                f"--repeating-keys 50 --command-config {config}", '"sent":1000,"acked":1000')
-        wait_until(lambda: sum(topics.committed(it.cluster, group, topic).values()) == 1000 * prefix,
-                   "the consumers have committed all records", 120)
+        wait_until(
+            lambda: sum(topics.committed(it.cluster, group, topic).values()) == 1000 * prefix,
+            "the consumers have committed all records", 120)
 
     with it.session.programs.running(consumer, logs[0]):
         with it.session.programs.running(consumer, logs[1]) as second:
-            wait_until(lambda: all(any(event["partitions"] for event in _events(log, "partitions_assigned"))
-                                   for log in logs), "both consumers have had partitions", 120)
+            wait_until(
+                lambda: all(
+                    any(event["partitions"] for event in _events(log, "partitions_assigned"))
+                    for log in logs), "both consumers have had partitions", 120)
             produce(1)
             it.run(_GROUPS, f"--describe --group {group} --members --verbose",
                    rf"(?s)(\s2\s.*{topic}:\d,\d.*){{2}}")

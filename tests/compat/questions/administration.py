@@ -59,14 +59,15 @@ def metadata(it):
         include_cluster_authorized_operations=True)
     for version, topics in ((0, []), (1, None), (12, None)):
         listed = it.call("metadata", version, topics=topics)["topics"]
-        it.note(f"v{version} all topics", {"topics": [one for one in listed if one["name"] == topic]})
+        it.note(f"v{version} all topics",
+                {"topics": [one for one in listed if one["name"] == topic]})
 
 
 def create_topics(it):
-    def create(question, version=7, name=None, validate_only=False, timeout=30000, **fields):
-        response = it.call("create_topics", version, validate_only=validate_only, timeout=timeout, topics=[{
-            "name": it.name(question.replace(" ", "-")) if name is None else name,
-            "num_partitions": 1, "replication_factor": 1, **fields}])
+    def create(question, version=7, name=None, validate_only=False, **fields):
+        name = it.name(question.replace(" ", "-")) if name is None else name
+        response = it.call("create_topics", version, validate_only=validate_only, topics=[
+            {"name": name, "num_partitions": 1, "replication_factor": 1, **fields}])
         for topic in response["topics"]:
             topic["configs"] = [one for one in topic.get("configs") or []
                                 if one["name"] in ("retention.ms", "cleanup.policy")]
@@ -138,7 +139,8 @@ def change_topics(it):
     delete("delete twice", {"name": topic}, {"name": topic})
     delete("delete by name", {"name": it.topic("a")})
     delete("delete by id", {"topic_id": it.topic_ids[it.topic("b")]})
-    it.ask("delete v1", "delete_topics", 1, topic_names=[it.topic("c"), it.name("a")], timeout=30000)
+    it.ask("delete v1", "delete_topics", 1, topic_names=[it.topic("c"), it.name("a")],
+           timeout=30000)
     # Clients send a timeout of 0 if they do not want to wait for the result.
     it.ask("create without waiting", "create_topics", 4, timeout=0,
            topics=[{"name": it.name("d"), "num_partitions": 1, "replication_factor": 1}])
@@ -169,13 +171,14 @@ def cluster(it):
     for kind in (0, 1):
         it.ask(f"election type {kind}", "elect_leaders", 2, election_type=kind, topic_partitions=[
             {"topic": topic, "partitions": [0, 5]}, {"topic": it.name("none"), "partitions": [0]}])
-    it.ask("election v0", "elect_leaders", 0, topic_partitions=[{"topic": topic, "partitions": [0]}])
+    it.ask("election v0", "elect_leaders", 0,
+           topic_partitions=[{"topic": topic, "partitions": [0]}])
     it.ask("election of nothing", "elect_leaders", 2, topic_partitions=[])
     for question, name, partition, replicas in (
-            ("unchanged", topic, 0, [1]), ("cancel nothing", topic, 0, None), ("empty", topic, 0, []),
-            ("unknown broker", topic, 0, [9]), ("broker twice", topic, 0, [1, 1]),
-            ("negative broker", topic, 0, [-1]), ("unknown partition", topic, 5, [1]),
-            ("unknown topic", it.name("none"), 0, [1])):
+            ("unchanged", topic, 0, [1]), ("cancel nothing", topic, 0, None),
+            ("empty", topic, 0, []), ("unknown broker", topic, 0, [9]),
+            ("broker twice", topic, 0, [1, 1]), ("negative broker", topic, 0, [-1]),
+            ("unknown partition", topic, 5, [1]), ("unknown topic", it.name("none"), 0, [1])):
         it.ask(f"reassign {question}", "alter_partition_reassignments", 1, topics=[
             {"name": name, "partitions": [{"partition_index": partition, "replicas": replicas}]}])
     it.ask("all reassignments", "list_partition_reassignments", 0, topics=None)

@@ -19,9 +19,10 @@ class Member:
         self._it = it
         self._name = name
         self._connection = it.connect()
-        self.fields = {"group_id": group, "member_id": "", "generation_id": -1,
-                       "session_timeout": 60000, "rebalance_timeout": 60000, "protocol_type": "test",
-                       "protocols": [{"name": "p", "metadata": name.encode()}], **fields}
+        self.fields = {
+            "group_id": group, "member_id": "", "generation_id": -1, "session_timeout": 60000,
+            "rebalance_timeout": 60000, "protocol_type": "test",
+            "protocols": [{"name": "p", "metadata": name.encode()}], **fields}
 
     def send(self, api, version, **fields):
         return self._connection.send(api, version, **{

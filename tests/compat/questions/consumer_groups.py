@@ -45,7 +45,8 @@ class Member:
 
     def wait_for(self, count, acknowledge=True):
         def has_count():
-            response = self.heartbeat(**({"topic_partitions": self.assigned} if acknowledge else {}))
+            response = self.heartbeat(
+                **({"topic_partitions": self.assigned} if acknowledge else {}))
             assert response["error_code"] == "NONE", response
             return self.count() == count
 
@@ -55,16 +56,16 @@ class Member:
         return self
 
     def commit(self, topic, version=9, partition=0, **fields):
+        offset = {"partition_index": partition, "committed_offset": 5, "committed_metadata": ""}
         return self._it.call("offset_commit", version, **{
-            "group_id": self.group, "member_id": self.id, "generation_id_or_member_epoch": self.epoch,
-            "topics": [{"name": topic, "partitions": [
-                {"partition_index": partition, "committed_offset": 5, "committed_metadata": ""}]}],
-            **fields})
+            "group_id": self.group, "member_id": self.id,
+            "generation_id_or_member_epoch": self.epoch,
+            "topics": [{"name": topic, "partitions": [offset]}], **fields})
 
     def fetch(self, **fields):
         return self._it.call("offset_fetch", 9, groups=[{
-            "group_id": self.group, "member_id": self.id, "member_epoch": self.epoch, "topics": None,
-            **fields}])
+            "group_id": self.group, "member_id": self.id, "member_epoch": self.epoch,
+            "topics": None, **fields}])
 
 
 def _describe(it, group):
@@ -74,8 +75,10 @@ def _describe(it, group):
 def joins(it):
     topic, group = it.topic(), it.group()
     for question, fields in {
-            "no group id": {"group_id": ""}, "no member id": {"member_id": ""},
-            "empty instance id": {"instance_id": ""}, "empty rack": {"rack_id": ""},
+            "no group id": {"group_id": ""},
+            "no member id": {"member_id": ""},
+            "empty instance id": {"instance_id": ""},
+            "empty rack": {"rack_id": ""},
             "no rebalance timeout": {"rebalance_timeout": -1},
             "no subscription": {"subscribed_topic_names": None},
             "null partitions": {"topic_partitions": None},
@@ -83,8 +86,10 @@ def joins(it):
                 {"topic_id": it.topic_ids[topic], "partitions": [0]}]},
             "unknown assignor": {"server_assignor": "x"},
             "invalid pattern": {"subscribed_topic_regex": "["},
-            "epoch in unknown group": {"member_epoch": 3}, "leave unknown group": {"member_epoch": -1},
-            "static leave without instance": {"member_epoch": -2}, "epoch -3": {"member_epoch": -3},
+            "epoch in unknown group": {"member_epoch": 3},
+            "leave unknown group": {"member_epoch": -1},
+            "static leave without instance": {"member_epoch": -2},
+            "epoch -3": {"member_epoch": -3},
     }.items():
         it.note(question, Member(it, it.group(question), "a", [topic]).heartbeat(**fields))
     for name, topics, fields in (
@@ -144,7 +149,8 @@ def reconciliation(it):
     it.note("joins again", {"error_code": b.heartbeat()["error_code"]})
     it.note("leave", b.heartbeat(member_epoch=-1))
     a.wait_for(2)
-    it.call("create_partitions", 3, timeout=30000, topics=[{"name": topic, "count": 3, "assignments": None}])
+    it.call("create_partitions", 3, timeout=30000,
+            topics=[{"name": topic, "count": 3, "assignments": None}])
     it.note("new partition", {"count": a.wait_for(3).count()})
     a.heartbeat(subscribed_topic_names=[])
     it.note("unsubscribed", {"count": a.wait_for(0).count()})

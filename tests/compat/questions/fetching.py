@@ -18,7 +18,8 @@ def fetches(it):
     topic = _filled_topic(it)
 
     def fetch(question, offsets, of_partitions=None, version=17, name=topic, **fields):
-        it.ask(question, "fetch", version, **fetch_request(it, name, offsets, of_partitions, **fields))
+        it.ask(question, "fetch", version,
+               **fetch_request(it, name, offsets, of_partitions, **fields))
 
     for version in (4, 5, 7, 11, 12, 13, 16, 17):
         fetch(f"v{version}", {0: 4, 2: 0}, version=version)
@@ -75,7 +76,8 @@ def sessions(it):
             forgotten_topics_data=[{"topic": topic, "topic_id": it.topic_ids[topic],
                                     "partitions": list(forget)}] if forget else []))
         found = response["session_id"]
-        it.note(question, {**response, "session_id": found and ("same" if found == session else "new")})
+        it.note(question,
+                {**response, "session_id": found and ("same" if found == session else "new")})
         return found
 
     session = fetch("open", 0, 0, {0: 8, 1: 0})
@@ -134,8 +136,9 @@ def offsets(it):
     it.ask("partition twice", "list_offsets", 10, replica_id=-1, topics=[
         {"name": topic, "partitions": [{"timestamp": -1}, {"timestamp": -2}]}])
     for question, partition, epoch, current in (
-            ("end of epoch 0", 0, 0, -1), ("end of epoch 1", 0, 1, -1), ("end of epoch -1", 0, -1, -1),
-            ("end of epoch in empty partition", 2, 0, 0), ("end of epoch from the future", 0, 0, 1),
+            ("end of epoch 0", 0, 0, -1), ("end of epoch 1", 0, 1, -1),
+            ("end of epoch -1", 0, -1, -1), ("end of epoch in empty partition", 2, 0, 0),
+            ("end of epoch from the future", 0, 0, 1),
             ("end of epoch in unknown partition", 3, 0, -1)):
         it.ask(question, "offset_for_leader_epoch", 4, replica_id=-1, topics=[{
             "topic": topic, "partitions": [
@@ -152,7 +155,8 @@ def deletions(it):
     for offset in (0, 5, 2, 9, -2):
         delete(f"before {offset}", offset)
     for timestamp in (-2, -3, -4, T0):
-        it.ask(f"then timestamp {timestamp}", "list_offsets", 10, **offsets_request(topic, timestamp))
+        it.ask(f"then timestamp {timestamp}", "list_offsets", 10,
+               **offsets_request(topic, timestamp))
     for offset in (4, 5):
         it.ask(f"then fetch {offset}", "fetch", 17, **fetch_request(it, topic, {0: offset}))
     delete("all", -1)

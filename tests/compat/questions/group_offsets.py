@@ -54,7 +54,8 @@ def commits(it):
            {"partition_index": 1, "committed_offset": 2})
     commit("longest metadata", {"committed_metadata": "x" * 4096})
     commit("partition twice", {"committed_offset": 8}, {"committed_offset": 7})
-    commit("unknown partition", {"partition_index": 7}, {"partition_index": -1}, {"committed_offset": 3})
+    commit("unknown partition", {"partition_index": 7}, {"partition_index": -1},
+           {"committed_offset": 3})
     commit("unknown topic", {"committed_offset": 4}, names=(unknown, topic))
     commit("unknown topic id", {}, names=(unknown,), version=10)
     commit("nothing", names=())
@@ -63,7 +64,8 @@ def commits(it):
     for version in (8, 9):
         commit(f"v{version} generation in unknown group", {}, version=version, group_id=unknown,
                generation_id_or_member_epoch=1, member_id="x")
-    for question, name in (("empty", ""), ("unusual", it.name("a b/ü:\t")), ("long", it.name("x" * 999))):
+    for question, name in (("empty", ""), ("unusual", it.name("a b/ü:\t")),
+                           ("long", it.name("x" * 999))):
         commit(f"{question} group id", {}, group_id=name)
 
 
@@ -81,7 +83,8 @@ def administration(it):
     commit()
     for version in (0, 5, 6):
         it.ask(f"describe v{version}", "describe_groups", version, groups=[group, unknown])
-    it.ask("describe operations", "describe_groups", 5, groups=[group], include_authorized_operations=True)
+    it.ask("describe operations", "describe_groups", 5, groups=[group],
+           include_authorized_operations=True)
     it.ask("describe as consumer group", "consumer_group_describe", 1, group_ids=[group, unknown])
     list_groups(it, "list")
     delete_offsets("delete offsets", topic, 0, 7)

@@ -9,7 +9,8 @@ from waiting import wait_until
 from .interview import T0, batch, fetch_request, now_ms, offsets_request, produce_request, record
 
 # Positions in the header of a record batch.
-_MAGIC, _CRC, _ATTRIBUTES, _LAST_DELTA, _MAX_TIMESTAMP, _COUNT, _RECORDS = 16, 17, 21, 23, 35, 57, 61
+_MAGIC, _CRC, _ATTRIBUTES, _LAST_DELTA = 16, 17, 21, 23
+_MAX_TIMESTAMP, _COUNT, _RECORDS = 35, 57, 61
 
 
 def _sealed(data):
@@ -53,7 +54,8 @@ def requests(it):
         it.note(question, connection.call("list_offsets", 7, **offsets_request(topic, -2)))
     connection = it.connect()
     pending = [connection.send("produce", 12, **produce_request(it, topic, batch()))
-               for _ in range(3)] + [connection.send("list_offsets", 7, **offsets_request(topic, -1))]
+               for _ in range(3)]
+    pending.append(connection.send("list_offsets", 7, **offsets_request(topic, -1)))
     it.note("pipelined", {str(i): receive() for i, receive in enumerate(pending)})
 
 
@@ -67,25 +69,33 @@ def batches(it):
         **{f"codec {codec}": batch(0, 5, 2, codec=codec) for codec in CODECS},
         **{f"damaged {codec}": batch(codec=codec, packed=b"not compressed" * 3)
            for codec in CODECS if codec != "none"},
-        "empty": b"", "short header": good[:30], "truncated": good[:-1],
-        "bytes after the batch": good + b"xyz", "two batches": good + good,
-        "wrong checksum": good[:-1] + b"\1", "format 0": _old_message(0),
-        "format 1": _old_message(1), "format 3": _patched(good, _MAGIC, ">b", 3),
+        "empty": b"",
+        "short header": good[:30],
+        "truncated": good[:-1],
+        "bytes after the batch": good + b"xyz",
+        "two batches": good + good,
+        "wrong checksum": good[:-1] + b"\1",
+        "format 0": _old_message(0),
+        "format 1": _old_message(1),
+        "format 3": _patched(good, _MAGIC, ">b", 3),
         "negative length": good[:8] + struct.pack(">i", -1) + good[12:],
         "unknown codec": _patched(good, _ATTRIBUTES, ">h", 5),
         "append time flag": _patched(good, _ATTRIBUTES, ">h", 8),
         "transactional flag": _patched(good, _ATTRIBUTES, ">h", 16),
         "control flag": _patched(good, _ATTRIBUTES, ">h", 32),
         "unused flag": _patched(good, _ATTRIBUTES, ">h", 256),
-        "base offset 7": batch(base_offset=7), "leader epoch 9": batch(leader_epoch=9),
+        "base offset 7": batch(base_offset=7),
+        "leader epoch 9": batch(leader_epoch=9),
         "count too high": _patched(good, _COUNT, ">i", 4),
         "count too low": _patched(good, _COUNT, ">i", 2),
         "no records": _patched(_patched(good[:_RECORDS], _COUNT, ">i", 0), _LAST_DELTA, ">i", -1),
         "wrong last offset": _patched(good, _LAST_DELTA, ">i", 7),
-        "record missing": with_deltas(0, 1), "gap in offsets": with_deltas(0, 2, 3),
+        "record missing": with_deltas(0, 1),
+        "gap in offsets": with_deltas(0, 2, 3),
         "greatest timestamp too low": _patched(good, _MAX_TIMESTAMP, ">q", -1),
         "greatest timestamp too high": _patched(good, _MAX_TIMESTAMP, ">q", T0 + 99),
-        "no timestamp": encode_batch([record(-1)]), "negative timestamp": encode_batch([record(-5)]),
+        "no timestamp": encode_batch([record(-1)]),
+        "negative timestamp": encode_batch([record(-5)]),
         "far future": encode_batch([record(), record(4_000_000_000_000)]),
         "null value and headers": encode_batch([record(value=None, headers=[(b"", None)])]),
         "null header key": encode_batch([record(headers=[(None, b"v")])]),
@@ -98,7 +108,8 @@ def batches(it):
             "produce": it.call("produce", 12, **produce_request(it, topic, records, partition)),
             "stored": it.call("fetch", 12, **fetch_request(it, topic, {partition: 0}))[
                 "responses"][0]["partitions"][0]})
-    it.ask("zstd in v6", "produce", 6, **produce_request(it, topic, batch(codec="zstd"), len(cases)))
+    it.ask("zstd in v6", "produce", 6,
+           **produce_request(it, topic, batch(codec="zstd"), len(cases)))
 
 
 def rules_of_topics(it):
@@ -134,8 +145,9 @@ def idempotence(it):
             it, topic, batch(*range(count), producer=(producer, epoch, sequence))))
 
     topic = it.topic()
-    wait_until(lambda: it.call("init_producer_id", 4, transactional_id=None)["error_code"] == "NONE",
-               "the broker has producer ids")
+    wait_until(
+        lambda: it.call("init_producer_id", 4, transactional_id=None)["error_code"] == "NONE",
+        "the broker has producer ids")
     new_producer("v0", 0)
     producer = new_producer("new producer")
     new_producer("next epoch", producer_id=producer, producer_epoch=0)

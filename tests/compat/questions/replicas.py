@@ -8,7 +8,8 @@ from .interview import batch, fetch_request, offsets_request, produce, produce_r
 def _wait_until_known(it, topic, condition, what, brokers=(1, 2, 3)):
     for broker in brokers:
         it.use_broker(broker)
-        wait_until(lambda: any(map(condition, it.partitions(topic))), f"broker {broker} knows {what}")
+        wait_until(lambda: any(map(condition, it.partitions(topic))),
+                   f"broker {broker} knows {what}")
     it.use_broker(1)
 
 
@@ -68,11 +69,13 @@ def new_leader(it):
             it.ask(f"timestamp {timestamp} {stage} a write", "list_offsets", 10,
                    **offsets_request(topic, timestamp))
         for epoch in (0, 1):
-            _ask_end_of_epoch(it, f"end of epoch {epoch} {stage} a write", topic, leader_epoch=epoch)
+            _ask_end_of_epoch(it, f"end of epoch {epoch} {stage} a write", topic,
+                              leader_epoch=epoch)
         produce(it, topic, batch())
     it.ask("fetch with old epoch", "fetch", 17,
            **fetch_request(it, topic, {0: 0}, {"current_leader_epoch": 0}))
-    it.ask("diverging fetch", "fetch", 17, **fetch_request(it, topic, {0: 3}, {"last_fetched_epoch": 0}))
+    it.ask("diverging fetch", "fetch", 17,
+           **fetch_request(it, topic, {0: 3}, {"last_fetched_epoch": 0}))
     it.ask("offsets with old epoch", "list_offsets", 10, **offsets_request(topic, -1, epoch=0))
     it.ask("replication factor must stay", "alter_partition_reassignments", 1,
            allow_replication_factor_change=False,

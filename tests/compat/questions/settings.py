@@ -35,7 +35,8 @@ def _describe(it, name, keys=None, kind=_TOPIC, version=4, **fields):
 
 def defaults(it):
     topic = it.name("t")
-    it.call("create_topics", 7, topics=[{"name": topic, "num_partitions": 1, "replication_factor": 1}])
+    it.call("create_topics", 7,
+            topics=[{"name": topic, "num_partitions": 1, "replication_factor": 1}])
     it.wait_for_leaders(topic, 1)
     for setting in _describe(it, topic)["results"][0]["configs"]:
         it.note(setting["name"], setting)
@@ -63,7 +64,10 @@ def descriptions(it):
     it.note("unknown type", _describe(it, "x", kind=77))
     for name in ("", "9", "x"):
         it.note(f"broker '{name}'", _describe(it, name, ["num.partitions"], _BROKER))
-    described = {one["name"]: one for one in _describe(it, "1", kind=_BROKER)["results"][0]["configs"]}
+    described = {
+        one["name"]: one
+        for one in _describe(it, "1", kind=_BROKER)["results"][0]["configs"]
+    }
     for key in ("num.partitions", "default.replication.factor", "delete.topic.enable", "broker.id",
                 "node.id", "auto.create.topics.enable", "message.max.bytes", "min.insync.replicas",
                 "log.cleanup.policy", "log.segment.bytes", "offsets.retention.minutes",
@@ -119,7 +123,8 @@ def changes(it):
     change("replace with invalid", (_SET, "segment.ms", "x"), api="alter_configs")
     change("replace with nothing", api="alter_configs")
     change("replace in unknown topic", api="alter_configs", name=it.name("none"))
-    change("lags contradict", (_SET, "min.compaction.lag.ms", "9"), (_SET, "max.compaction.lag.ms", "8"))
+    change("lags contradict", (_SET, "min.compaction.lag.ms", "9"),
+           (_SET, "max.compaction.lag.ms", "8"))
 
 
 SCRIPTS = [defaults, values, descriptions, changes]

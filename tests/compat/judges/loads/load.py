@@ -34,7 +34,8 @@ def consume(bootstrap, topic, protocol):
 
 
 def delivered(error, message):
-    report("failed" if error else "acknowledged", message.value().decode(), error or message.offset())
+    report("failed" if error else "acknowledged",
+           message.value().decode(), error or message.offset())
 
 
 def main(bootstrap, topic, protocol):
