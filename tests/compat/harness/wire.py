@@ -45,6 +45,8 @@ def _to_entity(schema, fields):
         if isinstance(value, list):
             value = tuple(_to_entity(_element_type(field.type), item) if isinstance(item, dict)
                           else item for item in value)
+        elif isinstance(value, dict):
+            value = _to_entity(_element_type(field.type), value)
         elif kind.startswith("timedelta"):
             value = datetime.timedelta(milliseconds=value)
         values[field.name] = value

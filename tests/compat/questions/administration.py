@@ -63,6 +63,24 @@ def metadata(it):
                 {"topics": [one for one in listed if one["name"] == topic]})
 
 
+def topic_partitions(it):
+    a, b = it.topic("a", 3), it.topic("b", 2)
+
+    def ask(question, *names, **fields):
+        it.ask(question, "describe_topic_partitions", 0, topics=[{"name": one} for one in names],
+               **fields)
+
+    ask("two topics", b, a)
+    ask("topic twice", b, b)
+    ask("unknown and invalid topic", it.name("none"), "a b")
+    for limit in (0, 2, 3, 5):
+        ask(f"limit {limit}", b, a, response_partition_limit=limit)
+    for question, topic, partition in (("in first topic", a, 2), ("in second topic", b, 1),
+                                       ("after the end", a, 9), ("negative", a, -1),
+                                       ("in other topic", it.name("none"), 0)):
+        ask(f"cursor {question}", a, b, cursor={"topic_name": topic, "partition_index": partition})
+
+
 def create_topics(it):
     def create(question, version=7, name=None, validate_only=False, **fields):
         name = it.name(question.replace(" ", "-")) if name is None else name
@@ -186,4 +204,4 @@ def cluster(it):
         {"name": topic, "partition_indexes": [0, 5]}, {"name": "none", "partition_indexes": [0]}])
 
 
-SCRIPTS = [connections, security, metadata, create_topics, change_topics, cluster]
+SCRIPTS = [connections, security, metadata, topic_partitions, create_topics, change_topics, cluster]
