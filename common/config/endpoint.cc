@@ -102,7 +102,7 @@ std::string ToString(const Endpoint& endpoint) {
 
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text) {
   if (text.find("://") != std::string_view::npos) {
-    return Refused(text, "it starts with a scheme", kUsualForm);
+    return Refused(text, "it starts with a scheme", "write only host:port");
   }
   const size_t colon = text.rfind(':');
   if (colon == std::string_view::npos || text.back() == ']') {

@@ -36,7 +36,12 @@ absl::StatusOr<std::vector<NamedEntry>> SplitEntries(const char* key, std::strin
   for (const absl::string_view part : absl::StrSplit(copy, ',', absl::SkipWhitespace())) {
     const std::string entry(absl::StripAsciiWhitespace(part));
     const size_t equals = entry.find('=');
-    if (equals == std::string::npos) return InvalidEntry(key, entry, absl::StrCat("write ", form));
+    if (equals == std::string::npos) {
+      return InvalidEntry(key, entry,
+                          absl::StrCat("write ", form,
+                                       ". For one Kafka listener, use the settings kafka.listener "
+                                       "and kafka.advertised.listener instead"));
+    }
     NamedEntry named{std::string(absl::StripAsciiWhitespace(entry.substr(0, equals))),
                      std::string(absl::StripAsciiWhitespace(entry.substr(equals + 1)))};
     if (const absl::Status valid = CheckListenerName(named.name); !valid.ok()) {

@@ -25,6 +25,7 @@ TEST(ListenerTest, ParsesNamesProtocolsAndAdvertisedAddresses) {
 
 TEST(ListenerTest, ErrorsShowTheCorrectForm) {
   using testing::HasSubstr;
+  EXPECT_THAT(ListenersError("", "PLAINTEXT://h:9092"), HasSubstr("kafka.advertised.listener"));
   EXPECT_THAT(ListenersError("PLAINTEXT://:9092"), HasSubstr("NAME=kafka://HOST:PORT"));
   EXPECT_THAT(ListenersError("a=http://h:1"), HasSubstr("NAME=kafka://HOST:PORT"));
   EXPECT_THAT(ListenersError("A=kafka://h:1"), HasSubstr("lower-case"));

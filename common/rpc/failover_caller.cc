@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/transport/not_sent.h"
@@ -15,6 +16,15 @@ bool IsNoResponse(const absl::Status& status) {
   return code == v1::NETWORK_EXCEPTION || code == v1::REQUEST_TIMED_OUT;
 }
 
+// Returns advice if the server has accepted the connection and then closed it.
+const char* WrongPortAdvice(const absl::Status& status) {
+  const absl::string_view message = status.message();
+  const bool is_closed = absl::StrContains(message, "Socket closed") ||
+                         absl::StrContains(message, "Connection reset by peer");
+  if (!is_closed || absl::StrContains(message, "Kafka")) return "";
+  return ". If the server is running, check that this is its gRPC port, and not one for Kafka";
+}
+
 // Returns the final error. If the last attempt got no answer, the error lists all endpoints and
 // the last answer of an earlier attempt.
 absl::Status FinalError(const absl::Status& status, const absl::Status& answer, int attempts,
@@ -26,7 +36,8 @@ absl::Status FinalError(const absl::Status& status, const absl::Status& answer, 
       ErrorCodeOf(status),
       absl::StrCat("no answer after ", attempts, attempts == 1 ? " try" : " tries", " (",
                    absl::StrJoin(endpoints, ", "), "); last error: ", std::string(status.message()),
-                   is_new ? absl::StrCat("; earlier answer: ", Describe(answer)) : ""));
+                   is_new ? absl::StrCat("; earlier answer: ", Describe(answer)) : "",
+                   WrongPortAdvice(status)));
 }
 
 absl::Status InDoubt(const absl::Status& status, int attempts) {

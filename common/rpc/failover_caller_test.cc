@@ -85,6 +85,11 @@ TEST_F(FailoverCallerTest, AnUnknownOutcomeStaysUnknownAfterALaterRefusal) {
             v1::INVALID_TOPIC);
 }
 
+TEST_F(FailoverCallerTest, AServerThatClosesEveryConnectionMayServeAnotherProtocol) {
+  const absl::Status closed = Call({v1::NETWORK_EXCEPTION}, Repeatable::kYes, "Socket closed");
+  EXPECT_NE(closed.message().find("its gRPC port"), std::string::npos) << closed;
+}
+
 // A broker that forwards a request reports errors of its own attempts. The last one may have found
 // no connection although an earlier one was executed.
 TEST_F(FailoverCallerTest, AForwardedConnectionErrorDoesNotProveThatNothingHappened) {

@@ -33,6 +33,10 @@ Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, Exchange&
 
 Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest, Exchange& exchange) {
   SaslHandshakeResponse response;
+  // The response has no field for a message.
+  exchange.environment().warn("the client at " + exchange.context().peer +
+                              " wants to log in with SASL, which Conclave does not have yet. Set "
+                              "security.protocol=PLAINTEXT in the client");
   response.error_code = exchange.Report(ErrorCode::kIllegalSaslState);
   co_return response;
 }

@@ -30,6 +30,7 @@ KafkaServer::KafkaServer(Environment environment, ApiTable apis, KafkaLimits lim
       shared_{environment_, apis_, memory_, statistics_,
               std::bind_front(&KafkaServer::OnHeld, this)},
       warnings_paid_at_(environment.executor.clock().Now()) {
+  environment_.warn = std::bind_front(&KafkaServer::Warn, this);
   environment_.buffer_bytes = limits.buffer_bytes;
 }
 

@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <string>
 
 #include "broker/listener/advertised_addresses.h"
 #include "common/executor/executor.h"
@@ -24,6 +26,8 @@ struct Environment {
   size_t buffer_bytes = 0;
   // The number of connections that have fetched. They share the memory for responses.
   size_t fetching_connections = 0;
+  // Logs a warning about a client. The number of such lines is limited.
+  std::function<void(const std::string&)> warn = [](const std::string&) {};
 };
 
 }  // namespace conclave::kafka

@@ -144,8 +144,8 @@ class Operations : public Scenario {
     EXPECT_EQ(
         TryStream(produce_methods::kProduceStreamWithPayloads, produce).partitions(0).base_offset(),
         1);
-    // The first producer id of a new cluster.
-    EXPECT_EQ(Try(produce_methods::kInitProducerId, v1::InitProducerIdRequest()).producer_id(), 0);
+    EXPECT_GE(Try(produce_methods::kInitProducerId, v1::InitProducerIdRequest()).producer_id(),
+              int64_t{1} << 61);
 
     v1::FetchRequest fetch;
     fetch.add_partitions()->set_topic("t");
@@ -154,6 +154,9 @@ class Operations : public Scenario {
                   .message.partitions(0)
                   .high_watermark(),
               2);
+    v1::FetchSessionRequest session;
+    *session.mutable_fetch() = fetch;
+    EXPECT_EQ(TryStream(fetch_methods::kFetchSession, session).message.partitions_size(), 1);
     v1::ListOffsetsRequest offsets;
     offsets.add_partitions()->set_topic("t");
     EXPECT_EQ(Try(fetch_methods::kListOffsets, offsets).partitions(0).high_watermark(), 2);
@@ -166,10 +169,10 @@ class Operations : public Scenario {
   }
 
   // A group whose coordinator is the broker.
-  std::string FindGroup() {
+  std::string FindGroup(const std::string& prefix) {
     v1::FindCoordinatorRequest find;
     for (int i = 0; i < 1000; ++i) {
-      find.set_group("g" + std::to_string(i));
+      find.set_group(prefix + std::to_string(i));
       const auto found = CallAs(kAlice, group_methods::kFindCoordinator, find);
       if (found.ok() && found->broker_id() == broker_) return find.group();
       if (!found.ok()) cluster_.RunFor(Duration::Milliseconds(100));
@@ -178,7 +181,7 @@ class Operations : public Scenario {
   }
 
   void TryGroups() {
-    const std::string group = FindGroup();
+    const std::string group = FindGroup("g");
     ASSERT_NE(group, "");
     v1::FindCoordinatorRequest find;
     find.set_group(group);
@@ -200,6 +203,34 @@ class Operations : public Scenario {
     v1::DescribeGroupsRequest describe;
     describe.add_groups(group);
     EXPECT_EQ(Try(group_methods::kDescribeGroups, describe).groups_size(), 1);
+  }
+
+  void TryKafkaGroups() {
+    v1::ConsumerHeartbeatRequest poll;
+    poll.set_group(FindGroup("polling"));
+    poll.set_rebalance_timeout_ms(10'000);
+    poll.mutable_topics()->add_names("t");
+    poll.mutable_owned();
+    EXPECT_GT(Try(group_methods::kConsumerHeartbeat, poll).member_epoch(), 0);
+
+    v1::JoinGroupRequest join;
+    join.set_group(FindGroup("classic"));
+    join.set_session_timeout_ms(10'000);
+    join.set_protocol_type("test");
+    join.add_protocols()->set_name("p");
+    const v1::JoinGroupResponse joined = Try(group_methods::kJoinGroup, join);
+    const auto as_member = [&](auto request) {
+      request.set_group(join.group());
+      request.set_member_id(joined.member_id());
+      request.set_generation(joined.generation());
+      return request;
+    };
+    EXPECT_EQ(Try(group_methods::kSyncGroup, as_member(v1::SyncGroupRequest())).protocol(), "p");
+    Try(group_methods::kClassicHeartbeat, as_member(v1::ClassicHeartbeatRequest()));
+    v1::LeaveGroupRequest leave;
+    leave.set_group(join.group());
+    leave.add_members()->set_member_id(joined.member_id());
+    EXPECT_EQ(Try(group_methods::kLeaveGroup, leave).errors_size(), 1);
   }
 
   void TryAdministration() {
@@ -275,6 +306,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   TryProduceAndFetch();
   TryHealth();
   TryGroups();
+  TryKafkaGroups();
   TryAdministration();
   v1::DeleteGroupRequest no_group;
   no_group.set_group("nobody's");

@@ -85,8 +85,8 @@ TEST_P(PowerLossScenario, AGoodReplicaWhoseSyncFailsDuringRecoveryIsNotReplaced)
   DamageJournal(plane().DiskOf(damaged), JournalDamage::kLastGroup);
   plane().Start(damaged);
   for (const int other : Others(damaged)) {
-    plane().LetFail(other);
     plane().Start(other);
+    plane().LetFail(other);
     plane().DiskOf(other).FailSync(GetParam());
   }
   cluster_.RunFor(Duration::Seconds(5));

@@ -2,6 +2,8 @@
 #include <iostream>
 #include <memory>
 
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -25,6 +27,16 @@ const char* LifecycleName(v1::BrokerLifecycle state) {
   }
 }
 
+// Returns the further listeners in the form of the setting `listeners`.
+std::vector<std::string> FurtherListenerTexts(const v1::BrokerDescription& broker) {
+  std::vector<std::string> texts;
+  for (const v1::BrokerListener& listener : broker.listeners()) {
+    const char* scheme = listener.protocol() == v1::LISTENER_PROTOCOL_KAFKA ? "kafka" : "grpc";
+    texts.push_back(absl::StrCat(listener.name(), "=", scheme, "://", listener.endpoint()));
+  }
+  return texts;
+}
+
 int ListBrokers(const Globals& globals) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto response =
@@ -33,20 +45,26 @@ int ListBrokers(const Globals& globals) {
     Json brokers = Json::Array();
     std::vector<std::vector<std::string>> rows;
     for (const v1::BrokerDescription& b : response->brokers()) {
+      const std::vector<std::string> further = FurtherListenerTexts(b);
+      Json listeners = Json::Array();
+      for (const std::string& text : further) listeners.Add(text);
       brokers.Add({{"id", b.broker_id()},
                    {"endpoint", b.endpoint()},
                    {"state", LifecycleName(b.state())},
                    {"broker_epoch", b.broker_epoch()},
                    {"leads", b.leads()},
-                   {"replicas", b.replicas()}});
+                   {"replicas", b.replicas()},
+                   {"listeners", listeners}});
       rows.push_back({std::to_string(b.broker_id()), b.endpoint(), LifecycleName(b.state()),
                       std::to_string(b.broker_epoch()), std::to_string(b.leads()),
-                      std::to_string(b.replicas())});
+                      std::to_string(b.replicas()),
+                      further.empty() ? "-" : absl::StrJoin(further, ",")});
     }
     if (globals.json()) {
       PrintJson({{"brokers", brokers}});
     } else {
-      PrintTable({"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS"}, rows);
+      PrintTable({"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS", "FURTHER LISTENERS"},
+                 rows);
     }
     return kDone;
   });
@@ -73,9 +91,10 @@ int Unregister(const Globals& globals, int32_t broker) {
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
   Command* broker =
       app.AddGroup("broker", "List brokers, check whether one can be stopped, or remove one");
-  Command* list = broker->AddCommand(
-      "list",
-      "List all brokers with their state, and the numbers of partitions that they lead and store");
+  Command* list =
+      broker->AddCommand("list",
+                         "List all brokers with their advertised addresses, their state, and the "
+                         "numbers of partitions that they lead and store");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListBrokers(globals); }; });
   AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
   auto id = std::make_shared<int32_t>();

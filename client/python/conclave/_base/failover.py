@@ -80,9 +80,13 @@ class FailoverCaller:
                      in_doubt: bool) -> ConclaveError:
         if error.code in NO_RESPONSE:
             earlier = f"; earlier answer: {answer}" if answer else ""
+            is_closed = any(text in error.message
+                            for text in ("Socket closed", "Connection reset by peer"))
+            advice = (". If the server is running, check that this is its gRPC port, and not one "
+                      "for Kafka" if is_closed and "Kafka" not in error.message else "")
             return ConclaveError(
                 error.code, f"no answer after {attempts} {'try' if attempts == 1 else 'tries'} "
-                f"({', '.join(self._endpoints)}); last error: {error.message}{earlier}",
+                f"({', '.join(self._endpoints)}); last error: {error.message}{earlier}{advice}",
                 not_sent=error.not_sent and not in_doubt)
         if in_doubt and error.no_effect:
             # The last error shows only that this node did not execute the request.
