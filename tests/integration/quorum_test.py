@@ -248,7 +248,8 @@ class RefusalTest(unittest.TestCase):
             before = files_of(data)
             result = run(*cluster.program("broker-1"), "--set", "broker.id=2", "--set",
                          f"data.dir={data}", "--set", f"listener={cluster.host}:0", "--set",
-                         f"http.listener={cluster.host}:0")
+                         f"http.listener={cluster.host}:0", "--set",
+                         f"kafka.listener={cluster.host}:0")
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(foreign, result.stderr)
             self.assertIn(cluster.cluster_id, result.stderr)
