@@ -17,6 +17,14 @@
 namespace conclave {
 namespace {
 
+// A copy of a status for another thread. The thread sanitizer cannot see the reference count of a
+// shared status, because the library is not instrumented.
+struct CloseCause {
+  bool is_cancelled = false;
+  v1::ErrorCode code = v1::NONE;
+  std::string message;
+};
+
 // Sends every frame back. It sends the frame "large" back as 8 MiB, and stops reading after "stop".
 class EchoHandler : public StreamHandler {
  public:
@@ -31,10 +39,11 @@ class EchoHandler : public StreamHandler {
   void OnHalfClose() override { stream_->SetReading(true); }
   void OnClosed(absl::Status status) override {
     stream_.reset();
-    closed.set_value(status);
+    closed.set_value(
+        {absl::IsCancelled(status), ErrorCodeOf(status), std::string(status.message())});
   }
 
-  std::promise<absl::Status> closed;
+  std::promise<CloseCause> closed;
 
  private:
   std::unique_ptr<ServerStream> stream_;
@@ -44,7 +53,7 @@ class FrameServerTest : public testing::Test {
  protected:
   struct Client {
     FileDescriptor socket;
-    std::future<absl::Status> closed;
+    std::future<CloseCause> closed;
   };
 
   ~FrameServerTest() override { executor_.Stop(); }
@@ -81,7 +90,7 @@ class FrameServerTest : public testing::Test {
                        }},
                       executor_};
   std::list<EchoHandler> handlers_;
-  std::promise<std::future<absl::Status>> accepted_;
+  std::promise<std::future<CloseCause>> accepted_;
   const Endpoint address_ = *server_.Listen({"127.0.0.1", 0}, [this](auto stream) {
     std::exchange(accepted_, {})
         .set_value(handlers_.emplace_back(std::move(stream)).closed.get_future());
@@ -102,13 +111,13 @@ TEST_F(FrameServerTest, ReportsAClosedClientWhileReadingIsStoppedAndDeliversItsL
   EXPECT_EQ(Read(client, 8), Framed("stop"));
   shutdown(client.socket.get(), SHUT_WR);
   EXPECT_EQ(Read(client, 100), Framed("last"));
-  EXPECT_TRUE(absl::IsCancelled(client.closed.get()));
+  EXPECT_TRUE(client.closed.get().is_cancelled);
 }
 
 TEST_F(FrameServerTest, ClosesAConnectionWhoseFrameIsTooLarge) {
   Client client = Connect();
   Write(client, "GET /");
-  EXPECT_EQ(client.closed.get().message(), "GET /");
+  EXPECT_EQ(client.closed.get().message, "GET /");
   EXPECT_EQ(Read(client, 1), "");
 }
 
@@ -119,7 +128,7 @@ TEST_F(FrameServerTest, GivesUpAClientThatDoesNotReadAndServesTheOthers) {
   const Client reading = Connect();
   Write(reading, Framed("large"));
   // The second client reads only afterwards. Otherwise its response might need no memory at all.
-  EXPECT_EQ(ErrorCodeOf(stalled.closed.get()), v1::OVERLOADED);
+  EXPECT_EQ(stalled.closed.get().code, v1::OVERLOADED);
   EXPECT_EQ(Read(reading, (8 << 20) + 4).size(), size_t{(8 << 20) + 4});
 }
 
