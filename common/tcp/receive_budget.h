@@ -27,7 +27,8 @@ class ReceiveBudget {
   struct Callbacks {
     // The frame for which the connection has waited may begin now.
     std::function<void()> on_admitted;
-    // The connection must drop its frame and close. Its bytes do not count any more.
+    // Tells the connection to drop its incomplete frame and to close. The budget no longer counts
+    // the bytes of that frame.
     std::function<void()> give_up;
   };
 

@@ -16,7 +16,8 @@ std::shared_ptr<void> RequestMemory::Share(size_t bytes) {
   return {used_.get(), [used = used_, bytes](void*) { *used -= bytes; }};
 }
 
-// Polls, so that the end of a share needs no executor.
+// Checks every millisecond whether enough memory is free again. A request can therefore release its
+// memory on any thread, without posting a task to the executor.
 void RequestMemory::CheckLater() {
   executor_.PostAfter(Duration::Milliseconds(1), [this] {
     if (*used_ > limit_ / 2) return CheckLater();

@@ -61,7 +61,7 @@ class [[nodiscard]] Future {
   // Moves the value out. The future must be ready.
   T Take() { return std::move(*state_->value); }
 
-  // --- The compiler uses the rest for `co_await` and `co_return`.
+  // --- Only the compiler uses the members below, to implement `co_await` and `co_return`.
 
   struct Awaiter {
     Future* future;

@@ -15,7 +15,8 @@ namespace conclave::broker {
 namespace {
 
 constexpr int32_t kDefaultProduceTimeoutMs = 30000;
-// All partitions wait while batches are checked, and a tiny batch can decompress to 256 MiB.
+// Limits how long the broker checks the batches of one request. All other partitions wait during
+// that time, and a tiny compressed batch can expand to 256 MiB.
 constexpr Duration kMaxCheckTime = Duration::Milliseconds(500);
 
 absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
