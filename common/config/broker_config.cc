@@ -67,7 +67,7 @@ const SettingsSchema& BrokerSettings() {
   static const auto* const kSchema = [] {
     auto* schema = new SettingsSchema(
         "broker",
-        {
+        WithSecuritySettings({
             RequiredId(
                 "broker.id",
                 "The id of this broker. It must be the id for which data.dir was formatted."),
@@ -155,7 +155,7 @@ const SettingsSchema& BrokerSettings() {
             MillisecondsSetting("kafka.connections.max.idle.ms", 600000, 100, 24LL * 3600 * 1000,
                                 "The broker closes the connection of a Kafka client that has no "
                                 "request in progress for this long."),
-        });
+        }));
     schema->SetRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "
                              "change it with 'conclave topic alter NAME --set key=value'");
@@ -172,6 +172,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.http_listener = *settings.EndpointOf("http.listener");
   config.requires_http = settings.IsGiven("http.listener");
   config.data_dir = *settings.Text("data.dir");
+  ASSIGN_OR_RETURN(config.security, MakeSecurityConfig(settings));
   config.controllers = settings.EndpointList("controllers");
   config.rack = settings.Text("rack").value_or("");
   config.heartbeat_interval = settings.Milliseconds("broker.heartbeat.interval.ms");

@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "common/config/endpoint.h"
 #include "common/config/listener.h"
+#include "common/config/security_config.h"
 #include "common/config/setting.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
@@ -43,6 +44,7 @@ struct BrokerConfig {
   Endpoint http_listener;
   // True if the node must not start without that address, because the user has set it.
   bool requires_http = false;
+  SecurityConfig security;
   std::string data_dir;
   std::vector<Endpoint> controllers;
   // The rack of the broker; empty if it is not set.

@@ -15,7 +15,7 @@ namespace conclave {
 const SettingsSchema& ControllerSettings() {
   static const auto* const kSchema = new SettingsSchema(
       "controller",
-      {
+      WithSecuritySettings({
           RequiredId(
               "node.id",
               "The id of this controller. It must be the id for which data.dir was formatted."),
@@ -73,7 +73,7 @@ const SettingsSchema& ControllerSettings() {
               "leader.balance.interval.ms", 300000, 0, 86400000,
               "How often the controller moves leadership back to the preferred replicas. It skips "
               "brokers that have not been up for this long. 0: never."),
-      });
+      }));
   return *kSchema;
 }
 
@@ -114,6 +114,7 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
   config.http_listener = *settings.EndpointOf("http.listener");
   config.requires_http = settings.IsGiven("http.listener");
   config.data_dir = *settings.Text("data.dir");
+  ASSIGN_OR_RETURN(config.security, MakeSecurityConfig(settings));
   ASSIGN_OR_RETURN(auto bootstrap,
                    ParseBootstrap(settings.Text("controller.bootstrap").value_or("")));
   config.bootstrap = std::move(bootstrap);

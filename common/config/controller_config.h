@@ -7,6 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/config/endpoint.h"
+#include "common/config/security_config.h"
 #include "common/config/setting.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
@@ -30,6 +31,7 @@ struct ControllerConfig {
   Endpoint http_listener;
   // True if the node must not start without that address, because the user has set it.
   bool requires_http = false;
+  SecurityConfig security;
   std::string data_dir;
   // Addresses of other controllers, in addition to those in the log.
   std::vector<BootstrapController> bootstrap;

@@ -33,6 +33,12 @@ SettingDefinition RequiredPath(std::string key, std::string documentation) {
   return definition;
 }
 
+SettingDefinition OptionalPath(std::string key, std::string rule, std::string documentation) {
+  auto definition = Define(std::move(key), SettingType::kPath, std::move(documentation));
+  definition.default_rule = std::move(rule);
+  return definition;
+}
+
 SettingDefinition OptionalText(std::string key, std::string rule, std::string documentation) {
   auto definition = Define(std::move(key), SettingType::kText, std::move(documentation));
   definition.default_rule = std::move(rule);

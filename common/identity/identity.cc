@@ -119,10 +119,6 @@ absl::Status Missing(FileSystem& fs, const std::string& directory, NodeRole role
 
 }  // namespace
 
-const char* RoleName(NodeRole role) {
-  return role == NodeRole::kController ? "controller" : "broker";
-}
-
 absl::Status WriteIdentity(FileSystem& fs, const std::string& directory, const Identity& identity) {
   const std::string body = Body(identity);
   return WriteFileAtomically(fs, JoinPath(directory, kIdentityFileName),

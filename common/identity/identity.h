@@ -9,16 +9,12 @@
 #include "absl/status/statusor.h"
 #include "common/fs/file_system.h"
 #include "common/types/ids.h"
+#include "common/types/node_name.h"
 
 // The identity of a data directory: which node it belongs to. It is stored in the file
 // meta.properties, which `conclave storage format` writes once and which never changes. A node
 // refuses to start on the directory of another node (docs/formats.md).
 namespace conclave {
-
-enum class NodeRole { kController, kBroker };
-
-// Returns "controller" or "broker".
-const char* RoleName(NodeRole role);
 
 struct Identity {
   NodeRole role = NodeRole::kBroker;

@@ -25,6 +25,8 @@ class MessageHandler {
   virtual void OnMessage(In message) = 0;
   virtual void OnHalfClose() {}
   virtual void OnDrained() {}
+  // Called only at the server: the handler should check its permissions again.
+  virtual void OnAclsChanged() {}
   virtual void OnClosed(absl::Status status) = 0;
 };
 

@@ -8,7 +8,8 @@ namespace conclave {
 
 std::string SerializeCaller(const RequestContext& context) {
   v1::Caller caller;
-  caller.set_principal(context.principal);
+  caller.set_principal(context.login.principal);
+  caller.set_is_admin(context.login.is_admin);
   caller.set_client_id(context.client_id);
   caller.set_listener(context.listener);
   caller.set_peer(context.peer);
@@ -18,7 +19,12 @@ std::string SerializeCaller(const RequestContext& context) {
 void ParseCaller(const std::string& bytes, RequestContext& context) {
   v1::Caller caller;
   if (bytes.empty() || !caller.ParseFromString(bytes)) return;
-  if (!caller.principal().empty()) context.principal = std::move(*caller.mutable_principal());
+  if (!caller.principal().empty()) {
+    const bool is_anonymous = caller.principal() == kAnonymousPrincipal;
+    context.login = {.principal = std::move(*caller.mutable_principal()),
+                     .proof = is_anonymous ? Login::Proof::kNone : Login::Proof::kForwarded,
+                     .is_admin = caller.is_admin()};
+  }
   if (!caller.client_id().empty()) context.client_id = std::move(*caller.mutable_client_id());
   if (!caller.listener().empty()) context.listener = std::move(*caller.mutable_listener());
   if (!caller.peer().empty()) context.peer = std::move(*caller.mutable_peer());

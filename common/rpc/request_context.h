@@ -4,18 +4,16 @@
 #include <memory>
 #include <string>
 
+#include "common/rpc/call_guard.h"
+#include "common/rpc/login.h"
 #include "common/types/time.h"
 
 namespace conclave {
 
-// The principal of clients that did not authenticate, by Kafka's name for it.
-inline constexpr char kAnonymousPrincipal[] = "User:ANONYMOUS";
-
 // Describes who sent a request, from where, and how long the client waits. The code that receives
 // requests of a protocol fills it in. Operations, and checks that run before them, read it.
 struct RequestContext {
-  // The user as "type:name", as in Kafka's ACLs. Not verified yet: a client can send any name.
-  std::string principal = kAnonymousPrincipal;
+  Login login = {};
   // The name that the client gives itself, for logs and quotas. Not authenticated. May be empty.
   std::string client_id = {};
   // The name of the listener that received the request.
@@ -30,6 +28,12 @@ struct RequestContext {
   // The share that the request has of its listener's memory for waiting requests; may be nullptr.
   // It is released with the last copy, so a handler should not keep the context while it waits.
   std::shared_ptr<void> memory_share = nullptr;
+  // True if the protocol keeps its client within the quota itself, as Kafka's does. The bytes are
+  // still counted, but the operation is not delayed.
+  bool is_throttled_by_protocol = false;
+  // MethodTable sets this before an operation runs, and the operation checks each topic or group
+  // with it. It is nullptr before that.
+  std::shared_ptr<CallGuard> guard = nullptr;
 };
 
 // Convert a context for sending it to another node (see caller.proto). The deadline is not

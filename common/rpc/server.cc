@@ -3,43 +3,59 @@
 #include <glog/logging.h>
 #include <google/protobuf/descriptor.h>
 
-#include <algorithm>
-
 #include "common/config/listener.h"
 
 namespace conclave {
 
 void MethodTable::CheckTypes(const std::string& name, const google::protobuf::Descriptor* request,
                              const google::protobuf::Descriptor* response) {
-  std::string full_name = name.substr(1);
-  std::replace(full_name.begin(), full_name.end(), '/', '.');
-  const auto* method =
-      google::protobuf::DescriptorPool::generated_pool()->FindMethodByName(full_name);
-  CHECK(method != nullptr) << name
-                           << " is not defined in any service that is linked into this program";
+  const auto* method = &DescriptorOf(name);
   CHECK(method->input_type() == request && method->output_type() == response)
       << name << " takes " << method->input_type()->full_name() << " and returns "
       << method->output_type()->full_name();
 }
 
-// Clients are not authenticated yet, so anybody can claim to forward a request for another user. No
-// permission check may rely on the principal until only brokers can do that.
-RequestContext MethodTable::ContextOf(const ServerStream& stream, const Listener& listener) {
-  RequestContext context;
-  context.listener = listener.name;
-  context.peer = stream.peer();
-  context.deadline = stream.deadline();
-  ParseCaller(stream.caller(), context);
-  return context;
+std::shared_ptr<const MethodRule> MethodTable::RuleOf(const std::string& method,
+                                                      CheckedBy checked_by) {
+  MethodRule rule(method);
+  if (checked_by == CheckedBy::kController) rule = MethodRule::AnyUser(rule.name());
+  return std::make_shared<MethodRule>(std::move(rule));
 }
 
-void MethodTable::Add(const std::string& name, std::any operation, Executor& executor,
-                      std::function<StreamAcceptor(const Listener&)> make_acceptor) {
-  const bool added =
-      operations_
-          .try_emplace(name, Entry{std::move(operation), &executor, std::move(make_acceptor)})
-          .second;
-  CHECK(added) << name << " is registered twice";
+StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,
+                                      const std::string& listener, Executor& executor,
+                                      AdmittedAcceptor accept) const {
+  // Shared, because a password may still be checked when the server is destroyed.
+  const auto shared_accept = std::make_shared<AdmittedAcceptor>(std::move(accept));
+  return [gate = gate_, rule = std::move(rule), listener, &executor,
+          shared_accept](std::unique_ptr<ServerStream> stream) {
+    const ServerStream& client = *stream;
+    gate->Admit(client.proof(), client.caller(),
+                {.listener = listener, .peer = client.peer(), .deadline = client.deadline()},
+                executor,
+                [gate, rule, shared_accept,
+                 stream = std::move(stream)](absl::StatusOr<RequestContext> context) mutable {
+                  if (!context.ok()) return stream->Finish(context.status());
+                  context->guard = gate->GuardOf(*rule, *context);
+                  absl::Status allowed = context->guard->CheckCall();
+                  if (allowed.ok() || context->login.proof != Login::Proof::kNone)
+                    stream->MarkLoggedIn();
+                  if (!allowed.ok()) return stream->Finish(std::move(allowed));
+                  (*shared_accept)(std::move(stream), *std::move(context));
+                });
+  };
+}
+
+StreamAcceptor MethodTable::RequireLogin(StreamAcceptor accept, Executor& executor) const {
+  return Admitting(
+      std::make_shared<MethodRule>(MethodRule::AnyUser("ServerReflection")), "", executor,
+      [accept = std::move(accept)](std::unique_ptr<ServerStream> stream, const RequestContext&) {
+        accept(std::move(stream));
+      });
+}
+
+void MethodTable::Add(const std::string& name, Entry entry) {
+  CHECK(operations_.try_emplace(name, std::move(entry)).second) << name << " is registered twice";
 }
 
 const MethodTable::Entry& MethodTable::FindEntry(std::string_view name) const {
@@ -61,7 +77,9 @@ std::vector<ServerMethod> MethodTable::ServerMethods() const {
 std::vector<ServerMethod> MethodTable::ServerMethods(const Listener& listener) const {
   std::vector<ServerMethod> methods;
   for (const auto& [name, entry] : operations_) {
-    methods.push_back({name, entry.executor, entry.make_acceptor(listener)});
+    methods.push_back(
+        {name, entry.executor,
+         Admitting(entry.rule, listener.name, *entry.executor, entry.make_acceptor(listener))});
   }
   return methods;
 }

@@ -15,8 +15,12 @@
 #include "common/error/error.h"
 #include "common/executor/executor.h"
 #include "common/rpc/client.h"
+#include "common/rpc/gate.h"
+#include "common/rpc/guarded_call.h"
+#include "common/rpc/guarded_stream.h"
 #include "common/rpc/hint_rewriter.h"
 #include "common/rpc/method.h"
+#include "common/rpc/method_rule.h"
 #include "common/rpc/method_statistics.h"
 #include "common/rpc/request_context.h"
 #include "common/rpc/responder.h"
@@ -35,13 +39,11 @@ namespace conclave {
 // Services register operations here, and protocols call them. For gRPC, ServerMethods() returns the
 // methods to serve. Another protocol, or a test, uses Call() and Open().
 //
-// Wrap() and WrapStream() add a check or a filter before an operation. It applies to all protocols
-// and does not change the service. The wrapper sees the typed request or stream and its context,
-// and may answer it itself.
+// The table applies the AccessRule of each method before its operation runs, for all protocols.
 //
-// Register and wrap all operations first, from one thread. After that, Call() and Open() are
-// thread-safe. Handlers run on the executors, which must outlive the table. Destroy the table, and
-// the servers that use it, only after the executors have stopped.
+// Set the gate and register all operations first, from one thread. After that, Call() and Open()
+// are thread-safe. Handlers run on the executors, which must outlive the table. Destroy the table,
+// and the servers that use it, only after the executors have stopped.
 class MethodTable {
  public:
   template <class Request, class Response>
@@ -56,52 +58,63 @@ class MethodTable {
     std::shared_ptr<const HintRewriter> hints = nullptr;
   };
 
+  // Who applies the rule of a method.
+  enum class CheckedBy {
+    kThisNode,
+    // This node only needs a login. It forwards the request, and the controller checks the rest.
+    kController,
+  };
+
+  // Sets the gate that identifies clients and answers what they may do. Without this call, the
+  // table checks nothing, which is only right for tests.
+  void SetGate(std::shared_ptr<Gate> gate) { gate_ = std::move(gate); }
+  Gate& gate() const { return *gate_; }
+
   template <class Request, class Response>
   void Unary(const Method<Request, Response>& method, Executor& executor,
-             Handler<Request, Response> handle) {
+             Handler<Request, Response> handle, CheckedBy checked_by = CheckedBy::kThisNode) {
     CheckTypes(method.name, Request::descriptor(), Response::descriptor());
-    auto operation =
-        std::make_shared<UnaryOperation<Request, Response>>(UnaryOperation<Request, Response>{
-            executor, Counted(executor.clock(), StatisticsOf(method.name), std::move(handle))});
-    Add(method.name, operation, executor,
-        [operation, name = method.name](const Listener& listener) {
-          return UnaryAcceptor([operation, name, listener](Buffer bytes, const ServerStream& stream,
-                                                           std::shared_ptr<UnaryAnswer> answer) {
-            Request request;
-            if (!ParseFromBuffer(bytes, &request)) return answer->Finish(MalformedMessage(name));
-            operation->handle(std::move(request), ContextOf(stream, listener),
-                              AnswerWith<Response>(std::move(answer), listener.hints));
-          });
-        });
+    const auto rule = RuleOf(method.name, checked_by);
+    Handler<Request, Response> guarded = [rule, &executor, handle = std::move(handle)](
+                                             Request request, RequestContext context,
+                                             Responder<Response> respond) {
+      RunGuarded(rule->access(), executor, handle, std::move(request), std::move(context),
+                 std::move(respond));
+    };
+    auto operation = std::make_shared<Handler<Request, Response>>(
+        Counted(executor.clock(), StatisticsOf(method.name), std::move(guarded)));
+    Add(method.name,
+        {operation, &executor, rule, [operation, name = method.name](const Listener& listener) {
+           return UnaryAcceptor([operation, name, listener](Buffer bytes, RequestContext context,
+                                                            std::shared_ptr<UnaryAnswer> answer) {
+             Request request;
+             if (!ParseFromBuffer(bytes, &request)) return answer->Finish(MalformedMessage(name));
+             (*operation)(std::move(request), std::move(context),
+                          AnswerWith<Response>(std::move(answer), listener.hints));
+           });
+         }});
   }
 
   template <class In, class Out>
   void Stream(const Method<In, Out>& method, Executor& executor, Acceptor<In, Out> accept) {
     CheckTypes(method.name, In::descriptor(), Out::descriptor());
+    const auto rule = RuleOf(method.name, CheckedBy::kThisNode);
     auto operation = std::make_shared<StreamOperation<In, Out>>(
-        StreamOperation<In, Out>{executor, std::move(accept)});
-    Add(method.name, operation, executor,
-        [operation, name = method.name](const Listener& listener) -> StreamAcceptor {
-          return [operation, name, listener](std::unique_ptr<ServerStream> stream) {
-            operation->accept(
-                std::make_unique<TransportStream<In, Out>>(name, listener, std::move(stream)));
-          };
+        [rule, &executor, accept = std::move(accept)](
+            std::unique_ptr<TypedServerStream<In, Out>> stream, RequestContext context) {
+          accept(std::make_unique<GuardedStream<In, Out>>(std::move(stream), std::move(context),
+                                                          rule->access().quota(), executor));
         });
-  }
-
-  // Replaces the handler of an operation with `wrap(handler)`. The operation must have been
-  // registered with the same message types.
-  template <class Request, class Response>
-  void Wrap(const Method<Request, Response>& method,
-            std::function<Handler<Request, Response>(Handler<Request, Response>)> wrap) {
-    auto& operation = Find<UnaryOperation<Request, Response>>(method.name);
-    operation.handle = wrap(std::move(operation.handle));
-  }
-  template <class In, class Out>
-  void WrapStream(const Method<In, Out>& method,
-                  std::function<Acceptor<In, Out>(Acceptor<In, Out>)> wrap) {
-    auto& operation = Find<StreamOperation<In, Out>>(method.name);
-    operation.accept = wrap(std::move(operation.accept));
+    Add(method.name,
+        {operation, &executor, rule,
+         [operation, name = method.name](const Listener& listener) -> AdmittedAcceptor {
+           return [operation, name, listener](std::unique_ptr<ServerStream> stream,
+                                              RequestContext context) {
+             (*operation)(std::make_unique<TransportStream<In, Out>>(name, listener, context,
+                                                                     std::move(stream)),
+                          context);
+           };
+         }});
   }
 
   // Executes an operation. `done` is called once, from any thread. The operation may run on the
@@ -110,11 +123,13 @@ class MethodTable {
   template <class Request, class Response>
   void Call(const Method<Request, Response>& method, Request request, RequestContext context,
             typename Responder<Response>::Done done) const {
-    auto& operation = Find<UnaryOperation<Request, Response>>(method.name);
-    const LendingScope lending(operation.executor);
-    operation.executor.Post([&operation, request = std::move(request), context = std::move(context),
-                             respond = Responder<Response>(std::move(done))]() mutable {
-      operation.handle(std::move(request), std::move(context), std::move(respond));
+    const Entry& entry = FindEntry(method.name);
+    auto& operation = OperationOf<Handler<Request, Response>>(entry);
+    context.guard = gate_->GuardOf(*entry.rule, context);
+    const LendingScope lending(*entry.executor);
+    entry.executor->Post([&operation, request = std::move(request), context = std::move(context),
+                          respond = Responder<Response>(std::move(done))]() mutable {
+      operation(std::move(request), std::move(context), std::move(respond));
     });
   }
 
@@ -125,10 +140,17 @@ class MethodTable {
   template <class In, class Out>
   void Open(const Method<In, Out>& method,
             std::unique_ptr<TypedServerStream<In, Out>> stream) const {
-    auto& operation = Find<StreamOperation<In, Out>>(method.name);
-    operation.executor.Post([&operation, stream = std::move(stream)]() mutable {
-      operation.accept(std::move(stream));
-    });
+    const Entry& entry = FindEntry(method.name);
+    auto& operation = OperationOf<StreamOperation<In, Out>>(entry);
+    RequestContext context = stream->context();
+    context.guard = gate_->GuardOf(*entry.rule, context);
+    entry.executor->Post(
+        [&operation, stream = std::move(stream), context = std::move(context)]() mutable {
+          if (absl::Status allowed = context.guard->CheckCall(); !allowed.ok()) {
+            return stream->Finish(std::move(allowed));
+          }
+          operation(std::move(stream), std::move(context));
+        });
   }
 
   // The statistics of the requests to a method, for metrics. The table counts unary requests
@@ -150,33 +172,29 @@ class MethodTable {
   // listener or for another one.
   std::vector<ServerMethod> ServerMethods() const;
   std::vector<ServerMethod> ServerMethods(const Listener& listener) const;
+  // Implements ServerOptions::require_login.
+  StreamAcceptor RequireLogin(StreamAcceptor accept, Executor& executor) const;
 
  private:
-  template <class Request, class Response>
-  struct UnaryOperation {
-    Executor& executor;
-    Handler<Request, Response> handle;
-  };
   template <class In, class Out>
-  struct StreamOperation {
-    Executor& executor;
-    Acceptor<In, Out> accept;
-  };
+  using StreamOperation =
+      std::function<void(std::unique_ptr<TypedServerStream<In, Out>>, RequestContext)>;
   struct Entry {
-    // Holds a std::shared_ptr to a UnaryOperation or a StreamOperation.
+    // Holds a std::shared_ptr to a Handler or a StreamOperation.
     std::any operation;
     Executor* executor = nullptr;
-    std::function<StreamAcceptor(const Listener&)> make_acceptor;
+    std::shared_ptr<const MethodRule> rule;
+    std::function<AdmittedAcceptor(const Listener&)> make_acceptor;
   };
 
   // Implements a typed stream on top of a stream of the Transport.
   template <class In, class Out>
   class TransportStream : public TypedServerStream<In, Out>, private StreamHandler {
    public:
-    TransportStream(const char* method, const Listener& listener,
+    TransportStream(const char* method, const Listener& listener, RequestContext context,
                     std::unique_ptr<ServerStream> stream)
         : method_(method),
-          context_(ContextOf(*stream, listener)),
+          context_(std::move(context)),
           hints_(listener.hints),
           stream_(std::move(stream)) {}
 
@@ -234,7 +252,10 @@ class MethodTable {
     };
   }
 
-  static RequestContext ContextOf(const ServerStream& stream, const Listener& listener);
+  // Returns an acceptor that identifies the client and applies `rule` before any message is read.
+  StreamAcceptor Admitting(std::shared_ptr<const MethodRule> rule, const std::string& listener,
+                           Executor& executor, AdmittedAcceptor accept) const;
+  static std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by);
 
   template <class Response>
   static Responder<Response> AnswerWith(std::shared_ptr<UnaryAnswer> answer,
@@ -254,15 +275,15 @@ class MethodTable {
   // file.
   static void CheckTypes(const std::string& name, const google::protobuf::Descriptor* request,
                          const google::protobuf::Descriptor* response);
-  void Add(const std::string& name, std::any operation, Executor& executor,
-           std::function<StreamAcceptor(const Listener&)> make_acceptor);
+  void Add(const std::string& name, Entry entry);
   // Returns the operation with this name. Ends the process if there is none.
   const Entry& FindEntry(std::string_view name) const;
   template <class Operation>
-  Operation& Find(const char* name) const {
-    return *std::any_cast<const std::shared_ptr<Operation>&>(FindEntry(name).operation);
+  static Operation& OperationOf(const Entry& entry) {
+    return *std::any_cast<const std::shared_ptr<Operation>&>(entry.operation);
   }
 
+  std::shared_ptr<Gate> gate_ = std::make_shared<Gate>();
   std::map<std::string, Entry, std::less<>> operations_;
   std::map<std::string, std::shared_ptr<MethodStatistics>> statistics_;
 };

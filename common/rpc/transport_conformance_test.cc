@@ -413,7 +413,7 @@ TEST_P(TransportTest, TheCallerTravelsBesideTheRequest) {
         respond(v1::DeleteTopicsResponse());
       });
   Listen(std::move(table));
-  const RequestContext client{.principal = "User:\xc3\xa4lice",
+  const RequestContext client{.login = {.principal = "User:\xc3\xa4lice"},
                               .client_id = "console",
                               .listener = "kafka",
                               .peer = "10.0.0.7:5555"};
@@ -423,12 +423,12 @@ TEST_P(TransportTest, TheCallerTravelsBesideTheRequest) {
   EXPECT_TRUE(CallDelete(server_->endpoint(), {}, {.caller = "\xff\xff"}).ok());
   server_executor_.Stop();
   ASSERT_EQ(seen.size(), 3u);
-  EXPECT_EQ(seen[0].principal, client.principal);
+  EXPECT_EQ(seen[0].login.principal, client.login.principal);
   EXPECT_EQ(seen[0].client_id, "console");
   EXPECT_EQ(seen[0].listener, "kafka");
   EXPECT_EQ(seen[0].peer, "10.0.0.7:5555");
   for (size_t i = 1; i < seen.size(); ++i) {
-    EXPECT_EQ(seen[i].principal, kAnonymousPrincipal);
+    EXPECT_EQ(seen[i].login.principal, kAnonymousPrincipal);
     EXPECT_EQ(seen[i].client_id, "");
     EXPECT_NE(seen[i].peer, "");
   }

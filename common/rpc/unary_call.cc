@@ -63,8 +63,10 @@ class Answer : public UnaryAnswer {
 
 class UnaryCall : public StreamHandler {
  public:
-  UnaryCall(std::shared_ptr<OpenCalls> open, std::unique_ptr<ServerStream> stream)
+  UnaryCall(std::shared_ptr<OpenCalls> open, std::unique_ptr<ServerStream> stream,
+            RequestContext context)
       : open_(std::move(open)),
+        context_(std::move(context)),
         stream_(std::move(stream)),
         response_stream_(std::make_shared<ResponseStream>(stream_.get())) {}
   ~UnaryCall() override { response_stream_->Detach(); }
@@ -77,7 +79,8 @@ class UnaryCall : public StreamHandler {
           MakeError(v1::INVALID_REQUEST, "a unary call must send exactly one message"));
       return;
     }
-    open_->handle(std::move(message), *stream_, std::make_shared<Answer>(response_stream_));
+    open_->handle(std::move(message), std::move(context_),
+                  std::make_shared<Answer>(response_stream_));
   }
 
   void OnHalfClose() override {
@@ -98,6 +101,7 @@ class UnaryCall : public StreamHandler {
 
  private:
   const std::shared_ptr<OpenCalls> open_;
+  RequestContext context_;
   const std::unique_ptr<ServerStream> stream_;
   const std::shared_ptr<ResponseStream> response_stream_;
   bool received_ = false;
@@ -116,8 +120,8 @@ class Acceptor {
     calls.swap(open_->calls);
   }
 
-  void Accept(std::unique_ptr<ServerStream> stream) {
-    auto call = std::make_unique<UnaryCall>(open_, std::move(stream));
+  void Accept(std::unique_ptr<ServerStream> stream, RequestContext context) {
+    auto call = std::make_unique<UnaryCall>(open_, std::move(stream), std::move(context));
     UnaryCall* raw = call.get();
     {
       const MutexLock lock(open_->mutex);
@@ -132,10 +136,12 @@ class Acceptor {
 
 }  // namespace
 
-StreamAcceptor UnaryAcceptor(UnaryHandler handle) {
+AdmittedAcceptor UnaryAcceptor(UnaryHandler handle) {
   // The acceptor is shared, because std::function requires a copyable callable.
   return [acceptor = std::make_shared<Acceptor>(std::move(handle))](
-             std::unique_ptr<ServerStream> stream) { acceptor->Accept(std::move(stream)); };
+             std::unique_ptr<ServerStream> stream, RequestContext context) {
+    acceptor->Accept(std::move(stream), std::move(context));
+  };
 }
 
 }  // namespace conclave

@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "common/buffer/buffer.h"
+#include "common/rpc/request_context.h"
 #include "common/transport/transport.h"
 
 namespace conclave {
@@ -19,14 +20,15 @@ class UnaryAnswer {
   virtual void Finish(absl::Status status) = 0;
 };
 
-// Handles one request. `stream` describes the client and is valid only until the handler returns.
 using UnaryHandler =
-    std::function<void(Buffer request, const ServerStream& stream, std::shared_ptr<UnaryAnswer>)>;
+    std::function<void(Buffer request, RequestContext context, std::shared_ptr<UnaryAnswer>)>;
+// Takes ownership of a stream whose client has been admitted.
+using AdmittedAcceptor = std::function<void(std::unique_ptr<ServerStream>, RequestContext)>;
 
 // Returns an acceptor for the streams of a unary method. It reads the one message of each stream
 // and passes it to `handle`. The acceptor owns the open calls. Destroy it after the method's
 // executor has stopped; this abandons the open calls.
-StreamAcceptor UnaryAcceptor(UnaryHandler handle);
+AdmittedAcceptor UnaryAcceptor(UnaryHandler handle);
 
 }  // namespace conclave
 

@@ -22,7 +22,7 @@ struct GrpcTransport::State {
   grpc_transport::CallsInFlight calls;
 };
 
-GrpcTransport::GrpcTransport() : state_(std::make_unique<State>()) {
+GrpcTransport::GrpcTransport(ClientSecurity) : state_(std::make_unique<State>()) {
   // Debian builds Abseil with deadlock detection, which would check every lock that gRPC takes,
   // even in production.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
@@ -31,7 +31,8 @@ GrpcTransport::GrpcTransport() : state_(std::make_unique<State>()) {
 GrpcTransport::~GrpcTransport() { state_->calls.EndAll(); }
 
 absl::StatusOr<std::unique_ptr<Server>> GrpcTransport::Listen(const std::string& endpoint,
-                                                              std::vector<ServerMethod> methods) {
+                                                              std::vector<ServerMethod> methods,
+                                                              const ServerOptions&) {
   return grpc_transport::StartGrpcServer(endpoint, std::move(methods), state_->poller);
 }
 

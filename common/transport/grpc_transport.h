@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "common/transport/client_security.h"
 #include "common/transport/transport.h"
 
 namespace conclave {
@@ -14,11 +15,12 @@ namespace conclave {
 // waits until gRPC has released them.
 class GrpcTransport : public Transport {
  public:
-  GrpcTransport();
+  explicit GrpcTransport(ClientSecurity security = {});
   ~GrpcTransport() override;
 
   absl::StatusOr<std::unique_ptr<Server>> Listen(const std::string& endpoint,
-                                                 std::vector<ServerMethod> methods) override;
+                                                 std::vector<ServerMethod> methods,
+                                                 const ServerOptions& options = {}) override;
   std::unique_ptr<ClientStream> OpenStream(const std::string& endpoint, const std::string& method,
                                            const CallOptions& options, Executor& executor,
                                            StreamHandler* handler) override;

@@ -210,7 +210,8 @@ class MemoryTransport : public Transport {
   }
 
   absl::StatusOr<std::unique_ptr<Server>> Listen(const std::string& endpoint,
-                                                 std::vector<ServerMethod> methods) override {
+                                                 std::vector<ServerMethod> methods,
+                                                 const ServerOptions&) override {
     ASSIGN_OR_RETURN(auto chosen, network_->Listen(node_, endpoint, std::move(methods)));
     return std::make_unique<MemoryServer>(network_, chosen);
   }

@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
+#include "common/transport/peer_proof.h"
 #include "common/types/time.h"
 
 // The network interface of all nodes: calls and streams of byte payloads, addressed by method name.
@@ -88,6 +89,13 @@ class ServerStream : public Stream {
 
   // The value of CallOptions::caller that the client has sent.
   virtual std::string caller() const = 0;
+
+  // What the client has presented. Read it after the stream was accepted.
+  virtual PeerProof proof() const { return {}; }
+
+  // Reports that the client has logged in, which ends the limits for unknown clients on its
+  // connection (docs/security.md).
+  virtual void MarkLoggedIn() {}
 };
 
 // Takes ownership of a new stream. Called on the method's executor.
@@ -99,6 +107,21 @@ struct ServerMethod {
   // Must outlive the server.
   Executor* executor = nullptr;
   StreamAcceptor accept;
+};
+
+class TlsFiles;
+
+// How a server treats its clients. By default it has no TLS, and no limits for unknown clients.
+struct ServerOptions {
+  // The certificate of the listener, and the authorities of its clients; see common/tls.
+  std::shared_ptr<TlsFiles> tls = nullptr;
+  // A server with `tls` also serves clients without TLS, on the same port.
+  bool accepts_plain_text = false;
+  // The limit for new connections from one address, if there is `tls`.
+  int connections_per_second = 200;
+  // Returns an acceptor that passes only the streams of logged-in clients to `accept`, which runs
+  // on the executor. The server uses it for reflection. Empty: no login is needed.
+  std::function<StreamAcceptor(StreamAcceptor accept, Executor&)> require_login = nullptr;
 };
 
 // A server that listens on an address. Destroying it stops the server and closes its open streams.
@@ -127,7 +150,8 @@ class Transport {
   // Starts a server on `endpoint` (host:port) with a fixed set of methods. The error contains the
   // address and the cause, for example that the port is in use.
   virtual absl::StatusOr<std::unique_ptr<Server>> Listen(const std::string& endpoint,
-                                                         std::vector<ServerMethod> methods) = 0;
+                                                         std::vector<ServerMethod> methods,
+                                                         const ServerOptions& options = {}) = 0;
 
   // Opens a stream and returns at once, before the connection exists. If the connection fails, the
   // handler gets OnClosed(). `handler` must outlive the stream, and `executor` the transport.

@@ -1,0 +1,43 @@
+#ifndef CONCLAVE_COMMON_RPC_GATE_H_
+#define CONCLAVE_COMMON_RPC_GATE_H_
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/functional/any_invocable.h"
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/rpc/call_guard.h"
+#include "common/rpc/method_rule.h"
+#include "common/rpc/request_context.h"
+#include "common/transport/peer_proof.h"
+
+namespace conclave {
+
+// Decides who a client is and what it may do. The nodes use the subclass in common/security.
+//
+// This base class checks nothing, and believes every forwarded principal. Thread-safe.
+class Gate {
+ public:
+  using Admitted = absl::AnyInvocable<void(absl::StatusOr<RequestContext>)>;
+
+  virtual ~Gate() = default;
+
+  // Completes `context` with the login that `proof` shows, and with the forwarded `caller`. Call it
+  // on `executor`. `done` is called there, too, possibly before this returns.
+  virtual void Admit(PeerProof /*proof*/, const std::string& caller, RequestContext context,
+                     Executor& /*executor*/, Admitted done) {
+    ParseCaller(caller, context);
+    done(std::move(context));
+  }
+
+  // `rule` must outlive the result.
+  virtual std::shared_ptr<CallGuard> GuardOf(const MethodRule& /*rule*/, const RequestContext&) {
+    return std::make_shared<CallGuard>();
+  }
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_RPC_GATE_H_

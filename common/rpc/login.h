@@ -1,0 +1,45 @@
+#ifndef CONCLAVE_COMMON_RPC_LOGIN_H_
+#define CONCLAVE_COMMON_RPC_LOGIN_H_
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/transport/peer_proof.h"
+#include "common/types/node_name.h"
+#include "common/types/time.h"
+
+namespace conclave {
+
+// The principal of clients that have not logged in, by Kafka's name for it.
+inline constexpr char kAnonymousPrincipal[] = "User:ANONYMOUS";
+
+// Who a client is, and how it has proved that.
+struct Login {
+  enum class Proof {
+    kNone,
+    kCertificate,
+    kPassword,
+    kToken,
+    // A node has checked the client's proof, and forwards its request.
+    kForwarded,
+  };
+
+  // The user as "type:name", as in Kafka's ACLs.
+  std::string principal = kAnonymousPrincipal;
+  Proof proof = Proof::kNone;
+  // An administrator needs no ACLs.
+  bool is_admin = false;
+  // Set if the client is a node of this cluster. A node needs no ACLs either.
+  std::optional<NodeName> node = std::nullopt;
+
+  // The login ends when the one of these that belongs to `proof` is not valid any more.
+  std::shared_ptr<const PeerCertificate> certificate = nullptr;
+  // The stored key of the password.
+  std::string password_key = {};
+  WallTime token_expiry = {};
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_RPC_LOGIN_H_

@@ -1,0 +1,45 @@
+#ifndef CONCLAVE_COMMON_RPC_METHOD_RULE_H_
+#define CONCLAVE_COMMON_RPC_METHOD_RULE_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "conclave/v1/access.pb.h"
+
+namespace conclave {
+
+// The AccessRule of a method, with the fields of the request that it names. Thread-safe.
+class MethodRule {
+ public:
+  // Reads the rule from the .proto file of `method`, such as "/conclave.v1.FetchService/Fetch".
+  // Ends the process if the rule is missing or incomplete.
+  explicit MethodRule(const std::string& method);
+  // Returns a rule that only needs a login. `name` describes the request in the audit log.
+  static MethodRule AnyUser(std::string name, v1::QuotaKind quota = v1::QUOTA_KIND_NONE);
+
+  // The name of the method without its service.
+  const std::string& name() const { return name_; }
+  const v1::AccessRule& access() const { return access_; }
+
+  // Return the values of `name_field` and `node_id_field`. The result is nullopt if the rule has no
+  // such field, or if the message lacks the part that contains it.
+  std::optional<std::string> ResourceNameIn(const google::protobuf::Message& request) const;
+  std::optional<int32_t> NodeIdIn(const google::protobuf::Message& request) const;
+
+ private:
+  MethodRule() = default;
+
+  std::string name_;
+  v1::AccessRule access_;
+  const google::protobuf::FieldDescriptor* name_field_ = nullptr;
+  std::vector<const google::protobuf::FieldDescriptor*> node_id_path_;
+};
+
+// Returns the description of a method in the .proto files. Ends the process if there is none.
+const google::protobuf::MethodDescriptor& DescriptorOf(const std::string& method);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_RPC_METHOD_RULE_H_
