@@ -33,6 +33,9 @@
 #include "common/process/server_main.h"
 #include "common/random/entropy.h"
 #include "common/rpc/request_metrics.h"
+#include "common/tls/node/node_tls.h"
+#include "common/transport/grpc_input_limits.h"
+#include "common/transport/grpc_log.h"
 #include "common/transport/grpc_transport.h"
 
 namespace conclave::broker {
@@ -77,29 +80,31 @@ void CloseLogs(BrokerNode& node) {
 }
 
 Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const PosixFileSystem& fs,
-                        const std::string& data_dir, Listeners& listeners, Executor& executor,
-                        Executor& partitions, Executor& kafka) {
+                        const std::string& data_dir, Listeners& listeners, const NodeTls& tls,
+                        Executor& executor, Executor& partitions, Executor& kafka) {
   const auto series = std::make_shared<TopicSeries>(kMaxTopicSeries);
-  return {
-      {{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
-       {partitions, [data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); },
-        [&node, &partitions, series](MetricSamples& samples, std::function<void()> done) {
-          AddBrokerMetrics(
-              node.replicas(), *series, partitions, samples,
-              [&node, &samples, done = std::move(done)] { node.AddGroupMetrics(samples, done); });
-        },
-        [&node, &partitions](const std::string& topic, MetricSamples& samples,
-                             std::function<void()> done) {
-          AddPartitionMetrics(node.replicas(), topic, partitions, samples, std::move(done));
-        }},
-       {kafka, [&listeners](MetricSamples& samples) { listeners.AddMetrics(samples); }}},
-      [&methods, &fs, listener = listeners.default_server().endpoint()](MetricSamples& samples) {
-        AddProcessMetrics(samples);
-        AddNodeMetrics(listener, samples);
-        AddSyncMetrics("partition", fs.sync_durations(), samples);
-        AddRequestMetrics(methods, samples);
-      },
-      [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
+  return {{{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
+           {partitions, [data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); },
+            [&node, &partitions, series](MetricSamples& samples, std::function<void()> done) {
+              AddBrokerMetrics(node.replicas(), *series, partitions, samples,
+                               [&node, &samples, done = std::move(done)] {
+                                 node.AddGroupMetrics(samples, done);
+                               });
+            },
+            [&node, &partitions](const std::string& topic, MetricSamples& samples,
+                                 std::function<void()> done) {
+              AddPartitionMetrics(node.replicas(), topic, partitions, samples, std::move(done));
+            }},
+           {kafka, [&listeners](MetricSamples& samples) { listeners.AddMetrics(samples); }}},
+          [&methods, &fs, &tls,
+           listener = listeners.default_server().endpoint()](MetricSamples& samples) {
+            AddProcessMetrics(samples);
+            AddNodeMetrics(listener, samples);
+            AddSyncMetrics("partition", fs.sync_durations(), samples);
+            AddRequestMetrics(methods, samples);
+            tls.AddMetrics(samples);
+          },
+          [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
 }
 
 // Returns 0 if the size is not known.
@@ -117,6 +122,12 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   auto lock = LockDirectory(fs, config.data_dir);
   if (!lock.ok()) return lock.status();
   fs.TieBootIdTo(config.data_dir);
+  LogGrpcErrors();
+  RETURN_IF_ERROR(CheckGrpcInputLimits());
+  ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security,
+                                                   {identity.cluster_id, NodeRole::kBroker,
+                                                    config.broker_id.value()},
+                                                   ListenersOf(config)));
 
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "broker", .takes_lent_threads = true});
@@ -135,7 +146,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ThreadExecutor removal_files(clock, {.name = "files-remove"});
   ThreadExecutor other_files(clock, {.name = "files-other"});
   // Declared after the executors, because its callbacks run on them until it is destroyed.
-  GrpcTransport transport;
+  GrpcTransport transport(tls->client_security());
   std::optional<SyncPool> syncs(std::in_place, config.sync_threads);
   Listeners* health = nullptr;
   auto created =
@@ -156,7 +167,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   BrokerNode& node = **created;
   MethodTable methods;
   node.AddMethods(methods);
-  Listeners listeners(config, methods, node.addresses(), transport, kafka);
+  Listeners listeners(config, methods, node.addresses(), transport, *tls, kafka);
   health = &listeners;
   std::optional<Monitoring> monitoring;
   std::unique_ptr<HttpServer> http;
@@ -170,9 +181,10 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
     http.reset();
   };
   RETURN_IF_ERROR(listeners.Start());
-  monitoring.emplace(
-      MonitoringOf(node, methods, fs, config.data_dir, listeners, executor, partitions, kafka));
-  ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, *monitoring));
+  monitoring.emplace(MonitoringOf(node, methods, fs, config.data_dir, listeners, *tls, executor,
+                                  partitions, kafka));
+  ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, *monitoring,
+                                         tls->OptionsFor(kHttpListener)));
   const std::string endpoint =
       AdvertisedEndpoint(config.advertised_listener, listeners.default_server());
   executor.Post([&node, &listeners, endpoint] { node.Start(endpoint, listeners.further()); });

@@ -7,27 +7,32 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <chrono>
 #include <optional>
+#include <sstream>
 #include <thread>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/http/http_socket.h"
+#include "common/transport/connection_counters.h"
+#include "common/transport/listening_sockets.h"
+#include "common/transport/pending_logins.h"
 
 namespace conclave {
 namespace {
 
 namespace asio = boost::asio;
-namespace beast = boost::beast;
 namespace http = boost::beast::http;
 using Tcp = asio::ip::tcp;
 using ErrorCode = boost::system::error_code;
 
-constexpr size_t kMaxRequestBytes = 8 * 1024;
+// This leaves room for a token of 16 KiB.
+constexpr size_t kMaxRequestBytes = 18 * 1024;
+constexpr size_t kMaxPendingHttpLogins = 256;
 constexpr int kMaxConnections = 1000;
 // A client must send its request, and take the response, within this time. A monitoring system that
 // asks less often connects again.
@@ -73,71 +78,144 @@ HttpRequest ParseTarget(std::string_view target) {
   return request;
 }
 
+// What all connections of a server share.
+struct HttpListener {
+  HttpServer::Handler handler;
+  ServerOptions options;
+  // It is nullptr unless the server accepts only TLS.
+  std::shared_ptr<PendingLogins> pending;
+  std::atomic<int> connections = 0;
+};
+
 // One connection. Pending operations and the request's Respond function keep it alive.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
-  Connection(Tcp::socket socket, const HttpServer::Handler& handler, std::atomic<int>& connections)
-      : stream_(std::move(socket)), handler_(handler), connections_(connections) {
-    ++connections_;
+  Connection(Tcp::socket socket, HttpListener& listener)
+      : socket_(std::move(socket)),
+        listener_(listener),
+        io_(socket_.native_handle(), listener.options),
+        peer_(PeerOf(socket_.native_handle())) {
+    ++listener_.connections;
   }
-  ~Connection() { --connections_; }
+  ~Connection() { --listener_.connections; }
 
-  void Read() {
+  void BeginRequest() {
     parser_.emplace();
     parser_->header_limit(kMaxRequestBytes);
     parser_->body_limit(kMaxRequestBytes);
-    stream_.expires_after(kTimeout);
-    http::async_read(stream_, buffer_, *parser_,
-                     [self = shared_from_this()](const ErrorCode& error, size_t) {
-                       if (!error) return self->Handle();
-                       ErrorCode ignored;
-                       self->stream_.socket().shutdown(Tcp::socket::shutdown_send, ignored);
-                     });
+    StartTimeout();
+    Read();
   }
 
  private:
+  void StartTimeout() {
+    timeout_.expires_after(kTimeout);
+    timeout_.async_wait([weak = weak_from_this()](const ErrorCode& cancelled) {
+      ErrorCode ignored;
+      if (const auto self = weak.lock(); self != nullptr && !cancelled)
+        self->socket_.close(ignored);
+    });
+  }
+
+  void WaitUntil(Tcp::socket::wait_type state, void (Connection::*then)()) {
+    socket_.async_wait(state, [self = shared_from_this(), then](const ErrorCode& error) {
+      if (!error && self->socket_.is_open()) ((*self).*then)();
+    });
+  }
+
+  // Returns false if the bytes are no valid request.
+  bool Parse() {
+    while (!received_.empty() && !parser_->is_done()) {
+      ErrorCode error;
+      received_.erase(0, parser_->put(asio::buffer(received_), error));
+      if (error) return error == http::error::need_more && received_.size() <= kMaxRequestBytes;
+    }
+    return true;
+  }
+
+  void Read() {
+    while (Parse()) {
+      if (parser_->is_done()) return Handle();
+      char bytes[4096];
+      const absl::StatusOr<size_t> size = io_.Read(bytes);
+      if (!size.ok()) return;
+      if (*size == 0) {
+        return WaitUntil(io_.has_unsent_bytes() ? Tcp::socket::wait_write : Tcp::socket::wait_read,
+                         &Connection::Read);
+      }
+      received_.append(bytes, *size);
+    }
+  }
+
   void Handle() {
-    stream_.expires_never();
-    const auto& request = parser_->get();
-    if (request.method() != http::verb::get && request.method() != http::verb::head) {
+    timeout_.cancel();
+    const auto& message = parser_->get();
+    HttpRequest request = ParseTarget({message.target().data(), message.target().size()});
+    request.peer = peer_;
+    request.proof = io_.proof();
+    request.proof.authorization = std::string(message[http::field::authorization]);
+    if (listener_.pending != nullptr) {
+      // The connection ends with this request, so it cannot keep a place.
+      listener_.pending->MarkLoggedIn(peer_);
+      if (!request.proof.is_encrypted) {
+        ++ProcessConnectionCounters().plain_text;
+        return Write({400, "this listener needs TLS; use https://\n"});
+      }
+    }
+    if (message.method() != http::verb::get && message.method() != http::verb::head) {
       return Write({405, "only GET and HEAD are supported\n"});
     }
-    handler_(ParseTarget({request.target().data(), request.target().size()}),
-             [self = shared_from_this()](std::function<HttpResponse()> response) {
-               asio::post(self->stream_.get_executor(),
-                          [self, response = std::move(response)] { self->Write(response()); });
-             });
+    listener_.handler(request, [self = shared_from_this()](std::function<HttpResponse()> response) {
+      asio::post(self->socket_.get_executor(),
+                 [self, response = std::move(response)] { self->Write(response()); });
+    });
   }
 
   void Write(HttpResponse response) {
+    if (!socket_.is_open()) return;
     const auto& request = parser_->get();
-    response_ = http::response<http::string_body>(static_cast<http::status>(response.status),
-                                                  request.version(), std::move(response.body));
-    response_.set(http::field::content_type, response.content_type);
-    response_.keep_alive(request.keep_alive());
-    response_.prepare_payload();
+    http::response<http::empty_body> head(static_cast<http::status>(response.status),
+                                          request.version());
+    head.set(http::field::content_type, response.content_type);
+    if (response.status == 401) head.set(http::field::www_authenticate, "Basic realm=\"conclave\"");
+    keeps_alive_ = request.keep_alive() && listener_.pending == nullptr;
+    head.keep_alive(keeps_alive_);
+    head.content_length(response.body.size());
+    std::ostringstream text;
+    text << head.base();
     // The answer to HEAD has the headers of GET, but no body.
-    if (request.method() == http::verb::head) response_.body().clear();
-    stream_.expires_after(kTimeout);
-    http::async_write(stream_, response_,
-                      [self = shared_from_this()](const ErrorCode& error, size_t) {
-                        if (!error && self->response_.keep_alive()) self->Read();
-                      });
+    if (request.method() != http::verb::head) text << response.body;
+    StartTimeout();
+    if (io_.Write(std::move(text).str(), !keeps_alive_).ok()) Flush();
   }
 
-  beast::tcp_stream stream_;
-  const HttpServer::Handler& handler_;
-  std::atomic<int>& connections_;
-  beast::flat_buffer buffer_{kMaxRequestBytes};
+  void Flush() {
+    if (!io_.Flush().ok()) return;
+    if (io_.has_unsent_bytes()) return WaitUntil(Tcp::socket::wait_write, &Connection::Flush);
+    if (!keeps_alive_) return;
+    // A client with many requests in a row must not deepen the stack, or keep others waiting.
+    asio::post(socket_.get_executor(), [self = shared_from_this()] {
+      if (self->socket_.is_open()) self->BeginRequest();
+    });
+  }
+
+  Tcp::socket socket_;
+  HttpListener& listener_;
+  HttpSocket io_;
+  const std::string peer_;
+  asio::steady_timer timeout_{socket_.get_executor()};
+  std::string received_;
   std::optional<http::request_parser<http::string_body>> parser_;
-  http::response<http::string_body> response_;
+  bool keeps_alive_ = false;
 };
 
 }  // namespace
 
 class HttpServer::Impl {
  public:
-  explicit Impl(Handler handler) : handler_(std::move(handler)) {}
+  Impl(Handler handler, const ServerOptions& options)
+      : listener_{std::move(handler), options, PendingLogins::For(options, kMaxPendingHttpLogins)} {
+  }
   ~Impl() {
     context_.stop();
     if (thread_.joinable()) thread_.join();
@@ -178,10 +256,7 @@ class HttpServer::Impl {
   void Accept() {
     acceptor_.async_accept([this](const ErrorCode& error, Tcp::socket socket) {
       if (error == asio::error::operation_aborted) return;
-      // A socket above the limit is closed at once.
-      if (!error && connections_ < kMaxConnections) {
-        std::make_shared<Connection>(std::move(socket), handler_, connections_)->Read();
-      }
+      if (!error) Take(std::move(socket));
       if (!error) return Accept();
       // No descriptor is free, for example. Accepting again at once would use a whole processor.
       retry_.expires_after(std::chrono::seconds(1));
@@ -191,9 +266,17 @@ class HttpServer::Impl {
     });
   }
 
-  const Handler handler_;
-  // The number of open connections. Declared before the context, whose destruction ends them.
-  std::atomic<int> connections_ = 0;
+  // Closes a socket above the limits at once.
+  void Take(Tcp::socket socket) {
+    ErrorCode error;
+    socket.non_blocking(true, error);
+    if (error || listener_.connections >= kMaxConnections) return;
+    if (listener_.pending != nullptr && !listener_.pending->Admit(socket.native_handle())) return;
+    std::make_shared<Connection>(std::move(socket), listener_)->BeginRequest();
+  }
+
+  // Declared before the context, whose destruction ends the connections.
+  HttpListener listener_;
   asio::io_context context_{1};
   Tcp::acceptor acceptor_{context_};
   asio::steady_timer retry_{context_};
@@ -202,8 +285,9 @@ class HttpServer::Impl {
 };
 
 absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(const Endpoint& address,
-                                                              Handler handler) {
-  auto impl = std::make_unique<Impl>(std::move(handler));
+                                                              Handler handler,
+                                                              const ServerOptions& options) {
+  auto impl = std::make_unique<Impl>(std::move(handler), options);
   RETURN_IF_ERROR(impl->Listen(address));
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
 }

@@ -8,6 +8,8 @@
 
 #include "absl/status/statusor.h"
 #include "common/config/endpoint.h"
+#include "common/transport/peer_proof.h"
+#include "common/transport/transport.h"
 
 namespace conclave {
 
@@ -17,9 +19,14 @@ struct HttpRequest {
   // The decoded parameters of the query, such as {"topic", "orders"}. The values of a repeated
   // parameter are joined by commas.
   std::map<std::string, std::string> query;
+  // The client's address, as host:port.
+  std::string peer = {};
+  // The client's certificate, and its header Authorization.
+  PeerProof proof = {};
 };
 
 struct HttpResponse {
+  // With 401, the server also asks for a user and a password (WWW-Authenticate: Basic).
   int status = 200;
   std::string body;
   std::string content_type = "text/plain; charset=utf-8";
@@ -27,7 +34,7 @@ struct HttpResponse {
 
 // A small HTTP/1.1 server for GET and HEAD requests of monitoring systems. It has one thread, which
 // sleeps while there is nothing to do. Slow clients, large requests and too many connections are
-// cut off.
+// cut off. If it accepts only TLS, it answers one request on each connection.
 class HttpServer {
  public:
   // Sends the response that the function returns. Must be called once, from any thread. The server
@@ -38,8 +45,8 @@ class HttpServer {
 
   // Starts to listen. Returns INVALID_CONFIG if that is not possible, for example because the port
   // is in use.
-  static absl::StatusOr<std::unique_ptr<HttpServer>> Start(const Endpoint& address,
-                                                           Handler handler);
+  static absl::StatusOr<std::unique_ptr<HttpServer>> Start(const Endpoint& address, Handler handler,
+                                                           const ServerOptions& options = {});
   // Closes all connections. No Respond function may be called or exist after that.
   ~HttpServer();
 

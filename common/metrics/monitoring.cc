@@ -101,13 +101,17 @@ void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond)
 }
 
 absl::StatusOr<std::unique_ptr<HttpServer>> ServeMonitoring(const Endpoint& address, bool required,
-                                                            const Monitoring& monitoring) {
+                                                            const Monitoring& monitoring,
+                                                            const ServerOptions& options) {
   auto server = HttpServer::Start(
-      address, [&monitoring](const HttpRequest& request, HttpServer::Respond respond) {
+      address,
+      [&monitoring](const HttpRequest& request, HttpServer::Respond respond) {
         monitoring.Handle(request, std::move(respond));
-      });
+      },
+      options);
   if (server.ok()) {
-    LOG(INFO) << "metrics are at http://" << (*server)->endpoint() << "/metrics";
+    LOG(INFO) << "metrics are at " << (options.tls == nullptr ? "http://" : "https://")
+              << (*server)->endpoint() << "/metrics";
     return server;
   }
   if (required) return server.status();

@@ -70,7 +70,8 @@ class Monitoring {
 // Starts to serve `monitoring`, which must outlive the server. If the address cannot be used,
 // returns the error if `required` is true. Otherwise logs a warning and returns nullptr.
 absl::StatusOr<std::unique_ptr<HttpServer>> ServeMonitoring(const Endpoint& address, bool required,
-                                                            const Monitoring& monitoring);
+                                                            const Monitoring& monitoring,
+                                                            const ServerOptions& options = {});
 
 }  // namespace conclave
 

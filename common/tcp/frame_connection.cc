@@ -7,7 +7,10 @@
 #include <cstring>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/transport/connection_counters.h"
+#include "common/transport/foreign_bytes.h"
 #include "common/transport/listening_sockets.h"
 
 namespace conclave {
@@ -22,8 +25,12 @@ constexpr int kFramesPerTurn = 32;
 
 }  // namespace
 
-FrameConnection::FrameConnection(FileDescriptor socket, const Shared& shared)
-    : socket_(std::move(socket)), shared_(shared), peer_(PeerOf(socket_.get())) {}
+FrameConnection::FrameConnection(FileDescriptor socket, const Shared& shared,
+                                 const Listener& listener)
+    : socket_(std::move(socket)),
+      shared_(shared),
+      listener_(listener),
+      peer_(PeerOf(socket_.get())) {}
 
 FrameConnection::~FrameConnection() { ReleaseShared(); }
 
@@ -38,6 +45,16 @@ void FrameConnection::Start(StreamHandler* handler) {
   const auto id = shared_.poller.Add(socket_.get(), *this);
   if (!id.ok()) return Close(id.status());
   id_ = *id;
+}
+
+void FrameConnection::MarkLoggedIn() {
+  if (!std::exchange(awaits_login_, false)) return;
+  listener_.pending->MarkLoggedIn(peer_);
+  if (tls_) tls_->UseLargeReads();
+}
+
+size_t FrameConnection::pending_bytes() const {
+  return unsent_.bytes() + (tls_ && !is_closed_ ? tls_->unsent_bytes() : 0);
 }
 
 void FrameConnection::Later(Executor::Task task) {
@@ -61,7 +78,7 @@ void FrameConnection::OnReady(SocketPoller::Events events) {
   is_readable_ = is_readable_ || events.readable;
   if (events.writable && !std::exchange(is_writable_, true)) {
     Write();
-    if (!is_closed_ && unsent_.bytes() == 0) handler_->OnDrained();
+    if (!is_closed_ && pending_bytes() == 0) handler_->OnDrained();
     if (alive.expired()) return;
   }
   if (events.peer_closed && !std::exchange(has_peer_closed_, true) && !is_closed_) {
@@ -108,8 +125,8 @@ void FrameConnection::Read() {
 bool FrameConnection::BeginFrame() {
   const std::optional<uint32_t> length = received_.NextLength();
   if (!length) return true;
-  if (*length > shared_.max_frame_bytes) {
-    Close(shared_.explain_length(*length, received_.unassigned()));
+  if (absl::Status fits = CheckLength(*length); !fits.ok()) {
+    Close(std::move(fits));
     return false;
   }
   if (*length > kReadAheadBytes && memory_ == Memory::kNone) {
@@ -130,10 +147,48 @@ bool FrameConnection::BeginFrame() {
   return true;
 }
 
+absl::Status FrameConnection::CheckLength(uint32_t length) const {
+  if (length > shared_.max_frame_bytes)
+    return shared_.explain_length(length, received_.unassigned());
+  if (!awaits_login_ || length <= kMaxFrameBytesBeforeLogin) return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   absl::StrCat("the client has announced a request of ", length,
+                                " bytes before its login; the limit is 64 KiB until then"));
+}
+
 size_t FrameConnection::Receive() {
+  if (awaits_first_byte_ && !ChooseProtocol()) return 0;
   char ahead[kReadAheadBytes];
   const std::span<char> missing = received_.Missing();
-  const iovec parts[] = {{missing.data(), missing.size()}, {ahead, sizeof ahead}};
+  const size_t bytes = tls_ ? ReadTls(missing, ahead) : ReadPlain(missing, ahead);
+  if (bytes == 0) return 0;
+  const size_t into_frame = std::min(bytes, missing.size());
+  received_.Filled(into_frame);
+  if (into_frame > 0) shared_.receiving.Add(id_, into_frame);
+  received_.Add({ahead, bytes - into_frame});
+  return bytes;
+}
+
+bool FrameConnection::ChooseProtocol() {
+  const FirstByte first = PeekFirstByte(socket_.get());
+  if (first == FirstByte::kNotYet) return is_readable_ = false;
+  awaits_first_byte_ = false;
+  if (first == FirstByte::kTls) {
+    tls_.emplace(socket_.get(), listener_.options.tls);
+    if (!awaits_login_) tls_->UseLargeReads();
+  }
+  if (first == FirstByte::kClosed)
+    Close(absl::CancelledError("the client has closed the connection"));
+  if (first != FirstByte::kOther || listener_.options.accepts_plain_text) return !is_closed_;
+  ++ProcessConnectionCounters().plain_text;
+  Close(MakeError(v1::INVALID_REQUEST,
+                  "this listener needs TLS, but the client has connected without it. Set "
+                  "security.protocol to SASL_SSL or SSL at the client"));
+  return false;
+}
+
+size_t FrameConnection::ReadPlain(std::span<char> missing, std::span<char> ahead) {
+  const iovec parts[] = {{missing.data(), missing.size()}, {ahead.data(), ahead.size()}};
   const ssize_t result = readv(socket_.get(), parts, 2);
   if (result == 0) Close(absl::CancelledError("the client has closed the connection"));
   if (result < 0 && errno == EAGAIN) is_readable_ = false;
@@ -142,13 +197,20 @@ size_t FrameConnection::Receive() {
   }
   if (result <= 0) return 0;
   const auto bytes = static_cast<size_t>(result);
-  const size_t into_frame = std::min(bytes, missing.size());
-  received_.Filled(into_frame);
-  if (into_frame > 0) shared_.receiving.Add(id_, into_frame);
-  received_.Add({ahead, bytes - into_frame});
   // After a short read the socket is empty, and the poller reports the next bytes.
-  if (bytes < missing.size() + sizeof ahead && !has_peer_closed_) is_readable_ = false;
+  if (bytes < missing.size() + ahead.size() && !has_peer_closed_) is_readable_ = false;
   return bytes;
+}
+
+size_t FrameConnection::ReadTls(std::span<char> missing, std::span<char> ahead) {
+  const absl::StatusOr<size_t> bytes = tls_->Read(missing.empty() ? ahead : missing);
+  if (!bytes.ok()) Close(bytes.status());
+  // The session may have further records, so only an empty read shows that nothing is left.
+  if (bytes.value_or(0) > 0) return *bytes;
+  is_readable_ = false;
+  // The socket has not taken the whole answer of the handshake.
+  if (tls_->unsent_bytes() > 0) is_writable_ = false;
+  return 0;
 }
 
 void FrameConnection::Send(Buffer message) {
@@ -160,15 +222,16 @@ void FrameConnection::Send(Buffer message) {
 void FrameConnection::Write() {
   if (is_closed_) return;
   if (is_writable_) {
-    if (const absl::Status sent = unsent_.WriteTo(socket_.get()); !sent.ok()) return Close(sent);
-    is_writable_ = unsent_.bytes() == 0;
+    const absl::Status sent = tls_ ? unsent_.WriteTo(*tls_) : unsent_.WriteTo(socket_.get());
+    if (!sent.ok()) return Close(sent);
+    is_writable_ = pending_bytes() == 0;
   }
-  shared_.sending.Report(id_, unsent_.bytes(), [this] {
+  shared_.sending.Report(id_, pending_bytes(), [this] {
     Close(MakeError(v1::OVERLOADED,
                     "the client does not read its responses, and the memory for the responses of "
                     "all clients is used up"));
   });
-  if (is_finishing_ && unsent_.bytes() == 0) Close(absl::OkStatus());
+  if (is_finishing_ && pending_bytes() == 0) Close(absl::OkStatus());
 }
 
 void FrameConnection::Finish(absl::Status) {

@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -17,6 +19,8 @@
 #include "common/tcp/send_budget.h"
 #include "common/tcp/send_queue.h"
 #include "common/tcp/socket_poller.h"
+#include "common/tls/tls_session.h"
+#include "common/transport/pending_logins.h"
 #include "common/transport/transport.h"
 
 namespace conclave {
@@ -27,6 +31,9 @@ namespace conclave {
 // that the client has sent before may follow. After the last of them, OnClosed() gets CANCELLED.
 // Its other errors are UNAVAILABLE for a broken connection, INVALID_REQUEST for bytes that are no
 // frame, and OVERLOADED if the client has kept too much memory. Finish() sends no status.
+//
+// With ServerOptions::tls, the first byte decides between TLS and plain text. If the listener
+// accepts only TLS, a frame may have at most kMaxFrameBytesBeforeLogin until MarkLoggedIn().
 //
 // Unlike other streams, it must be used only on its executor.
 class FrameConnection : public ServerStream, private SocketPoller::Watcher {
@@ -42,18 +49,30 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
     std::function<absl::Status(uint32_t length, std::string_view bytes)> explain_length;
   };
 
+  // What all connections of a listener share. It must outlive them.
+  struct Listener {
+    ServerOptions options;
+    // It is nullptr if clients need no login.
+    std::shared_ptr<PendingLogins> pending;
+  };
+
+  static constexpr uint32_t kMaxFrameBytesBeforeLogin = 64 << 10;
+
   // `socket` must be non-blocking.
-  FrameConnection(FileDescriptor socket, const Shared& shared);
+  FrameConnection(FileDescriptor socket, const Shared& shared, const Listener& listener);
   ~FrameConnection() override;
 
   void Start(StreamHandler* handler) override;
   void Send(Buffer message) override;
-  size_t pending_bytes() const override { return unsent_.bytes(); }
+  size_t pending_bytes() const override;
   void SetReading(bool reading) override;
   void Finish(absl::Status status) override;
   std::string peer() const override { return peer_; }
   MonotonicTime deadline() const override { return MonotonicTime::Never(); }
   std::string caller() const override { return ""; }
+  // It is complete from the first OnMessage() on.
+  PeerProof proof() const override { return tls_ ? tls_->proof() : PeerProof(); }
+  void MarkLoggedIn() override;
 
  private:
   void OnReady(SocketPoller::Events events) override;
@@ -63,8 +82,15 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   void ScheduleRead();
   // Begins the next frame if its length is known. Returns false if reading cannot go on now.
   bool BeginFrame();
+  // Returns the error for a frame that is too large; OK if it is not.
+  absl::Status CheckLength(uint32_t length) const;
   // Reads from the socket once, and returns the number of bytes.
   size_t Receive();
+  // Starts TLS if the first byte asks for it. Returns false if reading cannot go on now.
+  bool ChooseProtocol();
+  // These read into the current frame and then into `ahead`, and return the number of bytes.
+  size_t ReadPlain(std::span<char> missing, std::span<char> ahead);
+  size_t ReadTls(std::span<char> missing, std::span<char> ahead);
   void Write();
   // Drops the unsent bytes, and reports the end to the handler in a later task.
   void Close(absl::Status why);
@@ -74,6 +100,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
 
   const FileDescriptor socket_;
   const Shared& shared_;
+  const Listener& listener_;
   const std::string peer_;
   // Tasks and callers keep a weak pointer to it, in order to notice the destruction.
   const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
@@ -82,8 +109,11 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   uint64_t id_ = 0;
   FrameAssembler received_;
   SendQueue unsent_;
+  std::optional<TlsSession> tls_;
   enum class Memory { kNone, kAwaited, kAdmitted } memory_ = Memory::kNone;
   bool wants_frames_ = true;
+  bool awaits_first_byte_ = listener_.options.tls != nullptr;
+  bool awaits_login_ = listener_.pending != nullptr;
   // True if the socket may have bytes to read, or room for more bytes.
   bool is_readable_ = false;
   bool is_writable_ = true;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -39,7 +40,8 @@ class FrameServer {
 
   // Starts to listen, and returns the address with the port that was chosen. `accept` is called on
   // the executor. Errors: those of conclave::Listen().
-  absl::StatusOr<Endpoint> Listen(const Endpoint& address, StreamAcceptor accept);
+  absl::StatusOr<Endpoint> Listen(const Endpoint& address, StreamAcceptor accept,
+                                  const ServerOptions& options = {});
 
   // The memory in use. Call these on the executor.
   size_t receiving_bytes() const { return receiving_.used_bytes(); }
@@ -50,6 +52,7 @@ class FrameServer {
   ReceiveBudget receiving_;
   SendBudget sending_;
   const FrameConnection::Shared shared_;
+  std::list<FrameConnection::Listener> listeners_;
   std::vector<std::unique_ptr<ConnectionAcceptor>> acceptors_;
 };
 

@@ -8,10 +8,16 @@
 #include <cstring>
 #include <string>
 
+#include "common/error/status_macros.h"
+
 namespace conclave {
 namespace {
 
 constexpr size_t kMaxSlicesPerWrite = 256;
+// The largest payload of a TLS record.
+constexpr size_t kRecordBytes = 16 << 10;
+// So many encrypted bytes are still in the processor's cache when the kernel copies them.
+constexpr size_t kEncryptedBytesPerWrite = 256 << 10;
 
 }  // namespace
 
@@ -42,6 +48,34 @@ absl::Status SendQueue::WriteTo(int socket) {
     }
   }
   return absl::OkStatus();
+}
+
+absl::Status SendQueue::WriteTo(TlsSession& session) {
+  for (;;) {
+    RETURN_IF_ERROR(session.Flush());
+    if (bytes_ == 0 || session.unsent_bytes() > 0) return absl::OkStatus();
+    session.Reserve(std::min(bytes_, kEncryptedBytesPerWrite + kRecordBytes));
+    while (bytes_ > 0 && session.unsent_bytes() < kEncryptedBytesPerWrite)
+      RETURN_IF_ERROR(Encrypt(session));
+  }
+}
+
+absl::Status SendQueue::Encrypt(TlsSession& session) {
+  if (slices_.front().size() >= kRecordBytes) {
+    const absl::Status written = session.Write({slices_.front().data(), kRecordBytes});
+    RemoveFront(kRecordBytes);
+    return written;
+  }
+  // Small slices share a record, because each record costs time and bytes.
+  char record[kRecordBytes];
+  size_t size = 0;
+  while (bytes_ > 0 && size < kRecordBytes) {
+    const size_t taken = std::min(slices_.front().size(), kRecordBytes - size);
+    std::copy_n(slices_.front().data(), taken, record + size);
+    size += taken;
+    RemoveFront(taken);
+  }
+  return session.Write({record, size});
 }
 
 void SendQueue::RemoveFront(size_t bytes) {

@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "common/buffer/buffer.h"
+#include "common/tls/tls_session.h"
 
 namespace conclave {
 
@@ -19,10 +20,14 @@ class SendQueue {
   // Writes to a non-blocking socket until the queue is empty or the socket is full. Returns
   // UNAVAILABLE if the connection is broken.
   absl::Status WriteTo(int socket);
+  // Does the same with TLS. The session may keep unsent bytes, too.
+  absl::Status WriteTo(TlsSession& session);
 
   size_t bytes() const { return bytes_; }
 
  private:
+  // Passes the next bytes to the session.
+  absl::Status Encrypt(TlsSession& session);
   void RemoveFront(size_t bytes);
 
   std::deque<Slice> slices_;

@@ -23,12 +23,18 @@ inline constexpr Duration kCertificateLifetime = Duration::Seconds(365 * 24 * 36
 // The certificate authority of one cluster. It lives in a directory with ca.crt and ca.key, and
 // writes TLS directories (see TlsPaths::InDirectory) for nodes and clients. All keys are ECDSA
 // P-256, and their files have the mode 0600. Missing directories are created. The errors are
-// INVALID_REQUEST for wrong arguments or files, and STORAGE_ERROR. Thread-safe.
+// INVALID_REQUEST for wrong arguments, INVALID_CONFIG for wrong files, and STORAGE_ERROR.
+// Thread-safe.
 class Authority {
  public:
   // Creates a new authority. Fails if the directory already has one.
   static absl::StatusOr<Authority> Create(const std::string& directory, ClusterId cluster_id,
                                           Duration lifetime = kAuthorityLifetime);
+  // Creates a new authority for the cluster of `previous`, which is the directory or the ca.crt of
+  // an older one. The new authority can renew the certificates of the older one.
+  static absl::StatusOr<Authority> CreateSuccessor(const std::string& directory,
+                                                   const std::string& previous,
+                                                   Duration lifetime = kAuthorityLifetime);
   static absl::StatusOr<Authority> Open(const std::string& directory);
 
   ClusterId cluster_id() const;
@@ -44,7 +50,8 @@ class Authority {
   absl::Status IssueAdmin(const std::string& directory, const std::string& user,
                           Duration lifetime = kCertificateLifetime) const;
 
-  // Replaces the key and the certificate in a TLS directory by new ones with the same names. The
+  // Replaces the key and the certificate in a TLS directory by new ones with the same names. This
+  // authority or its predecessor must have signed the old certificate, which may have expired. The
   // directory's ca.crt must contain this authority. `hosts`, unless empty, replace those of a node.
   absl::Status Renew(const std::string& directory, const std::vector<std::string>& hosts = {},
                      Duration lifetime = kCertificateLifetime) const;
@@ -55,6 +62,12 @@ class Authority {
 
   std::shared_ptr<const State> state_;
 };
+
+// Replaces ca.crt in each of the TLS directories by exactly these authorities. Each is the
+// directory of an authority, or a PEM file. Changes nothing if the certificate in one of the
+// directories would lose its authority.
+absl::Status TrustAuthorities(const std::vector<std::string>& directories,
+                              const std::vector<std::string>& authorities);
 
 }  // namespace conclave
 

@@ -6,21 +6,23 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/tls/tls_paths.h"
 #include "common/transport/peer_proof.h"
 
 namespace conclave {
 
-class TlsMaterial;
+struct TlsMaterial;
 
 // The certificates and the key that a node or a client uses. It follows changes of the files. If
 // the new files cannot be used, it keeps the last good ones and logs a warning. Thread-safe.
 //
 // A client passes it to its transport as ClientSecurity::tls, and needs no other method than
 // Load(). The transport then notices new files within two seconds.
-class TlsFiles : public std::enable_shared_from_this<TlsFiles> {
+class TlsFiles {
  public:
   // A further condition for the files. It is called at the start and for each change.
   using Check = std::function<absl::Status(const TlsMaterial&)>;
@@ -42,14 +44,16 @@ class TlsFiles : public std::enable_shared_from_this<TlsFiles> {
   std::string problem() const;
   const TlsPaths& paths() const { return paths_; }
 
-  // Verifies the certificate of a client, which may be followed by intermediate authorities. The
+  // Verifies the certificate of a client with the intermediate authorities that it has sent. The
   // caller must know that the client has the key. If no authority vouches for the certificate,
   // the result has no names and is not valid.
-  std::shared_ptr<const PeerCertificate> Identify(const std::string& chain_pem);
+  std::shared_ptr<const PeerCertificate> Identify(std::string_view pem,
+                                                  std::string_view intermediates_pem);
 
  private:
   struct State;
   TlsFiles(TlsPaths paths, Check check);
+  absl::Status UsePresentFiles();
 
   const TlsPaths paths_;
   const Check check_;

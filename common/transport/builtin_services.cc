@@ -36,8 +36,8 @@ std::set<std::string> WithBuiltin(std::set<std::string> services) {
 
 class BuiltinServices::Impl {
  public:
-  explicit Impl(std::set<std::string> services)
-      : services_(WithBuiltin(std::move(services))), reflection_(services_) {}
+  Impl(std::set<std::string> services, const ServerOptions& options)
+      : options_(options), services_(WithBuiltin(std::move(services))), reflection_(services_) {}
   // Stop the executor first, so that no task uses the streams while they are destroyed.
   ~Impl() { executor_.Stop(); }
 
@@ -49,6 +49,10 @@ class BuiltinServices::Impl {
     methods.push_back(Method<HealthRequest>(
         absl::StrCat("/", kHealth, "/Watch"),
         [this](Open& open, const HealthRequest& request) { Watch(open, request); }));
+    if (options_.tls != nullptr && !options_.accepts_plain_text) {
+      for (ServerMethod& method : methods)
+        method.accept = AnswerStrangersAtOnce(std::move(method.accept));
+    }
     for (const char* service : kReflection) {
       methods.push_back(Method<grpc::reflection::v1::ServerReflectionRequest>(
           absl::StrCat("/", service, "/ServerReflectionInfo"),
@@ -57,6 +61,7 @@ class BuiltinServices::Impl {
             // If the client does not take its responses, read no more requests until it has.
             if (open.stream->pending_bytes() > 0) open.stream->SetReading(false);
           }));
+      methods.back().accept = RequireLogin(std::move(methods.back().accept));
     }
     return methods;
   }
@@ -113,6 +118,20 @@ class BuiltinServices::Impl {
             }};
   }
 
+  StreamAcceptor RequireLogin(StreamAcceptor accept) {
+    return options_.require_login ? options_.require_login(std::move(accept), executor_) : accept;
+  }
+
+  StreamAcceptor AnswerStrangersAtOnce(StreamAcceptor accept) {
+    return [this, accept = RequireLogin(std::move(accept))](std::unique_ptr<ServerStream> stream) {
+      const PeerProof proof = stream->proof();
+      if (proof.certificate != nullptr || !proof.authorization.empty())
+        return accept(std::move(stream));
+      SendHealth(*stream);
+      stream->Finish(absl::OkStatus());
+    };
+  }
+
   bool HasService(const std::string& service) const {
     return service.empty() || services_.contains(service);
   }
@@ -140,6 +159,7 @@ class BuiltinServices::Impl {
     open.stream->Send(SerializeToBuffer(response));
   }
 
+  const ServerOptions options_;
   const std::set<std::string> services_;
   const Reflection reflection_;
   bool serving_ = true;
@@ -148,8 +168,8 @@ class BuiltinServices::Impl {
   ThreadExecutor executor_{clock_, {.name = "builtin", .takes_lent_threads = true}};
 };
 
-BuiltinServices::BuiltinServices(std::set<std::string> services)
-    : impl_(std::make_unique<Impl>(std::move(services))) {}
+BuiltinServices::BuiltinServices(std::set<std::string> services, const ServerOptions& options)
+    : impl_(std::make_unique<Impl>(std::move(services), options)) {}
 BuiltinServices::~BuiltinServices() = default;
 
 std::vector<ServerMethod> BuiltinServices::Methods() { return impl_->Methods(); }

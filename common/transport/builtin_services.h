@@ -16,10 +16,14 @@ namespace conclave {
 //
 // All services of a server have the same health state. It is SERVING until SetServing(false) is
 // called.
+//
+// Reflection goes through ServerOptions::require_login. Health needs no login. If the listener
+// accepts only TLS, a client without a login gets one answer, and its request is not read: gRPC
+// would collect a message of any size before it checks the limit.
 class BuiltinServices {
  public:
   // `services` holds the full names of the server's own services.
-  explicit BuiltinServices(std::set<std::string> services);
+  explicit BuiltinServices(std::set<std::string> services, const ServerOptions& options = {});
   // The server that uses Methods() must be destroyed first.
   ~BuiltinServices();
 

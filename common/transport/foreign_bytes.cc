@@ -1,5 +1,9 @@
 #include "common/transport/foreign_bytes.h"
 
+#include <sys/socket.h>
+
+#include <cerrno>
+
 namespace conclave {
 
 WireProtocol GuessProtocol(std::string_view first_bytes) {
@@ -13,6 +17,13 @@ WireProtocol GuessProtocol(std::string_view first_bytes) {
   const bool is_kafka =
       first_bytes.size() >= 8 && first_bytes[0] == 0 && first_bytes[4] == 0 && first_bytes[6] == 0;
   return is_kafka ? WireProtocol::kKafka : WireProtocol::kUnknown;
+}
+
+FirstByte PeekFirstByte(int connection) {
+  char byte = 0;
+  const ssize_t size = recv(connection, &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+  if (size <= 0) return size < 0 && errno == EAGAIN ? FirstByte::kNotYet : FirstByte::kClosed;
+  return byte == '\x16' ? FirstByte::kTls : FirstByte::kOther;
 }
 
 }  // namespace conclave

@@ -13,6 +13,11 @@ enum class WireProtocol { kUnknown, kTls, kHttp, kGrpc, kKafka };
 // Kafka's protocol.
 WireProtocol GuessProtocol(std::string_view first_bytes);
 
+enum class FirstByte { kNotYet, kTls, kOther, kClosed };
+
+// Looks at the first byte of a connection, and leaves it in the socket.
+FirstByte PeekFirstByte(int connection);
+
 }  // namespace conclave
 
 #endif  // CONCLAVE_COMMON_TRANSPORT_FOREIGN_BYTES_H_

@@ -1,14 +1,14 @@
 #include "common/transport/grpc_client.h"
 
 #include <grpc/grpc.h>
+#include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
 #include <grpcpp/completion_queue.h>
-#include <grpcpp/create_channel.h>
 #include <grpcpp/generic/generic_stub.h>
-#include <grpcpp/security/credentials.h>
 #include <grpcpp/support/async_stream.h>
 #include <grpcpp/support/async_unary_call.h>
 
+#include <optional>
 #include <utility>
 
 #include "common/transport/completion.h"
@@ -44,19 +44,11 @@ void CallsInFlight::EndAll() {
   while (held_ != 0) none_left_.Wait(mutex_);
 }
 
-std::shared_ptr<grpc::Channel> Channels::Get(const std::string& endpoint) {
-  const MutexLock lock(mutex_);
-  auto& channel = channels_[endpoint];
-  if (channel == nullptr) {
-    channel = grpc::CreateCustomChannel(endpoint, grpc::InsecureChannelCredentials(),
-                                        ClientChannelArguments());
-  }
-  return channel;
-}
-
 namespace {
 
-void SetOptions(grpc::ClientContext& context, const CallOptions& options, const Clock& clock) {
+void SetOptions(grpc::ClientContext& context, const CallPath& path, const CallOptions& options,
+                const Clock& clock) {
+  path.channels.AddHeaders(path.route.kind, context);
   if (!options.caller.empty()) context.AddMetadata(kCallerMetadata, options.caller);
   if (options.deadline == MonotonicTime::Never()) return;
   const Duration left = options.deadline - clock.Now();
@@ -75,11 +67,12 @@ bool WasGivenToConnection(const grpc::ClientContext& context) {
 
 // Converts the result of a call that has ended. MarkNotSent() marks an error if the server cannot
 // have received the call.
-absl::Status ResultOf(const grpc::Status& status, const std::string& endpoint,
+absl::Status ResultOf(const grpc::Status& status, const CallPath& path,
                       const grpc::ClientContext& context) {
-  absl::Status result = FromGrpcStatus(status, endpoint);
-  if (result.ok() || WasGivenToConnection(context)) return result;
-  return MarkNotSent(std::move(result));
+  absl::Status result = FromGrpcStatus(status, path.endpoint);
+  if (result.ok()) return result;
+  if (!WasGivenToConnection(context)) result = MarkNotSent(std::move(result));
+  return path.channels.OnFailed(path.endpoint, path.route.kind, std::move(result));
 }
 
 // Registers a call with the transport for as long as this object exists.
@@ -121,8 +114,8 @@ class ClientEnd : public StreamEnd {
     self_ = shared_from_this();
     call_ = call.get();
     held_call_ = std::move(call);
-    SetOptions(call_->context(), options, executor_->clock());
-    grpc::GenericStub stub(std::move(path_.channel));
+    SetOptions(call_->context(), path_, options, executor_->clock());
+    grpc::GenericStub stub(std::move(path_.route.channel));
     call_->stream = stub.PrepareCall(&call_->context(), method, &path_.queue);
     OperationStarted();
     call_->stream->StartCall(begun_.tag());
@@ -187,7 +180,7 @@ class ClientEnd : public StreamEnd {
   }
 
   void Ended() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
-    absl::Status result = ResultOf(status_, path_.endpoint, call_->context());
+    absl::Status result = ResultOf(status_, path_, call_->context());
     call_ = nullptr;
     PostClosed(std::move(result));
   }
@@ -245,8 +238,12 @@ class GrpcClientStream : public ClientStream {
 // A unary call. The object deletes itself when the call has ended.
 class UnaryCall final : public Completion {
  public:
-  UnaryCall(CallPath path, Executor& executor, Transport::CallDone done)
-      : path_(std::move(path)), executor_(executor), done_(std::move(done)), call_(path_.calls) {}
+  UnaryCall(CallPath path, Executor& executor, Transport::CallDone done, int attempt = 1)
+      : path_(std::move(path)),
+        executor_(executor),
+        done_(std::move(done)),
+        attempt_(attempt),
+        call_(path_.calls) {}
 
   void Begin(const std::string& method, const Buffer& request, const CallOptions& options) {
     if (!call_.may_begin()) {
@@ -254,8 +251,10 @@ class UnaryCall final : public Completion {
       delete this;
       return;
     }
-    SetOptions(call_.context(), options, executor_.clock());
-    grpc::GenericStub stub(std::move(path_.channel));
+    if (path_.channels.may_change_kind() && attempt_ < kMaxAttempts)
+      request_ = {method, request, options};
+    SetOptions(call_.context(), path_, options, executor_.clock());
+    grpc::GenericStub stub(std::move(path_.route.channel));
     reader_ = stub.PrepareUnaryCall(&call_.context(), method, ToByteBuffer(request), &path_.queue);
     reader_->StartCall();
     // This must be the last statement: the call may end at once, which destroys this object.
@@ -268,7 +267,7 @@ class UnaryCall final : public Completion {
       if (status_.ok()) {
         Answer(FromByteBuffer(response_));
       } else {
-        Answer(ResultOf(status_, path_.endpoint, call_.context()));
+        RepeatOrAnswer(ResultOf(status_, path_, call_.context()));
       }
     }
     // The transport may be destroyed as soon as this call is deleted.
@@ -276,6 +275,27 @@ class UnaryCall final : public Completion {
   }
 
  private:
+  // From TLS to plain text and back.
+  static constexpr int kMaxAttempts = 3;
+
+  struct Request {
+    std::string method;
+    Buffer payload;
+    CallOptions options;
+  };
+
+  // Repeats a call that the server has not executed, if the channel has changed between TLS and
+  // plain text.
+  void RepeatOrAnswer(absl::Status error) {
+    const bool used_tls = path_.route.kind == Route::Kind::kTls;
+    if (!request_ || !WasNotSent(error) || path_.channels.UsesTls(path_.endpoint) == used_tls)
+      return Answer(std::move(error));
+    CallPath path = path_;
+    path.route = path.channels.Get(path.endpoint);
+    auto* const next = new UnaryCall(std::move(path), executor_, std::move(done_), attempt_ + 1);
+    next->Begin(request_->method, request_->payload, request_->options);
+  }
+
   void Answer(absl::StatusOr<Buffer> result) {
     executor_.Post([done = std::move(done_), result = std::move(result)]() mutable {
       done(std::move(result));
@@ -285,6 +305,9 @@ class UnaryCall final : public Completion {
   CallPath path_;
   Executor& executor_;
   Transport::CallDone done_;
+  const int attempt_;
+  // It is kept only if the call may be repeated.
+  std::optional<Request> request_;
   grpc::ByteBuffer response_;
   grpc::Status status_;
   CountedCall call_;

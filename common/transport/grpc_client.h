@@ -1,10 +1,7 @@
 #ifndef CONCLAVE_COMMON_TRANSPORT_GRPC_CLIENT_H_
 #define CONCLAVE_COMMON_TRANSPORT_GRPC_CLIENT_H_
 
-#include <grpcpp/channel.h>
-
 #include <cstddef>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -12,6 +9,7 @@
 #include "absl/base/thread_annotations.h"
 #include "common/executor/cond_var.h"
 #include "common/executor/mutex.h"
+#include "common/transport/grpc_channels.h"
 #include "common/transport/transport.h"
 
 namespace grpc {
@@ -44,20 +42,11 @@ class CallsInFlight {
   size_t held_ ABSL_GUARDED_BY(mutex_) = 0;
 };
 
-// Creates one channel for each endpoint and keeps it as long as the transport. Thread-safe.
-class Channels {
- public:
-  std::shared_ptr<grpc::Channel> Get(const std::string& endpoint);
-
- private:
-  Mutex mutex_;
-  std::map<std::string, std::shared_ptr<grpc::Channel>> channels_ ABSL_GUARDED_BY(mutex_);
-};
-
 // The channel for a call, and the parts of the transport that the call needs. They must outlive the
 // call.
 struct CallPath {
-  std::shared_ptr<grpc::Channel> channel;
+  Route route;
+  Channels& channels;
   grpc::CompletionQueue& queue;
   CallsInFlight& calls;
   std::string endpoint;

@@ -44,7 +44,10 @@ grpc::ChannelArguments ClientChannelArguments() {
   return args;
 }
 
-void ApplyServerOptions(grpc::ServerBuilder& builder) {
+void ApplyServerOptions(grpc::ServerBuilder& builder, bool needs_login) {
+  if (needs_login)
+    builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxConcurrentStreams);
+  builder.AddChannelArgument(GRPC_ARG_MAX_METADATA_SIZE, kMaxHeaderBytes);
   builder.SetMaxReceiveMessageSize(kMaxMessageBytes);
   builder.SetMaxSendMessageSize(-1);
   builder.AddChannelArgument(GRPC_ARG_TCP_MAX_READ_CHUNK_SIZE, kMaxReadBytes);

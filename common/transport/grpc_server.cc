@@ -12,14 +12,17 @@
 
 #include <chrono>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/process/file_descriptor.h"
 #include "common/transport/builtin_services.h"
 #include "common/transport/connection_acceptor.h"
 #include "common/transport/foreign_bytes.h"
+#include "common/transport/grpc_listener_security.h"
 #include "common/transport/grpc_options.h"
 #include "common/transport/grpc_server_call.h"
 #include "common/transport/listening_sockets.h"
@@ -39,26 +42,31 @@ void DeferAccept(const ListeningSockets& listening) {
   }
 }
 
-// gRPC closes the connection of a client with another protocol, but logs nothing.
-void LogOtherProtocol(int connection, const std::string& endpoint) {
+WireProtocol ProtocolOfClient(int connection) {
   char bytes[8];
   const ssize_t size = recv(connection, bytes, sizeof bytes, MSG_PEEK);
-  if (size <= 0) return;
-  const WireProtocol protocol = GuessProtocol({bytes, static_cast<size_t>(size)});
-  if (protocol == WireProtocol::kKafka) {
-    LOG_EVERY_T(WARNING, 1) << "a Kafka client at " << PeerOf(connection) << " has connected to "
-                            << endpoint
-                            << ", which serves gRPC. Give that client the address of a broker's "
-                               "kafka.listener";
-  } else if (protocol == WireProtocol::kTls) {
-    LOG_EVERY_T(WARNING, 1) << "the client at " << PeerOf(connection) << " uses TLS, but "
-                            << endpoint << " serves gRPC without TLS";
-  }
+  return size <= 0 ? WireProtocol::kUnknown : GuessProtocol({bytes, static_cast<size_t>(size)});
+}
+
+// Answers a TLS handshake with plain text, from which the client learns that there is no TLS. gRPC
+// would sometimes just close the connection.
+void RefuseTls(const FileDescriptor& connection, const std::string& endpoint) {
+  LOG_EVERY_T(WARNING, 5)
+      << "the client at " << PeerOf(connection.get()) << " uses TLS, but " << endpoint
+      << " serves gRPC without TLS. This is normal while a cluster moves to TLS";
+  // Closing a socket with unread bytes would reset the connection.
+  char hello[16 << 10];
+  recv(connection.get(), hello, sizeof hello, 0);
+  constexpr std::string_view kAnswer = "HTTP/1.1 400 This listener has no TLS\r\n\r\n";
+  send(connection.get(), kAnswer.data(), kAnswer.size(), MSG_NOSIGNAL);
 }
 
 class GrpcServer : public Server {
  public:
-  explicit GrpcServer(std::shared_ptr<Poller> poller) : poller_(std::move(poller)) {}
+  GrpcServer(const ServerOptions& options, std::shared_ptr<Poller> poller)
+      : options_(options),
+        security_(std::make_shared<ListenerSecurity>(options)),
+        poller_(std::move(poller)) {}
 
   ~GrpcServer() override {
     if (server_ == nullptr) return;
@@ -80,22 +88,27 @@ class GrpcServer : public Server {
       poller_ = std::make_shared<Poller>();
       builder = poller_->TakeBuilder();
     }
-    ApplyServerOptions(*builder);
-    connections_ = builder->experimental().AddExternalConnectionAcceptor(
-        grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
-        grpc::InsecureServerCredentials());
+    ApplyServerOptions(*builder, security_->needs_login());
+    const auto add_acceptor = [&](std::shared_ptr<grpc::ServerCredentials> credentials) {
+      return builder->experimental().AddExternalConnectionAcceptor(
+          grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+          std::move(credentials));
+    };
+    plain_connections_ = add_acceptor(grpc::InsecureServerCredentials());
+    if (security_->has_tls()) tls_connections_ = add_acceptor(security_->TlsCredentials());
     builder->RegisterAsyncGenericService(&generic_);
     server_ = builder->BuildAndStart();
     if (server_ == nullptr) {
       return MakeError(v1::UNKNOWN_SERVER_ERROR,
                        "the gRPC server did not start; see the process log for the reason");
     }
-    const CallIntake intake{generic_, calls_, poller_->queue(), WithBuiltin(std::move(methods))};
+    const CallIntake intake{generic_, calls_, poller_->queue(), WithBuiltin(std::move(methods)),
+                            security_};
     for (int i = 0; i < kAwaitedCalls; ++i) AwaitCall(intake);
     endpoint_ = ToString({listener->host, listening.port});
     acceptor_ = std::make_unique<ConnectionAcceptor>(
         std::move(listening.sockets),
-        [this](int listener, int connection) { Take(listener, connection); });
+        [this](int listener, int connection) { Take(listener, FileDescriptor(connection)); });
     return absl::OkStatus();
   }
 
@@ -108,7 +121,7 @@ class GrpcServer : public Server {
     for (const ServerMethod& method : methods) {
       services.insert(method.name.substr(1, method.name.rfind('/') - 1));
     }
-    builtin_ = std::make_unique<BuiltinServices>(std::move(services));
+    builtin_ = std::make_unique<BuiltinServices>(std::move(services), options_);
     for (ServerMethod& method : builtin_->Methods()) methods.push_back(std::move(method));
     auto by_name = std::make_shared<MethodsByName>();
     for (ServerMethod& method : methods) {
@@ -119,22 +132,38 @@ class GrpcServer : public Server {
   }
 
   // Passes an accepted connection to gRPC, which owns it from then on.
-  void Take(int listener, int connection) {
-    LogOtherProtocol(connection, endpoint_);
-    SetSocketOptions(connection);
+  void Take(int listener, FileDescriptor connection) {
+    const WireProtocol protocol = ProtocolOfClient(connection.get());
+    if (protocol == WireProtocol::kTls && !security_->has_tls())
+      return RefuseTls(connection, endpoint_);
+    // gRPC closes the connection of a client with another protocol, but logs nothing.
+    if (protocol == WireProtocol::kKafka) {
+      LOG_EVERY_T(WARNING, 1) << "a Kafka client at " << PeerOf(connection.get())
+                              << " has connected to " << endpoint_
+                              << ", which serves gRPC. Give that client the address of a broker's "
+                                 "kafka.listener";
+    }
+    if (!security_->Admit(connection.get())) return;
+    // Clients send their first bytes at once. One that has been silent for a second must use TLS.
+    const bool uses_tls =
+        security_->has_tls() && PeekFirstByte(connection.get()) != FirstByte::kOther;
+    SetSocketOptions(connection.get());
     grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters parameters;
     parameters.listener_fd = listener;
-    parameters.fd = connection;
-    connections_->HandleNewConnection(&parameters);
+    parameters.fd = connection.Release();
+    (uses_tls ? tls_connections_ : plain_connections_)->HandleNewConnection(&parameters);
   }
 
+  const ServerOptions options_;
+  const std::shared_ptr<const ListenerSecurity> security_;
   std::shared_ptr<Poller> poller_;
   std::unique_ptr<BuiltinServices> builtin_;
   // Use only asynchronous services here. Synchronous and callback services start threads of their
   // own, which would compete with the poller's threads.
   grpc::AsyncGenericService generic_;
   ServerCalls calls_;
-  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> connections_;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> plain_connections_;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> tls_connections_;
   std::unique_ptr<grpc::Server> server_;
   std::unique_ptr<ConnectionAcceptor> acceptor_;
   std::string endpoint_;
@@ -144,8 +173,9 @@ class GrpcServer : public Server {
 
 absl::StatusOr<std::unique_ptr<Server>> StartGrpcServer(const std::string& endpoint,
                                                         std::vector<ServerMethod> methods,
+                                                        const ServerOptions& options,
                                                         std::shared_ptr<Poller> poller) {
-  auto server = std::make_unique<GrpcServer>(std::move(poller));
+  auto server = std::make_unique<GrpcServer>(options, std::move(poller));
   RETURN_IF_ERROR(server->Start(endpoint, std::move(methods)));
   return server;
 }

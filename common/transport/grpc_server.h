@@ -16,6 +16,7 @@ namespace conclave::grpc_transport {
 // `poller`, or creates its own if another server already uses that one.
 absl::StatusOr<std::unique_ptr<Server>> StartGrpcServer(const std::string& endpoint,
                                                         std::vector<ServerMethod> methods,
+                                                        const ServerOptions& options,
                                                         std::shared_ptr<Poller> poller);
 
 }  // namespace conclave::grpc_transport

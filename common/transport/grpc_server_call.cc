@@ -5,6 +5,7 @@
 #include <grpcpp/server_context.h>
 #include <grpcpp/support/async_stream.h>
 
+#include <atomic>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -91,6 +92,12 @@ class ServerEnd : public StreamEnd {
   const std::string& peer() const { return peer_; }
   MonotonicTime deadline() const { return deadline_; }
   const std::string& caller() const { return caller_; }
+  const PeerProof& proof() const { return proof_; }
+
+  void MarkLoggedIn() {
+    is_logged_in_ = true;
+    intake_.security->MarkLoggedIn(peer_);
+  }
 
  private:
   // A call of the server. A stopping server waits until all of these have been destroyed.
@@ -130,7 +137,8 @@ class ServerEnd : public StreamEnd {
     if (!finish_requested_ || finished_ || anything_to_write()) return;
     finished_ = true;
     OperationStarted();
-    call_->stream->Finish(executor_ != nullptr ? ToGrpcStatus(finish_status_) : UnknownMethod(),
+    const bool is_unknown = executor_ == nullptr && finish_status_.ok();
+    call_->stream->Finish(is_unknown ? UnknownMethod() : ToGrpcStatus(finish_status_),
                           finish_completed_.tag());
   }
 
@@ -151,6 +159,7 @@ class ServerEnd : public StreamEnd {
     if (finish_requested_) return;
     finish_requested_ = true;
     finish_status_ = std::move(status);
+    if (!is_logged_in_) intake_.security->CountRefusedCall(peer_);
     Advance();
   }
 
@@ -160,8 +169,10 @@ class ServerEnd : public StreamEnd {
     // The server and the executors of its methods exist for as long as this call is held.
     const std::shared_ptr<void> held = held_call_;
     AwaitCall(intake_);
+    absl::StatusOr<PeerProof> proof = intake_.security->ProofOf(*call_->context);
     const auto found = intake_.methods->find(call_->context->method());
-    if (found == intake_.methods->end()) return RefuseUnknown();
+    if (!proof.ok() || found == intake_.methods->end()) return Refuse(proof.status());
+    proof_ = *std::move(proof);
     const LendingScope lend(*found->second.executor);
     Accept(found->second);
   }
@@ -178,11 +189,13 @@ class ServerEnd : public StreamEnd {
     ReleaseIfDone();
   }
 
-  void RefuseUnknown() {
+  // Ends a call that no method gets. OK means that the method is unknown.
+  void Refuse(absl::Status why) {
     const MutexLock lock(mutex_);
     OperationEnded();
     OperationStarted();
-    RequestFinish(absl::OkStatus());
+    peer_ = call_->context->peer();
+    RequestFinish(std::move(why));
     ReleaseIfDone();
   }
 
@@ -217,10 +230,12 @@ class ServerEnd : public StreamEnd {
   // The call, which `held_call_` owns. nullptr after the end of the call. It has no annotation for
   // the same reason as `held_call_`.
   Call* call_ = nullptr;
-  // Accept() sets these three before the method gets the stream. Reading them needs no lock.
+  // These four are set before the method gets the stream. Reading them needs no lock.
   std::string peer_;
   MonotonicTime deadline_;
   std::string caller_;
+  PeerProof proof_;
+  std::atomic<bool> is_logged_in_ = false;
   bool accepted_ ABSL_GUARDED_BY(mutex_) = false;
   bool cancelled_ ABSL_GUARDED_BY(mutex_) = false;
   bool finish_requested_ ABSL_GUARDED_BY(mutex_) = false;
@@ -243,6 +258,8 @@ class GrpcServerStream : public ServerStream {
   std::string peer() const override { return end_->peer(); }
   MonotonicTime deadline() const override { return end_->deadline(); }
   std::string caller() const override { return end_->caller(); }
+  PeerProof proof() const override { return end_->proof(); }
+  void MarkLoggedIn() override { end_->MarkLoggedIn(); }
   void Accepted() { end_->Accepted(); }
 
  private:

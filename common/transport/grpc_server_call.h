@@ -10,6 +10,7 @@
 #include "common/executor/cond_var.h"
 #include "common/executor/mutex.h"
 #include "common/executor/shared_mutex.h"
+#include "common/transport/grpc_listener_security.h"
 #include "common/transport/transport.h"
 
 namespace grpc {
@@ -51,6 +52,7 @@ struct CallIntake {
   grpc::ServerCompletionQueue& queue;
   // Shared, because tasks on the executors may run after the server has been destroyed.
   std::shared_ptr<const MethodsByName> methods;
+  std::shared_ptr<const ListenerSecurity> security;
 };
 
 // Asks gRPC for one call, without blocking. When it arrives, the server starts to wait for the next

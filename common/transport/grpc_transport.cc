@@ -12,8 +12,10 @@
 namespace conclave {
 
 struct GrpcTransport::State {
+  explicit State(ClientSecurity security) : channels(std::move(security)) {}
+
   grpc_transport::CallPath PathTo(const std::string& endpoint) {
-    return {channels.Get(endpoint), poller->queue(), calls, endpoint};
+    return {channels.Get(endpoint), channels, poller->queue(), calls, endpoint};
   }
 
   // The first server shares this poller and its completion queue with the client calls.
@@ -22,7 +24,8 @@ struct GrpcTransport::State {
   grpc_transport::CallsInFlight calls;
 };
 
-GrpcTransport::GrpcTransport(ClientSecurity) : state_(std::make_unique<State>()) {
+GrpcTransport::GrpcTransport(ClientSecurity security)
+    : state_(std::make_unique<State>(std::move(security))) {
   // Debian builds Abseil with deadlock detection, which would check every lock that gRPC takes,
   // even in production.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
@@ -32,8 +35,8 @@ GrpcTransport::~GrpcTransport() { state_->calls.EndAll(); }
 
 absl::StatusOr<std::unique_ptr<Server>> GrpcTransport::Listen(const std::string& endpoint,
                                                               std::vector<ServerMethod> methods,
-                                                              const ServerOptions&) {
-  return grpc_transport::StartGrpcServer(endpoint, std::move(methods), state_->poller);
+                                                              const ServerOptions& options) {
+  return grpc_transport::StartGrpcServer(endpoint, std::move(methods), options, state_->poller);
 }
 
 std::unique_ptr<ClientStream> GrpcTransport::OpenStream(const std::string& endpoint,

@@ -116,6 +116,22 @@ absl::StatusOr<ListeningSockets> Listen(const Endpoint& endpoint) {
                       "it) or choose another port");
 }
 
+bool IsBeyondLoopback(const Endpoint& endpoint) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (getaddrinfo(endpoint.host.c_str(), nullptr, &hints, &found) != 0) return false;
+  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> addresses(found, freeaddrinfo);
+  for (const addrinfo* a = found; a != nullptr; a = a->ai_next) {
+    const bool is_loopback =
+        a->ai_family == AF_INET6
+            ? IN6_IS_ADDR_LOOPBACK(&reinterpret_cast<sockaddr_in6*>(a->ai_addr)->sin6_addr)
+            : ntohl(reinterpret_cast<sockaddr_in*>(a->ai_addr)->sin_addr.s_addr) >> 24 == 127;
+    if (!is_loopback) return true;
+  }
+  return false;
+}
+
 std::string PeerOf(int connection) {
   sockaddr_storage address = {};
   socklen_t size = sizeof address;

@@ -22,6 +22,10 @@ struct ListeningSockets {
 // continue with only some of the addresses.
 absl::StatusOr<ListeningSockets> Listen(const Endpoint& endpoint);
 
+// Returns true if other machines could reach a listener on this endpoint. A host name is looked
+// up; if that fails, the result is false, and Listen() reports the error.
+bool IsBeyondLoopback(const Endpoint& endpoint);
+
 // Returns the address (host:port) of the other end of a connection, or "unknown".
 std::string PeerOf(int connection);
 

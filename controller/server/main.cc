@@ -1,12 +1,14 @@
 // conclave-controller: a member of the Raft quorum that stores the cluster's metadata.
 #include <glog/logging.h>
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "common/clock/system_clock.h"
 #include "common/config/controller_config.h"
+#include "common/config/listener.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/executor/thread_executor.h"
@@ -19,6 +21,9 @@
 #include "common/process/server_main.h"
 #include "common/random/entropy.h"
 #include "common/rpc/request_metrics.h"
+#include "common/tls/node/node_tls.h"
+#include "common/transport/grpc_input_limits.h"
+#include "common/transport/grpc_log.h"
 #include "common/transport/grpc_transport.h"
 #include "controller/server/controller_node.h"
 #include "raft/storage/rocksdb_log_storage.h"
@@ -51,6 +56,12 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(auto config, MakeControllerConfig(settings));
   PosixFileSystem fs;
   ASSIGN_OR_RETURN(auto opened, OpenData(fs, config));
+  LogGrpcErrors();
+  RETURN_IF_ERROR(CheckGrpcInputLimits());
+  ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security,
+                                                   {opened.identity.cluster_id,
+                                                    NodeRole::kController, config.node_id.value()},
+                                                   ListenersOf(config)));
 
   const SystemClock clock;
   ThreadExecutor executor(clock, {.name = "controller", .takes_lent_threads = true});
@@ -58,7 +69,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ThreadExecutor snapshot_executor(clock, {.name = "snapshots"});
   // Declared after the executors, so that it is destroyed first: the end of its calls still uses
   // them.
-  GrpcTransport transport;
+  GrpcTransport transport(tls->client_security());
   // The node owns the log from now on.
   const raft::RocksDbLogStorage* const log = opened.log.get();
   // After a fatal error the process ends at once, without any cleanup, so that it acknowledges
@@ -76,22 +87,25 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
 
   MethodTable methods;
   (*node)->AddMethods(methods);
+  ServerOptions options = tls->OptionsFor(kDefaultListener);
+  options.require_login = std::bind_front(&MethodTable::RequireLogin, &methods);
   ASSIGN_OR_RETURN(auto server,
-                   transport.Listen(ToString(config.listener), methods.ServerMethods()));
+                   transport.Listen(ToString(config.listener), methods.ServerMethods(), options));
   server->SetServing(true);
   const Monitoring monitoring(
       {{executor, [&node](MetricSamples& samples) { (*node)->AddMetrics(samples); }},
        {storage_executor,
         [data_dir = config.data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); }}},
-      [&methods, log, listener = server->endpoint()](MetricSamples& samples) {
+      [&methods, &tls, log, listener = server->endpoint()](MetricSamples& samples) {
         AddProcessMetrics(samples);
         AddNodeMetrics(listener, samples);
         AddSyncMetrics("raft", log->sync_durations(), samples);
         AddRequestMetrics(methods, samples);
+        tls->AddMetrics(samples);
       },
       [&node](bool) { return (*node)->WhyNotReady(); });
-  ASSIGN_OR_RETURN(auto http,
-                   ServeMonitoring(config.http_listener, config.requires_http, monitoring));
+  ASSIGN_OR_RETURN(auto http, ServeMonitoring(config.http_listener, config.requires_http,
+                                              monitoring, tls->OptionsFor(kHttpListener)));
   const std::string endpoint = AdvertisedEndpoint(config.advertised_listener, *server);
   executor.Post([&node, endpoint] { (*node)->Start(endpoint); });
   LOG(INFO) << "Controller " << config.node_id << " of cluster " << opened.identity.cluster_id

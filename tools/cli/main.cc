@@ -3,12 +3,14 @@
 #include <string>
 
 #include "common/process/version.h"
+#include "common/transport/grpc_log.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/base/warnings.h"
 #include "tools/cli/bench/commands.h"
+#include "tools/cli/cert/commands.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/completion/commands.h"
 #include "tools/cli/consume/commands.h"
@@ -23,6 +25,7 @@ int main(int argc, char** argv) {
   EndOnSignalsAsFirstProcess();
   StartOutput();
   PrintWarningsAsMessages(argv[0]);
+  conclave::SilenceGrpcLog();
 
   CommandLine line(
       "conclave: administers Conclave clusters, and produces and consumes records.\nExit codes: 0 "
@@ -56,6 +59,7 @@ int main(int argc, char** argv) {
   AddGroupCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);
+  AddCertCommands(root, globals, run);
   AddStorageCommands(root, globals, run);
   AddDumpCommands(root, globals, run);
   AddBenchCommands(root, globals, run);

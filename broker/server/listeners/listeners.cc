@@ -11,17 +11,19 @@
 namespace conclave::broker {
 
 Listeners::Listeners(const BrokerConfig& config, const MethodTable& methods,
-                     const AdvertisedAddresses& addresses, Transport& transport,
+                     const AdvertisedAddresses& addresses, Transport& transport, const NodeTls& tls,
                      Executor& kafka_executor)
     : config_(config),
       methods_(methods),
       addresses_(addresses),
       transport_(transport),
+      tls_(tls),
       kafka_executor_(kafka_executor) {}
 
 absl::Status Listeners::Start() {
   ASSIGN_OR_RETURN(grpc_.emplace_back(),
-                   transport_.Listen(ToString(config_.listener), methods_.ServerMethods()));
+                   transport_.Listen(ToString(config_.listener), methods_.ServerMethods(),
+                                     GrpcOptions(kDefaultListener)));
   for (const ListenerConfig& listener : config_.further_listeners) {
     const bool is_kafka = listener.protocol == ListenerProtocol::kKafka;
     ASSIGN_OR_RETURN(const std::string bound,
@@ -38,12 +40,19 @@ absl::Status Listeners::Start() {
   return absl::OkStatus();
 }
 
+ServerOptions Listeners::GrpcOptions(const std::string& listener) const {
+  ServerOptions options = tls_.OptionsFor(listener);
+  options.require_login = std::bind_front(&MethodTable::RequireLogin, &methods_);
+  return options;
+}
+
 absl::StatusOr<std::string> Listeners::StartGrpc(const ListenerConfig& listener) {
   const auto hints =
       std::make_shared<HintRewriter>([&addresses = addresses_, name = listener.name](
                                          v1::NodeHint& hint) { addresses.Rewrite(hint, name); });
   ASSIGN_OR_RETURN(auto server, transport_.Listen(ToString(listener.address),
-                                                  methods_.ServerMethods({listener.name, hints})));
+                                                  methods_.ServerMethods({listener.name, hints}),
+                                                  GrpcOptions(listener.name)));
   return grpc_.emplace_back(std::move(server))->endpoint();
 }
 
@@ -57,9 +66,11 @@ absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener
                              &kafka::KafkaServer::ExplainLength},
         kafka_executor_);
   }
-  ASSIGN_OR_RETURN(const Endpoint bound,
-                   frames_->Listen(listener.address, std::bind_front(&kafka::KafkaServer::Accept,
-                                                                     &*kafka_, listener.name)));
+  ASSIGN_OR_RETURN(
+      const Endpoint bound,
+      frames_->Listen(listener.address,
+                      std::bind_front(&kafka::KafkaServer::Accept, &*kafka_, listener.name),
+                      tls_.OptionsFor(listener.name)));
   return ToString(bound);
 }
 

@@ -15,6 +15,7 @@
 #include "common/metrics/metric_samples.h"
 #include "common/rpc/server.h"
 #include "common/tcp/frame_server.h"
+#include "common/tls/node/node_tls.h"
 #include "common/transport/transport.h"
 #include "conclave/v1/metadata_records.pb.h"
 
@@ -27,7 +28,8 @@ class Listeners {
  public:
   // The connections of Kafka clients run on `kafka_executor`.
   Listeners(const BrokerConfig& config, const MethodTable& methods,
-            const AdvertisedAddresses& addresses, Transport& transport, Executor& kafka_executor);
+            const AdvertisedAddresses& addresses, Transport& transport, const NodeTls& tls,
+            Executor& kafka_executor);
 
   // Starts to listen on all addresses. The error names the address that cannot be used.
   absl::Status Start();
@@ -43,6 +45,7 @@ class Listeners {
   void AddMetrics(MetricSamples& samples) const;
 
  private:
+  ServerOptions GrpcOptions(const std::string& listener) const;
   // Return the address with the port that was chosen.
   absl::StatusOr<std::string> StartGrpc(const ListenerConfig& listener);
   absl::StatusOr<std::string> StartKafka(const ListenerConfig& listener);
@@ -51,6 +54,7 @@ class Listeners {
   const MethodTable& methods_;
   const AdvertisedAddresses& addresses_;
   Transport& transport_;
+  const NodeTls& tls_;
   Executor& kafka_executor_;
   std::vector<std::unique_ptr<Server>> grpc_;
   // These two exist if there is a Kafka listener. The connections in `kafka_` need `frames_`.

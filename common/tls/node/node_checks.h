@@ -1,0 +1,33 @@
+#ifndef CONCLAVE_COMMON_TLS_NODE_NODE_CHECKS_H_
+#define CONCLAVE_COMMON_TLS_NODE_NODE_CHECKS_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "common/config/security_config.h"
+#include "common/tls/node/node_listener.h"
+#include "common/tls/tls_material.h"
+#include "common/types/node_name.h"
+
+namespace conclave {
+
+// These functions return INVALID_CONFIG with what the operator should do.
+
+// Refuses a listener beyond loopback on a node that has neither `tls.dir` nor `security.insecure`,
+// and wrong names in `tls.listener.dirs`.
+absl::Status CheckListeners(const SecurityConfig& config,
+                            const std::vector<NodeListener>& listeners);
+
+// Checks that the certificate is that of `node`, and that an authority in ca.crt vouches for it as
+// a server and as a client.
+absl::Status CheckNodeCertificate(const TlsMaterial& material, const TlsPaths& paths,
+                                  const NodeName& node);
+
+// Checks that the certificate covers the advertised hosts of the listeners.
+absl::Status CheckHosts(const TlsMaterial& material, const TlsPaths& paths,
+                        const std::vector<NodeListener>& listeners);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_TLS_NODE_NODE_CHECKS_H_

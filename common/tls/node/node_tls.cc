@@ -1,0 +1,194 @@
+#include "common/tls/node/node_tls.h"
+
+#include <glog/logging.h>
+#include <pthread.h>
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <utility>
+
+#include "common/config/listener.h"
+#include "common/error/status_macros.h"
+#include "common/tls/node/node_checks.h"
+#include "common/tls/tls_material.h"
+#include "common/transport/connection_counters.h"
+
+namespace conclave {
+namespace {
+
+constexpr Metric kCertificateExpiry{
+    "conclave_tls_certificate_expiry_timestamp_seconds", MetricType::kGauge,
+    "When the certificate in a file expires, in seconds since 1970."};
+constexpr Metric kLifetimeOfCertificate{
+    "conclave_tls_certificate_lifetime_seconds", MetricType::kGauge,
+    "The whole time for which the certificate in a file is valid, in seconds."};
+constexpr Metric kReloadFailing{
+    "conclave_tls_reload_failing", MetricType::kGauge,
+    "1 if the node cannot use its present TLS files and keeps the previous ones, otherwise 0."};
+constexpr Metric kFailedHandshakes{"conclave_tls_handshake_failures_total", MetricType::kCounter,
+                                   "TLS handshakes that have failed."};
+constexpr Metric kClosedBeforeLogin{
+    "conclave_connections_refused_total", MetricType::kCounter,
+    "Connections that the node has refused or closed before their login."};
+
+using FilesByListener = std::map<std::string, std::shared_ptr<TlsFiles>>;
+
+// Returns the authority on which a file depends: the one that has signed `own`, or else the one
+// that lasts longest. An old authority that is left after a rotation thus raises no alarm.
+const Certificate& DecisiveAuthority(const std::vector<Certificate>& authorities,
+                                     const Certificate& own) {
+  return *std::ranges::max_element(authorities, {}, [&](const Certificate& authority) {
+    return std::pair(own.IsSignedBy(authority), authority.not_after());
+  });
+}
+
+// Returns the certificate that decides when a file expires, by the path of the file.
+std::map<std::string, Certificate> CertificatesInUse(const FilesByListener& files_by_listener) {
+  std::map<std::string, Certificate> certificates;
+  for (const auto& [listener, files] : files_by_listener) {
+    const auto material = files->material();
+    const TlsPaths& paths = files->paths();
+    certificates.emplace(paths.cert_file,
+                         *std::ranges::min_element(material->chain, {}, &Certificate::not_after));
+    if (listener != kDefaultListener) continue;
+    certificates.emplace(paths.ca_file,
+                         DecisiveAuthority(material->authorities, material->chain.back()));
+    if (material->client_authorities.empty()) continue;
+    certificates.emplace(paths.client_ca_file,
+                         DecisiveAuthority(material->client_authorities, material->chain.back()));
+  }
+  return certificates;
+}
+
+int64_t SecondsBetween(WallTime from, WallTime to) {
+  return (to.unix_millis() - from.unix_millis()) / 1000;
+}
+
+void LogFilesInUse(const TlsFiles& files) {
+  const auto material = files.material();
+  LOG(INFO) << "TLS uses " << files.paths().cert_file << ", which expires at "
+            << CertificateTimeText(material->chain.front().not_after()) << "; authorities in "
+            << files.paths().ca_file << ": " << material->authorities.size();
+}
+
+void WarnOfExpiry(const FilesByListener& files) {
+  for (const auto& [path, certificate] : CertificatesInUse(files)) {
+    const int64_t lifetime = SecondsBetween(certificate.not_before(), certificate.not_after());
+    if (SecondsBetween(CertificateClockNow(), certificate.not_after()) >
+        std::min<int64_t>(30 * 24 * 3600, lifetime / 4))
+      continue;
+    LOG(WARNING) << "the certificate in " << path << " is only valid until "
+                 << CertificateTimeText(certificate.not_after())
+                 << "; replace it (see 'conclave cert --help')";
+  }
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<NodeTls>> NodeTls::Create(
+    const SecurityConfig& config, const NodeName& node,
+    const std::vector<NodeListener>& listeners) {
+  RETURN_IF_ERROR(CheckListeners(config, listeners));
+  std::unique_ptr<NodeTls> tls(new NodeTls(config));
+  if (config.tls_dir.empty()) return tls;
+  RETURN_IF_ERROR(tls->Load(node, listeners));
+  tls->thread_ = std::thread(&NodeTls::ReloadEverySecond, tls.get());
+  return tls;
+}
+
+absl::Status NodeTls::Load(const NodeName& node, const std::vector<NodeListener>& listeners) {
+  std::map<std::string, std::vector<NodeListener>> users;
+  for (const NodeListener& listener : listeners) {
+    users[config_.listener_tls_dirs.contains(listener.name) ? listener.name : kDefaultListener]
+        .push_back(listener);
+  }
+  for (const auto& [name, served] : users) {
+    const bool is_default = name == kDefaultListener;
+    TlsPaths paths =
+        TlsPaths::InDirectory(is_default ? config_.tls_dir : config_.listener_tls_dirs.at(name));
+    paths.ca_file = TlsPaths::InDirectory(config_.tls_dir).ca_file;
+    paths.client_ca_file = config_.client_ca_file;
+    const auto check = [is_default, paths, node, served = served](const TlsMaterial& material) {
+      if (is_default) RETURN_IF_ERROR(CheckNodeCertificate(material, paths, node));
+      return CheckHosts(material, paths, served);
+    };
+    ASSIGN_OR_RETURN(files_[name], TlsFiles::Load(paths, check));
+    LogFilesInUse(*files_[name]);
+  }
+  return absl::OkStatus();
+}
+
+NodeTls::~NodeTls() {
+  {
+    const MutexLock lock(mutex_);
+    is_stopping_ = true;
+    stop_.NotifyAll();
+  }
+  if (thread_.joinable()) thread_.join();
+}
+
+void NodeTls::ReloadEverySecond() {
+  pthread_setname_np(pthread_self(), "tls-reload");
+  const MutexLock lock(mutex_);
+  for (int64_t seconds = 0; !is_stopping_; ++seconds) {
+    if (seconds % 3600 == 0) WarnOfExpiry(files_);
+    stop_.WaitFor(mutex_, std::chrono::seconds(1));
+    for (const auto& [listener, files] : files_) {
+      const uint64_t version = files->version();
+      files->Reload();
+      if (files->version() != version) LogFilesInUse(*files);
+    }
+  }
+}
+
+ServerOptions NodeTls::OptionsFor(const std::string& listener) const {
+  if (files_.empty()) return {};
+  return {.tls = files_.at(files_.contains(listener) ? listener : kDefaultListener),
+          .accepts_plain_text = config_.insecure,
+          .connections_per_second = config_.connections_per_second};
+}
+
+ClientSecurity NodeTls::client_security() const {
+  return {.tls = OptionsFor(kDefaultListener).tls, .allows_plain_text = config_.insecure};
+}
+
+void NodeTls::Describe(v1::NodeSecurity& security) const {
+  for (const auto& [path, certificate] : CertificatesInUse(files_)) {
+    v1::CertificateExpiry& expiry = *security.add_certificates();
+    expiry.set_path(path);
+    expiry.set_remaining_seconds(SecondsBetween(CertificateClockNow(), certificate.not_after()));
+    expiry.set_lifetime_seconds(SecondsBetween(certificate.not_before(), certificate.not_after()));
+  }
+  // All listeners report the same problem of ca.crt.
+  std::set<std::string> problems;
+  for (const auto& [listener, files] : files_) problems.insert(files->problem());
+  for (const std::string& problem : problems) {
+    if (!problem.empty()) security.add_file_problems(problem);
+  }
+}
+
+void NodeTls::AddMetrics(MetricSamples& samples) const {
+  if (files_.empty()) return;
+  for (const auto& [path, certificate] : CertificatesInUse(files_)) {
+    samples.Add(kCertificateExpiry,
+                static_cast<double>(SecondsBetween({}, certificate.not_after())), {{"file", path}});
+    samples.Add(
+        kLifetimeOfCertificate,
+        static_cast<double>(SecondsBetween(certificate.not_before(), certificate.not_after())),
+        {{"file", path}});
+  }
+  samples.Add(kReloadFailing, std::ranges::any_of(files_, [](const auto& each) {
+                return !each.second->problem().empty();
+              }));
+  const ConnectionCounters& counters = ProcessConnectionCounters();
+  samples.Add(kFailedHandshakes, static_cast<double>(counters.failed_handshakes));
+  for (const auto& [reason, count] : {std::pair{"rate", &counters.too_frequent},
+                                      {"timeout", &counters.timed_out},
+                                      {"evicted", &counters.evicted},
+                                      {"plain_text", &counters.plain_text}}) {
+    samples.Add(kClosedBeforeLogin, static_cast<double>(*count), {{"reason", reason}});
+  }
+}
+
+}  // namespace conclave

@@ -1,0 +1,104 @@
+#include "common/transport/grpc_channels.h"
+
+#include <glog/logging.h>
+#include <grpcpp/client_context.h>
+#include <grpcpp/create_channel.h>
+#include <grpcpp/security/credentials.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "common/tls/tls_files.h"
+#include "common/tls/tls_material.h"
+#include "common/transport/grpc_options.h"
+#include "common/transport/grpc_tls_failure.h"
+#include "common/transport/not_sent.h"
+
+namespace conclave::grpc_transport {
+namespace {
+
+// With an empty list of authorities, gRPC uses those of the system.
+std::shared_ptr<grpc::ChannelCredentials> ClientCredentials(const TlsMaterial& material) {
+  return grpc::SslCredentials(
+      {ToPem(material.authorities), material.key_pem, ToPem(material.chain)});
+}
+
+// gRPC ends the process if a header has other bytes than printable ASCII.
+void AddPrintableHeader(grpc::ClientContext& context, const char* name, std::string value) {
+  if (value.empty()) return;
+  std::ranges::replace_if(
+      value, [](char c) { return c < ' ' || c > '~'; }, '?');
+  context.AddMetadata(name, value);
+}
+
+}  // namespace
+
+Route& Channels::RouteOf(const std::string& endpoint) {
+  const Route::Kind first = security_.tls == nullptr ? Route::Kind::kPlain : Route::Kind::kTls;
+  return routes_.try_emplace(endpoint, Route{nullptr, first}).first->second;
+}
+
+Route Channels::Get(const std::string& endpoint) {
+  if (security_.tls != nullptr) security_.tls->ReloadIfDue();
+  // The old channels are destroyed without the lock, because that may end calls.
+  std::map<std::string, Route> old_routes;
+  const MutexLock lock(mutex_);
+  const uint64_t version = security_.tls == nullptr ? 0 : security_.tls->version();
+  if (std::exchange(tls_version_, version) != version) old_routes.swap(routes_);
+  Route& route = RouteOf(endpoint);
+  if (route.channel == nullptr) {
+    route.channel = grpc::CreateCustomChannel(endpoint,
+                                              route.kind == Route::Kind::kTls
+                                                  ? ClientCredentials(*security_.tls->material())
+                                                  : grpc::InsecureChannelCredentials(),
+                                              ClientChannelArguments());
+  }
+  return route;
+}
+
+bool Channels::UsesTls(const std::string& endpoint) {
+  const MutexLock lock(mutex_);
+  return RouteOf(endpoint).kind == Route::Kind::kTls;
+}
+
+void Channels::AddHeaders(Route::Kind kind, grpc::ClientContext& context) const {
+  AddPrintableHeader(context, kClientIdMetadata, security_.client_id);
+  if (kind == Route::Kind::kPlainUntilTls) context.AddMetadata(kPrefersTlsMetadata, "1");
+  if (kind == Route::Kind::kTls && security_.authorization) {
+    AddPrintableHeader(context, kAuthorizationMetadata, security_.authorization());
+  }
+}
+
+void Channels::ChangeKind(const std::string& endpoint, Route::Kind from, Route::Kind to) {
+  Route other{nullptr, to};
+  const MutexLock lock(mutex_);
+  if (Route& route = RouteOf(endpoint); route.kind == from && from != to) std::swap(route, other);
+}
+
+absl::Status Channels::OnFailed(const std::string& endpoint, Route::Kind kind, absl::Status error) {
+  if (kind != Route::Kind::kTls && error.message() == kNeedsTlsMessage) {
+    const std::string message = absl::StrCat(endpoint, ": ", kNeedsTlsMessage);
+    if (!may_change_kind()) return MakeError(v1::AUTHENTICATION_FAILED, message);
+    ChangeKind(endpoint, kind, Route::Kind::kTls);
+    return MarkNotSent(
+        absl::UnavailableError(endpoint + " offers TLS now; the next attempt uses it"));
+  }
+  if (security_.tls == nullptr || !WasNotSent(error) || !absl::IsUnavailable(error)) return error;
+  const TlsFailure failure = kind == Route::Kind::kTls
+                                 ? ClassifyTlsFailure(std::string(error.message()))
+                                 : TlsFailure::kNone;
+  if (failure != TlsFailure::kNone) {
+    error =
+        MarkNotSent(absl::UnavailableError(ExplainTlsFailure(failure, endpoint, *security_.tls)));
+  }
+  if (!may_change_kind()) return error;
+  // gRPC reports only the error of one of a host's addresses, so every failure may mean "no TLS".
+  const bool is_tls_broken = failure != TlsFailure::kNone && failure != TlsFailure::kServerHasNoTls;
+  if (is_tls_broken)
+    LOG_EVERY_T(WARNING, 5) << "this node falls back to plain text, because " << error.message();
+  ChangeKind(endpoint, kind, is_tls_broken ? Route::Kind::kPlain : Route::Kind::kPlainUntilTls);
+  return error;
+}
+
+}  // namespace conclave::grpc_transport

@@ -1,0 +1,65 @@
+#ifndef CONCLAVE_COMMON_TRANSPORT_GRPC_CHANNELS_H_
+#define CONCLAVE_COMMON_TRANSPORT_GRPC_CHANNELS_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/status/status.h"
+#include "common/executor/mutex.h"
+#include "common/transport/client_security.h"
+
+namespace grpc {
+class Channel;
+class ClientContext;
+}  // namespace grpc
+
+namespace conclave::grpc_transport {
+
+// The channel that a call uses.
+struct Route {
+  enum class Kind {
+    kTls,
+    kPlain,
+    // Plain text that a server with TLS refuses, so that the client returns to TLS.
+    kPlainUntilTls,
+  };
+
+  std::shared_ptr<grpc::Channel> channel;
+  Kind kind = Kind::kPlain;
+};
+
+// Keeps one channel for each endpoint. After new certificates, new calls get new channels; open
+// calls keep theirs. With ClientSecurity::allows_plain_text, a failed call changes the kind of the
+// endpoint's channel for the next call. Thread-safe.
+class Channels {
+ public:
+  explicit Channels(ClientSecurity security) : security_(std::move(security)) {}
+
+  Route Get(const std::string& endpoint);
+  // Adds the headers that identify the client.
+  void AddHeaders(Route::Kind kind, grpc::ClientContext& context) const;
+
+  // Takes note of a call that has ended with `error`, and returns the error for the caller.
+  absl::Status OnFailed(const std::string& endpoint, Route::Kind kind, absl::Status error);
+  bool may_change_kind() const { return security_.tls != nullptr && security_.allows_plain_text; }
+  // Returns true if the next call to the endpoint will use TLS.
+  bool UsesTls(const std::string& endpoint);
+
+ private:
+  Route& RouteOf(const std::string& endpoint) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void ChangeKind(const std::string& endpoint, Route::Kind from, Route::Kind to);
+
+  const ClientSecurity security_;
+  Mutex mutex_;
+  uint64_t tls_version_ ABSL_GUARDED_BY(mutex_) = 0;
+  // A route has no channel until a call needs it.
+  std::map<std::string, Route> routes_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::grpc_transport
+
+#endif  // CONCLAVE_COMMON_TRANSPORT_GRPC_CHANNELS_H_
