@@ -312,6 +312,44 @@ groups:
             that it does not serve. The log of the broker names each client and the cause.
             See 'A Kafka client cannot connect' in docs/operations.md.
 
+      # --- TLS
+      - alert: ConclaveCertificateExpires
+        # A short-lived certificate is always close to its end, so its last quarter counts.
+        expr: >-
+          conclave_tls_certificate_expiry_timestamp_seconds - time()
+          < clamp_max(conclave_tls_certificate_lifetime_seconds / 4, 30 * 86400)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            After that time, nobody can connect to the node. Run 'conclave cert renew' and copy the
+            new files to the node; it needs no restart. If the file is ca.crt, the help of
+            'conclave cert trust' shows how to replace the authority.
+
+      - alert: ConclaveTlsReloadFails
+        expr: conclave_tls_reload_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its new TLS files"
+          description: >-
+            The node still works with its previous certificate, but it would not start again.
+            Run 'conclave cluster health' to see the file and the reason.
+
+      - alert: ConclaveConnectionsRefused
+        expr: >-
+          sum by (job, instance, reason) (rate(conclave_connections_refused_total{
+          reason=~"rate|evicted"}[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses connections before their login: {{ $labels.reason }}"
+          description: >-
+            Somebody opens very many connections, or does not log in. The log of the node names the
+            addresses. If many clients share one, raise security.connections.per.second. Run
+            'conclave cluster health' to see whether the cluster still works.
+
       # --- Processes
       - alert: ConclaveOpenFiles
         expr: process_open_fds{job=~"conclave.*"} / process_max_fds > 0.8

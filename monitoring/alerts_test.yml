@@ -374,6 +374,46 @@ tests:
         eval_time: 13m
         exp_samples: [{labels: '{alertname="ConclaveKafkaConnectionsClosed", instance="b1"}', value: 1}]
 
+  # --- TLS
+  - name: A certificate of a year has 20 days left, another 40, and one of a day has 12 hours
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_tls_certificate_expiry_timestamp_seconds{job="conclave", instance="b1"}', values: 1728000x80}
+      - {series: 'conclave_tls_certificate_lifetime_seconds{job="conclave", instance="b1"}', values: 31536000x80}
+      - {series: 'conclave_tls_certificate_expiry_timestamp_seconds{job="conclave", instance="b2"}', values: 3456000x80}
+      - {series: 'conclave_tls_certificate_lifetime_seconds{job="conclave", instance="b2"}', values: 31536000x80}
+      - {series: 'conclave_tls_certificate_expiry_timestamp_seconds{job="conclave", instance="b3"}', values: 43200x80}
+      - {series: 'conclave_tls_certificate_lifetime_seconds{job="conclave", instance="b3"}', values: 86400x80}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="ConclaveCertificateExpires", instance="b1"}', value: 1}]
+
+  - name: One node cannot use its new TLS files, and another sees them half copied
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_tls_reload_failing{job="conclave", instance="b1"}', values: 1x80}
+      - {series: 'conclave_tls_reload_failing{job="conclave", instance="b2"}', values: 1x2 0x77}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="ConclaveTlsReloadFails", instance="b1"}', value: 1}]
+
+  - name: One node evicts connections, and at another they only time out
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_connections_refused_total{job="conclave", instance="b1", reason="evicted"}', values: 0+150x80}
+      - {series: 'conclave_connections_refused_total{job="conclave", instance="b2", reason="timeout"}', values: 0+150x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="ConclaveConnectionsRefused", instance="b1"}', value: 1}]
+
   # --- Processes
   - name: A node with too many open files for 5 minutes
     interval: 15s

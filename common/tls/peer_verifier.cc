@@ -62,6 +62,9 @@ void PeerVerifier::SetMaterial(std::shared_ptr<const TlsMaterial> material) {
 std::shared_ptr<const PeerCertificate> PeerVerifier::Identify(std::string_view pem,
                                                               std::string_view intermediates_pem) {
   const MutexLock lock(mutex_);
+  const uint64_t version = authorities_->version;
+  // After a change, another file may vouch for the certificate, which changes its names.
+  if (std::exchange(cached_version_, version) != version) verified_.clear();
   const auto found = verified_.find(pem);
   if (found != verified_.end() && found->second->is_valid()) return found->second;
   auto certificate = Verify(std::string(pem).append("\n").append(intermediates_pem));

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_TLS_PEER_VERIFIER_H_
 #define CONCLAVE_COMMON_TLS_PEER_VERIFIER_H_
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -35,6 +36,7 @@ class PeerVerifier {
   // The results share it, because they may outlive this object.
   const std::shared_ptr<Authorities> authorities_;
   Mutex mutex_;
+  uint64_t cached_version_ ABSL_GUARDED_BY(mutex_) = 0;
   // The key is only the client's own certificate. A resumed session has no intermediate ones.
   std::map<std::string, std::shared_ptr<const PeerCertificate>, std::less<>> verified_
       ABSL_GUARDED_BY(mutex_);

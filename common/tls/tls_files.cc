@@ -26,7 +26,8 @@ int64_t SteadyNanoseconds() {
 struct TlsFiles::State {
   // A reload holds this lock while it reads, so a slow disk does not delay those who take `mutex`.
   Mutex reload_mutex;
-  std::optional<TlsTexts> texts_in_use ABSL_GUARDED_BY(reload_mutex);
+  // Only Load(), and then the holder of `reload_mutex`, use this.
+  std::optional<TlsTexts> texts_in_use;
   Mutex mutex;
   std::shared_ptr<const TlsMaterial> material ABSL_GUARDED_BY(mutex);
   std::string problem ABSL_GUARDED_BY(mutex);
@@ -46,7 +47,6 @@ absl::StatusOr<std::shared_ptr<TlsFiles>> TlsFiles::Load(TlsPaths paths, Check c
 }
 
 absl::Status TlsFiles::UsePresentFiles() {
-  const MutexLock reloading(state_->reload_mutex);
   // Comparing the bytes costs a few microseconds, and needs no trust in the times of files.
   ASSIGN_OR_RETURN(TlsTexts texts, TlsTexts::Read(paths_));
   if (texts == state_->texts_in_use) return absl::OkStatus();
@@ -62,6 +62,7 @@ absl::Status TlsFiles::UsePresentFiles() {
 
 void TlsFiles::Reload() {
   last_reload_ = SteadyNanoseconds();
+  const MutexLock reloading(state_->reload_mutex);
   const std::string problem(UsePresentFiles().message());
   const MutexLock lock(state_->mutex);
   if (std::exchange(state_->problem, problem) == problem || problem.empty()) return;

@@ -14,6 +14,7 @@
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
 #include "common/rpc/request_metrics.h"
+#include "common/tls/node/node_tls.h"
 #include "controller/server/controller_metrics.h"
 
 namespace conclave {
@@ -39,7 +40,7 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::GroupMetrics(),
         broker::PartitionMetrics(), kafka::KafkaMetrics(), controller::ControllerMetrics(),
-        ProcessMetrics()}) {
+        ProcessMetrics(), TlsMetrics()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

@@ -19,18 +19,19 @@ namespace {
 
 constexpr Metric kCertificateExpiry{
     "conclave_tls_certificate_expiry_timestamp_seconds", MetricType::kGauge,
-    "When the certificate in a file expires, in seconds since 1970."};
+    "When the certificate in a file expires, in seconds since 1970, by file."};
 constexpr Metric kLifetimeOfCertificate{
     "conclave_tls_certificate_lifetime_seconds", MetricType::kGauge,
-    "The whole time for which the certificate in a file is valid, in seconds."};
+    "The whole time for which the certificate in a file is valid, in seconds, by file."};
 constexpr Metric kReloadFailing{
     "conclave_tls_reload_failing", MetricType::kGauge,
     "1 if the node cannot use its present TLS files and keeps the previous ones, otherwise 0."};
 constexpr Metric kFailedHandshakes{"conclave_tls_handshake_failures_total", MetricType::kCounter,
-                                   "TLS handshakes that have failed."};
+                                   "The number of TLS handshakes that have failed."};
 constexpr Metric kClosedBeforeLogin{
     "conclave_connections_refused_total", MetricType::kCounter,
-    "Connections that the node has refused or closed before their login."};
+    "The number of connections that the node has refused before their login, by reason: rate (too "
+    "many from one address), timeout, evicted (to make room for others), or plain_text."};
 
 using FilesByListener = std::map<std::string, std::shared_ptr<TlsFiles>>;
 
@@ -85,6 +86,13 @@ void WarnOfExpiry(const FilesByListener& files) {
 }
 
 }  // namespace
+
+std::span<const Metric* const> TlsMetrics() {
+  static constexpr const Metric* kAll[] = {&kCertificateExpiry, &kLifetimeOfCertificate,
+                                           &kReloadFailing, &kFailedHandshakes,
+                                           &kClosedBeforeLogin};
+  return kAll;
+}
 
 absl::StatusOr<std::unique_ptr<NodeTls>> NodeTls::Create(
     const SecurityConfig& config, const NodeName& node,
