@@ -6,12 +6,15 @@
 #include "broker/kafka/admin/metadata.h"
 #include "broker/kafka/admin/nodes.h"
 #include "broker/kafka/admin/reassignments.h"
-#include "broker/kafka/admin/security.h"
 #include "broker/kafka/admin/topics.h"
 #include "broker/kafka/groups/group_apis.h"
 #include "broker/kafka/records/fetch.h"
 #include "broker/kafka/records/offsets.h"
 #include "broker/kafka/records/produce.h"
+#include "broker/kafka/security/acls.h"
+#include "broker/kafka/security/quotas.h"
+#include "broker/kafka/security/sasl.h"
+#include "broker/kafka/security/users.h"
 
 namespace conclave::kafka {
 
@@ -45,6 +48,10 @@ ApiTable ServedApis() {
   apis.Add(&HandleDescribeAcls);
   apis.Add(&HandleCreateAcls);
   apis.Add(&HandleDeleteAcls);
+  apis.Add(&HandleDescribeUserScramCredentials);
+  apis.Add(&HandleAlterUserScramCredentials);
+  apis.Add(&HandleDescribeClientQuotas);
+  apis.Add(&HandleAlterClientQuotas);
   apis.Add(&HandleSaslHandshake);
   apis.Add(&HandleSaslAuthenticate);
   return apis;

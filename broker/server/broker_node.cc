@@ -9,11 +9,13 @@
 #include "absl/strings/str_cat.h"
 #include "broker/server/broker_description.h"
 #include "broker/server/services/cluster_metadata.h"
+#include "broker/server/services/metadata_permissions.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
+#include "common/rpc/security_methods.h"
 
 namespace conclave::broker {
 namespace {
@@ -90,6 +92,7 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
       identity_(identity),
       environment_(std::move(environment)),
       executor_(environment_.executor),
+      gate_(environment_.gate != nullptr ? environment_.gate : security::OpenGate(executor_)),
       active_controller_(std::make_shared<EndpointChooser>(EndpointTexts(config.controllers))),
       controllers_(ControllerCaller(
           executor_, kForwardAttemptTimeout,
@@ -126,6 +129,8 @@ BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
             admin_methods::kCreateTopics, std::move(request), Repeatable::kYes,
             executor_.clock().Now() + kForwardTimeout, std::move(done), SerializeCaller(caller));
       }) {
+  gate_->policy().SetOutdated(
+      MakeError(v1::NOT_READY, "this broker has not received the users and ACLs yet; try again"));
   replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
 }
 
@@ -182,6 +187,7 @@ ReplicaSet::Environment BrokerNode::ReplicaEnvironment() {
 BrokerNode::~BrokerNode() = default;
 
 void BrokerNode::AddMethods(MethodTable& table) {
+  table.SetGate(gate_);
   AddAdminMethods(table);
   replicas_.AddMethods(table);
   produce_.AddMethods(table);
@@ -203,9 +209,9 @@ absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
                                         (fenced_reason_.empty() ? "try again" : fenced_reason_));
   }
   v1::GetMetadataResponse response = ClusterMetadata(image(), request, contact_, caller.listener);
-  if (request.allow_auto_creation() && config_.auto_create_topics) {
-    auto_creator_.CreateUnknown(response, caller);
-  }
+  const bool creates_unknown = request.allow_auto_creation() && config_.auto_create_topics;
+  HideTopics(image(), request, creates_unknown, *caller.guard, response);
+  if (creates_unknown) auto_creator_.CreateUnknown(response, caller);
   return response;
 }
 
@@ -328,7 +334,8 @@ void BrokerNode::Forward(MethodTable& table, const Method<Request, Response>& me
               respond(std::move(response));
             },
             SerializeCaller(context));
-      });
+      },
+      MethodTable::CheckedBy::kController);
 }
 
 void BrokerNode::AddAdminMethods(MethodTable& table) {
@@ -348,19 +355,42 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   Forward(table, admin_methods::kTransferLeader, Repeatable::kYes);
   Forward(table, admin_methods::kGetHealth, Repeatable::kYes);
   Forward(table, admin_methods::kCheckStop, Repeatable::kYes);
+  Forward(table, security_methods::kAlterUsers, Repeatable::kNo);
+  Forward(table, security_methods::kDescribeUsers, Repeatable::kYes);
+  Forward(table, security_methods::kCreateAcls, Repeatable::kYes);
+  Forward(table, security_methods::kDeleteAcls, Repeatable::kNo);
+  Forward(table, security_methods::kDescribeAcls, Repeatable::kYes);
+  Forward(table, security_methods::kExplainAccess, Repeatable::kYes);
+  Forward(table, security_methods::kAlterQuotas, Repeatable::kYes);
+  Forward(table, security_methods::kDescribeQuotas, Repeatable::kYes);
   table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
       admin_methods::kDescribeBroker, environment_.partitions,
-      [this](const v1::DescribeBrokerRequest& request, RequestContext,
+      [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
              Responder<v1::DescribeBrokerResponse> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
-          return respond(ours);
-        }
-        v1::DescribeBrokerResponse response =
-            DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now());
-        AddConfiguration(config_, request.with_settings(), response);
-        response.set_disk_total_bytes(environment_.disk_total_bytes);
-        respond(std::move(response));
+        respond(DescribeSelf(request, *caller.guard));
       });
+}
+
+absl::StatusOr<v1::DescribeBrokerResponse> BrokerNode::DescribeSelf(
+    const v1::DescribeBrokerRequest& request, Permissions& permissions) {
+  const auto check = [&](v1::AclOperation operation) {
+    return permissions.Check(operation, v1::RESOURCE_TYPE_CLUSTER, "");
+  };
+  RETURN_IF_ERROR(check(request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS
+                                                : v1::ACL_OPERATION_DESCRIBE));
+  RETURN_IF_ERROR(CheckCluster(request.cluster_id()));
+  v1::DescribeBrokerResponse response;
+  response.set_broker_id(config_.broker_id.value());
+  // A client that may only read the settings gets nothing else.
+  if (permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "")) {
+    response =
+        DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now());
+    response.set_disk_total_bytes(environment_.disk_total_bytes);
+    if (environment_.describe_security)
+      environment_.describe_security(*response.mutable_security());
+  }
+  AddConfiguration(config_, request.with_settings(), response);
+  return response;
 }
 
 void BrokerNode::OnRegistered() {
@@ -385,6 +415,8 @@ void BrokerNode::OnVoters() {
 void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
   stored_metadata_.Update(metadata_.voters());
   addresses_.Update(image());
+  gate_->policy().Publish(image().security());
+  if (image().position().index != LogIndex()) gate_->policy().SetOutdated(absl::OkStatus());
   // The partitions have their own copy of the image, because they run on another executor.
   environment_.partitions.Post([this, update] { replicas_.OnMetadata(update); });
   RenewLease();

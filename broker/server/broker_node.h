@@ -36,6 +36,7 @@
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/server.h"
+#include "common/security/access/node_gate.h"
 #include "common/transport/transport.h"
 
 namespace conclave::broker {
@@ -70,6 +71,10 @@ class BrokerNode {
     journal::Journal::Options journal = journal::Journal::Options();
     // The size of the disk of the data directory, for clients that ask.
     uint64_t disk_total_bytes = 0;
+    // Checks all requests. If it is nullptr, the node uses one that needs no logins.
+    std::shared_ptr<security::NodeGate> gate = nullptr;
+    // Describes the certificates and files of the process, for health checks. May be empty.
+    std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
   };
 
   // Opens the data directory. The caller must have checked its identity and locked it. Returns
@@ -120,6 +125,8 @@ class BrokerNode {
   absl::StatusOr<v1::GetMetadataResponse> GetMetadata(const v1::GetMetadataRequest& request,
                                                       const RequestContext& caller);
   void AddAdminMethods(MethodTable& table);
+  absl::StatusOr<v1::DescribeBrokerResponse> DescribeSelf(const v1::DescribeBrokerRequest& request,
+                                                          Permissions& permissions);
   // Returns INCONSISTENT_CLUSTER_ID if a request is for another cluster. Requests without a cluster
   // id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
@@ -157,6 +164,7 @@ class BrokerNode {
   const Identity identity_;
   Environment environment_;
   Executor& executor_;
+  const std::shared_ptr<security::NodeGate> gate_;
   // Knows which controller is active. The session and all requests that need the active controller
   // share it. `metadata_` does not use it, because it may watch any controller.
   const std::shared_ptr<EndpointChooser> active_controller_;

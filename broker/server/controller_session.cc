@@ -158,7 +158,10 @@ void ControllerSession::OnClosed(absl::Status status) {
 }
 
 bool ControllerSession::IsFinal(const absl::Status& status) {
-  if (ErrorCodeOf(status) != v1::INCONSISTENT_CLUSTER_ID) return !IsRetriable(status);
+  // A secured node of another cluster refuses the certificate before it reads the request.
+  const v1::ErrorCode code = ErrorCodeOf(status);
+  if (code != v1::INCONSISTENT_CLUSTER_ID && code != v1::AUTHENTICATION_FAILED)
+    return !IsRetriable(status);
   // A node of another cluster may now use the address of a controller that has stopped. If all
   // addresses belong to another cluster, the configuration of this broker is wrong.
   foreign_endpoints_.insert(endpoint_);

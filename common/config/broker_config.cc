@@ -58,7 +58,8 @@ KafkaLimits KafkaLimitsOf(const Settings& settings) {
   return {.max_connections = static_cast<size_t>(settings.Integer("kafka.max.connections")),
           .max_request_bytes = static_cast<size_t>(settings.Integer("kafka.request.max.bytes")),
           .buffer_bytes = static_cast<size_t>(settings.Integer("kafka.buffer.bytes")),
-          .max_idle = settings.Milliseconds("kafka.connections.max.idle.ms")};
+          .max_idle = settings.Milliseconds("kafka.connections.max.idle.ms"),
+          .max_login = settings.Milliseconds("connections.max.reauth.ms")};
 }
 
 }  // namespace
@@ -155,6 +156,9 @@ const SettingsSchema& BrokerSettings() {
             MillisecondsSetting("kafka.connections.max.idle.ms", 600000, 100, 24LL * 3600 * 1000,
                                 "The broker closes the connection of a Kafka client that has no "
                                 "request in progress for this long."),
+            MillisecondsSetting("connections.max.reauth.ms", 0, 0, 365LL * 24 * 3600 * 1000,
+                                "A Kafka client must log in with SASL again after this time "
+                                "(KIP-368). 0: only when its token expires."),
         }));
     schema->SetRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "

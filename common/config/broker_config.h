@@ -26,6 +26,8 @@ struct KafkaLimits {
   // that wait to be processed, and to responses that are being sent.
   size_t buffer_bytes = size_t{256} << 20;
   Duration max_idle = Duration::Seconds(600);
+  // The time after which a client must log in with SASL again. Zero: only when its token expires.
+  Duration max_login = Duration();
 };
 
 // The settings of conclave-broker. Every change requires a restart.

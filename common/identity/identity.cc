@@ -155,7 +155,7 @@ absl::StatusOr<Identity> OpenIdentity(FileSystem& fs, const std::string& directo
 }
 
 bool IsIgnoredEntry(std::string_view name) {
-  return name == kLockFileName || name == kLostAndFound;
+  return name == "audit" || name == kLockFileName || name == kLostAndFound;
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> LockDirectory(FileSystem& fs,

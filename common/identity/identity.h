@@ -42,8 +42,9 @@ absl::StatusOr<Identity> ReadIdentity(FileSystem& fs, const std::string& directo
 absl::StatusOr<Identity> OpenIdentity(FileSystem& fs, const std::string& directory, NodeRole role,
                                       int32_t node_id);
 
-// Returns true for entries that every data directory may contain: the lock file, and the directory
-// "lost+found", which every new ext4 volume has. Code that lists a data directory skips them.
+// Returns true for entries that every data directory may contain: the lock file, the directory
+// "audit", and the directory "lost+found", which every new ext4 volume has. Code that lists a data
+// directory skips them.
 bool IsIgnoredEntry(std::string_view name);
 
 // Locks the directory for this process. Returns an error if another process has locked it. The lock

@@ -1,6 +1,7 @@
 #include "common/kafka/reader.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <utility>
 
@@ -119,6 +120,10 @@ void Reader::Fixed(const char* field, int16_t& value) { value = BigEndian<int16_
 void Reader::Fixed(const char* field, uint16_t& value) { value = BigEndian<uint16_t>(field); }
 void Reader::Fixed(const char* field, int32_t& value) { value = BigEndian<int32_t>(field); }
 void Reader::Fixed(const char* field, int64_t& value) { value = BigEndian<int64_t>(field); }
+
+void Reader::Fixed(const char* field, double& value) {
+  value = std::bit_cast<double>(BigEndian<int64_t>(field));
+}
 void Reader::Fixed(const char* field, ErrorCode& value) {
   value = ErrorCode{BigEndian<int16_t>(field)};
 }

@@ -49,6 +49,7 @@ class Reader {
   void Fixed(const char* field, uint16_t& value);
   void Fixed(const char* field, int32_t& value);
   void Fixed(const char* field, int64_t& value);
+  void Fixed(const char* field, double& value);
   void Fixed(const char* field, ErrorCode& value);
   void Fixed(const char* field, TopicId& value);
   void Fixed(const char* field, DirectoryId& value);

@@ -1,5 +1,6 @@
 #include "common/kafka/writer.h"
 
+#include <bit>
 #include <utility>
 
 namespace conclave::kafka {
@@ -46,6 +47,8 @@ void Writer::Fixed(int16_t value) { BigEndian(value); }
 void Writer::Fixed(uint16_t value) { BigEndian(value); }
 void Writer::Fixed(int32_t value) { BigEndian(value); }
 void Writer::Fixed(int64_t value) { BigEndian(value); }
+
+void Writer::Fixed(double value) { BigEndian(std::bit_cast<int64_t>(value)); }
 void Writer::Fixed(ErrorCode value) { BigEndian(static_cast<int16_t>(value)); }
 void Writer::Fixed(const TopicId& value) { copied_.append(value.ToBytes()); }
 void Writer::Fixed(const DirectoryId& value) { copied_.append(value.ToBytes()); }

@@ -34,6 +34,7 @@ class Writer {
   void Fixed(uint16_t value);
   void Fixed(int32_t value);
   void Fixed(int64_t value);
+  void Fixed(double value);
   void Fixed(ErrorCode value);
   void Fixed(const TopicId& value);
   void Fixed(const DirectoryId& value);

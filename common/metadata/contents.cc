@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace conclave {
 namespace {
@@ -66,6 +67,9 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
       *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_BROKER, name, key, value);
     }
   }
+  for (const auto& [name, user] : security.users->users()) *proto.add_users() = user;
+  for (v1::Acl& acl : security.acls->ToList()) *proto.add_acls() = std::move(acl);
+  for (v1::Quota& quota : security.quotas->ToList()) *proto.add_quotas() = std::move(quota);
   proto.set_next_producer_id(next_producer_id.value());
   for (const TopicId& id : deleted_topics->in_order()) proto.add_deleted_topic_ids(id.ToBytes());
   if (!history.quorum.IsNone()) proto.set_quorum_id(history.quorum.ToBytes());

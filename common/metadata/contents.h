@@ -9,6 +9,7 @@
 #include "common/metadata/copy_on_write.h"
 #include "common/metadata/deleted_topics.h"
 #include "common/metadata/history_mark.h"
+#include "common/metadata/security_metadata.h"
 #include "common/metadata/topic.h"
 #include "common/types/ids.h"
 #include "conclave/v1/metadata_records.pb.h"
@@ -35,6 +36,7 @@ struct MetadataContents {
   std::map<std::string, ConfigMap> broker_configs;
   CopyOnWrite<TopicMap> topics;
   CopyOnWrite<DeletedTopics> deleted_topics;
+  SecurityMetadata security;
 
   // Returns true if these contents have every change that has led to the state `seen`. A state
   // without a quorum id is a part of every history.

@@ -74,6 +74,7 @@ class MetadataImage {
   }
   // The topics that were deleted last. No new topic can get one of their ids.
   const DeletedTopics& deleted_topics() const { return *contents_.deleted_topics; }
+  const SecurityMetadata& security() const { return contents_.security; }
   size_t partition_count() const { return partition_count_; }
 
   // Return nullptr if the item does not exist. The pointers are valid until the image changes.

@@ -38,6 +38,18 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
     *record.mutable_config() = config;
     RETURN_IF_ERROR(visit(record));
   }
+  for (const v1::User& user : proto.users()) {
+    *record.mutable_user() = user;
+    RETURN_IF_ERROR(visit(record));
+  }
+  for (const v1::Acl& acl : proto.acls()) {
+    *record.mutable_acl()->mutable_acl() = acl;
+    RETURN_IF_ERROR(visit(record));
+  }
+  for (const v1::Quota& quota : proto.quotas()) {
+    *record.mutable_quota() = quota;
+    RETURN_IF_ERROR(visit(record));
+  }
   if (proto.next_producer_id() != 0) {
     record.mutable_producer_ids()->set_next_producer_id(proto.next_producer_id());
     RETURN_IF_ERROR(visit(record));

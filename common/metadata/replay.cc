@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/metadata/acl.h"
 #include "common/metadata/topic_name.h"
 
 namespace conclave {
@@ -64,6 +65,12 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.config());
     case v1::MetadataRecord::kProducerIds:
       return Replay(record.producer_ids());
+    case v1::MetadataRecord::kUser:
+      return Replay(record.user());
+    case v1::MetadataRecord::kAcl:
+      return Replay(record.acl());
+    case v1::MetadataRecord::kQuota:
+      return Replay(record.quota());
     case v1::MetadataRecord::RECORD_NOT_SET:
       break;
   }
@@ -115,7 +122,43 @@ absl::Status MetadataReplay::Finish() {
 void MetadataReplay::RollBack() {
   for (auto step = undo_.rbegin(); step != undo_.rend(); ++step) (*step)();
   undo_.clear();
+  has_edited_security_ = false;
   delta_ = MetadataDelta();
+}
+
+SecurityMetadata& MetadataReplay::EditSecurity() {
+  SecurityMetadata& security = image_.contents_.security;
+  if (!std::exchange(has_edited_security_, true)) {
+    undo_.push_back([&security, before = security] { security = before; });
+  }
+  return security;
+}
+
+absl::Status MetadataReplay::Replay(const v1::User& record) {
+  absl::Status valid = CheckUserName(record.name());
+  for (const v1::ScramCredential& each : record.credentials()) {
+    valid.Update(CheckScramParameters(each.mechanism(), each.iterations(), each.salt()));
+  }
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  EditSecurity().users.Edit().Put(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::AclRecord& record) {
+  const absl::Status valid = CheckAcl(record.acl());
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  AclSet& acls = EditSecurity().acls.Edit();
+  if (record.removed() ? acls.Remove(record.acl()) : acls.Add(record.acl()))
+    return absl::OkStatus();
+  return InvalidRecord(absl::StrCat("the ACL '", ToText(record.acl()),
+                                    record.removed() ? "' does not exist" : "' exists already"));
+}
+
+absl::Status MetadataReplay::Replay(const v1::Quota& record) {
+  const absl::Status valid = CheckQuota(record);
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  EditSecurity().quotas.Edit().Put(record);
+  return absl::OkStatus();
 }
 
 absl::Status MetadataReplay::Replay(const v1::ClusterRecord& record) {

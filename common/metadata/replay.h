@@ -45,6 +45,11 @@ class MetadataReplay {
   absl::Status ReplayTopicConfig(const v1::ConfigRecord& record);
   absl::Status ReplayBrokerConfig(const v1::ConfigRecord& record);
   absl::Status Replay(const v1::ProducerIdsRecord& record);
+  absl::Status Replay(const v1::User& record);
+  absl::Status Replay(const v1::AclRecord& record);
+  absl::Status Replay(const v1::Quota& record);
+  // Returns the security metadata for a change, which RollBack() undoes.
+  SecurityMetadata& EditSecurity();
 
   void PutBroker(Broker broker);
   void RememberDeleted(TopicId id);
@@ -56,6 +61,7 @@ class MetadataReplay {
   MetadataDelta delta_;
   // Functions that undo the changes. RollBack() runs them in reverse order.
   std::vector<std::function<void()>> undo_;
+  bool has_edited_security_ = false;
 };
 
 }  // namespace conclave

@@ -36,6 +36,14 @@ raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identi
   return options;
 }
 
+// The ACLs of a controller that is not active may be old, so it sends this instead of a denial.
+absl::Status NotActive(NodeId node) {
+  return MakeError(v1::NOT_CONTROLLER,
+                   absl::StrCat("controller ", node.value(),
+                                " is not active, and its users and ACLs do not allow the request; "
+                                "ask the active controller"));
+}
+
 void LogVoters(const raft::Entry& entry) {
   const raft::VoterSet voters = *raft::VoterSet::Parse(*entry.data);
   LOG(INFO) << "The voters from index " << entry.index << " on are "
@@ -55,6 +63,7 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       executor_(environment_.executor),
       snapshots_(environment_.fs, config.data_dir),
       disk_(environment_.fs, config.data_dir, executor_, environment_.snapshot_executor),
+      gate_(environment_.gate != nullptr ? environment_.gate : security::OpenGate(executor_)),
       raft_transport_(environment_.transport, executor_,
                       environment_.random.Fork("raft transport")),
       core_({.broker_session_timeout = config.broker_session_timeout,
@@ -86,7 +95,9 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
                      [this](BrokerId broker, BrokerEpoch epoch) {
                        core_.StreamBroken(broker, epoch, Now());
                        ArmCoreTimer();
-                     }}) {}
+                     }}) {
+  gate_->policy().SetOutdated(NotActive(config.node_id));
+}
 
 ControllerNode::~ControllerNode() = default;
 
@@ -114,11 +125,13 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
 }
 
 void ControllerNode::AddMethods(MethodTable& table) {
+  table.SetGate(gate_);
   raft_transport_.AddMethods(table);
   AddAdminMethods(table);
   AddControllerMethods(table);
   AddQuorumMethods(table);
   AddHealthMethods(table);
+  AddSecurityMethods(table);
 }
 
 void ControllerNode::Start(const std::string& endpoint) {
@@ -150,6 +163,7 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
     batches.push_back(*std::move(committed));
   }
   raft_->SetQuorumId(core_.committed().history().quorum);
+  gate_->policy().Publish(core_.committed().security());
   applied_index_ = entries.back().index;
   // Brokers also learn a change of the voters from this message.
   watches_.Committed(batches, Now().time);
@@ -173,6 +187,7 @@ void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
             << image->topics().size() << " topics";
   core_.Restore(*std::move(image));
   raft_->SetQuorumId(core_.committed().history().quorum);
+  gate_->policy().Publish(core_.committed().security());
   applied_index_ = snapshot.index();
   watches_.CloseAll(
       MakeError(v1::METADATA_BEHIND, "the controller has loaded a snapshot; connect again"));
@@ -198,6 +213,7 @@ void ControllerNode::OnLeadership(const raft::LeadershipChange& change) {
 void ControllerNode::OnServing(Term term) {
   LOG(INFO) << "Controller " << config_.node_id << " is active in term " << term
             << "; its metadata is at index " << core_.committed().position().index;
+  gate_->policy().SetOutdated(absl::OkStatus());
   if (!Append(core_.Activate(term, Now()))) return;
   const auto bootstrap = core_.Bootstrap(identity_.cluster_id, Now());
   if (!bootstrap.ok()) return Fail(bootstrap.status());
@@ -260,6 +276,7 @@ void ControllerNode::Deactivate() {
   if (core_.active()) {
     LOG(INFO) << "Controller " << config_.node_id << " is no longer active";
     core_.Deactivate();
+    gate_->policy().SetOutdated(NotActive(config_.node_id));
   }
   if (core_timer_) executor_.Cancel(*core_timer_);
   core_timer_.reset();

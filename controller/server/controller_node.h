@@ -16,6 +16,7 @@
 #include "common/identity/identity.h"
 #include "common/random/random.h"
 #include "common/rpc/server.h"
+#include "common/security/access/node_gate.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "common/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
@@ -50,6 +51,10 @@ class ControllerNode : private raft::RaftListener {
     Random random;
     // Called once, on the executor, if the process must end (see RaftListener::OnFatal).
     std::function<void(const absl::Status&)> on_fatal;
+    // Checks all requests. If it is nullptr, the node uses one that needs no logins.
+    std::shared_ptr<security::NodeGate> gate = nullptr;
+    // Describes the certificates and files of the process, for health checks. May be empty.
+    std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
   };
 
   // The maximum number of requests that wait for a commit. Further requests are refused with
@@ -103,6 +108,7 @@ class ControllerNode : private raft::RaftListener {
   void AddControllerMethods(MethodTable& table);
   void AddQuorumMethods(MethodTable& table);
   void AddHealthMethods(MethodTable& table);
+  void AddSecurityMethods(MethodTable& table);
   void GetHealth(Responder<v1::GetHealthResponse> respond);
   v1::DescribeControllerResponse DescribeController() const;
   void CheckStop(const v1::CheckStopRequest& request, Responder<v1::CheckStopResponse> respond);
@@ -132,7 +138,7 @@ class ControllerNode : private raft::RaftListener {
   // confirmed that it is still the leader, so the answer is never outdated.
   template <class Request, class Response>
   void AddReadMethod(MethodTable& table, const Method<Request, Response>& method,
-                     std::function<Response(const Request&)> read);
+                     std::function<absl::StatusOr<Response>(const Request&)> read);
 
   // Adds a method of quorum_requests.h. It runs one heartbeat after the request has arrived, so
   // that it notices a controller that has just died.
@@ -170,6 +176,7 @@ class ControllerNode : private raft::RaftListener {
   Executor& executor_;
   SnapshotDirectory snapshots_;
   DiskMonitor disk_;
+  const std::shared_ptr<security::NodeGate> gate_;
   raft::RaftTransport raft_transport_;
   std::unique_ptr<raft::RaftNode> raft_;
   ControllerCore core_;

@@ -9,15 +9,22 @@
 #include "common/error/status_macros.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/controller_methods.h"
+#include "common/rpc/security_methods.h"
+#include "common/security/scram/scram_keys.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/describe.h"
 #include "controller/core/health.h"
 #include "controller/core/history_check.h"
 #include "controller/core/quorum_health.h"
 #include "controller/core/stop_check.h"
+#include "controller/security/acl_changes.h"
+#include "controller/security/quota_changes.h"
+#include "controller/security/security_health.h"
+#include "controller/security/user_changes.h"
 #include "controller/server/controller_node.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/server/survey.h"
+#include "controller/server/topic_permissions.h"
 
 namespace conclave::controller {
 namespace {
@@ -100,13 +107,20 @@ void ControllerNode::AddChangeMethod(
               absl::StrCat("controller ", config_.node_id.value(), " has ", kMaxPendingRequests,
                            " changes waiting to be committed; retry in a moment")));
         }
-        Answer(handle(request, Now()), std::move(respond));
+        Screened<Response> screened;
+        if constexpr (requires { ScreenTopics(core_.speculative(), *context.guard, request); }) {
+          screened = ScreenTopics(core_.speculative(), *context.guard, request);
+        }
+        absl::StatusOr<Change<Response>> change =
+            screened.denies_all ? Change<Response>() : handle(request, Now());
+        if (change.ok() && screened.add_denials) screened.add_denials(change->response);
+        Answer(std::move(change), std::move(respond));
       });
 }
 
 template <class Request, class Response>
 void ControllerNode::AddReadMethod(MethodTable& table, const Method<Request, Response>& method,
-                                   std::function<Response(const Request&)> read) {
+                                   std::function<absl::StatusOr<Response>(const Request&)> read) {
   table.Unary<Request, Response>(
       method, executor_,
       [this, read = std::move(read)](Request request, RequestContext context,
@@ -114,10 +128,14 @@ void ControllerNode::AddReadMethod(MethodTable& table, const Method<Request, Res
         if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
-        ReleaseOnceConfirmed([read, request = std::move(request),
+        ReleaseOnceConfirmed([read, request = std::move(request), guard = context.guard,
                               respond = std::move(respond)](absl::Status current) mutable {
           if (!current.ok()) return respond(current);
-          respond(read(request));
+          absl::StatusOr<Response> response = read(request);
+          if constexpr (requires { HideTopics(*guard, request, *response); }) {
+            if (response.ok()) HideTopics(*guard, request, *response);
+          }
+          respond(std::move(response));
         });
       });
 }
@@ -211,6 +229,47 @@ void ControllerNode::AddQuorumMethods(MethodTable& table) {
       });
 }
 
+void ControllerNode::AddSecurityMethods(MethodTable& table) {
+  const auto next = [this] { return core_.speculative().security(); };
+  const auto committed = [this] { return core_.committed().security(); };
+  AddChangeMethod<v1::AlterUsersRequest, v1::AlterUsersResponse>(
+      table, security_methods::kAlterUsers,
+      [next](const v1::AlterUsersRequest& request, controller::Now now) {
+        return AlterUsers(*next().users, request, security::CredentialOf, now);
+      });
+  AddChangeMethod<v1::CreateAclsRequest, v1::CreateAclsResponse>(
+      table, security_methods::kCreateAcls,
+      [next](const v1::CreateAclsRequest& request, controller::Now now) {
+        return CreateAcls(*next().acls, request, now);
+      });
+  AddChangeMethod<v1::DeleteAclsRequest, v1::DeleteAclsResponse>(
+      table, security_methods::kDeleteAcls,
+      [next](const v1::DeleteAclsRequest& request, controller::Now now) {
+        return DeleteAcls(*next().acls, request, now);
+      });
+  AddChangeMethod<v1::AlterQuotasRequest, v1::AlterQuotasResponse>(
+      table, security_methods::kAlterQuotas,
+      [next](const v1::AlterQuotasRequest& request, controller::Now now) {
+        return AlterQuotas(*next().quotas, request, now);
+      });
+  AddReadMethod<v1::DescribeUsersRequest, v1::DescribeUsersResponse>(
+      table, security_methods::kDescribeUsers,
+      [committed](const v1::DescribeUsersRequest&) { return DescribeUsers(*committed().users); });
+  AddReadMethod<v1::DescribeAclsRequest, v1::DescribeAclsResponse>(
+      table, security_methods::kDescribeAcls, [committed](const v1::DescribeAclsRequest& request) {
+        return DescribeAcls(*committed().acls, request);
+      });
+  AddReadMethod<v1::ExplainAccessRequest, v1::ExplainAccessResponse>(
+      table, security_methods::kExplainAccess,
+      [committed](const v1::ExplainAccessRequest& request) {
+        return ExplainAccess(*committed().acls, request);
+      });
+  AddReadMethod<v1::DescribeQuotasRequest, v1::DescribeQuotasResponse>(
+      table, security_methods::kDescribeQuotas, [committed](const v1::DescribeQuotasRequest&) {
+        return DescribeQuotas(*committed().quotas);
+      });
+}
+
 void ControllerNode::AddHealthMethods(MethodTable& table) {
   table.Unary<v1::GetHealthRequest, v1::GetHealthResponse>(
       admin_methods::kGetHealth, executor_,
@@ -260,9 +319,15 @@ void ControllerNode::GetHealth(Responder<v1::GetHealthResponse> respond) {
             DescribeQuorum(), brokers, environment_.transport, executor_,
             [this, respond = respond, brokers](const ControllerAnswers& controllers) mutable {
               if (!core_.active()) return respond(NotController());
-              respond(AssessHealth({core_.committed(), core_.reports(), core_.FencedReasons(),
-                                    DescribeQuorum(), VoterSilence(config_.heartbeat_interval),
-                                    brokers, core_.other_histories(), controllers}));
+              v1::GetHealthResponse health =
+                  AssessHealth({core_.committed(), core_.reports(), core_.FencedReasons(),
+                                DescribeQuorum(), VoterSilence(config_.heartbeat_interval), brokers,
+                                core_.other_histories(), controllers});
+              for (v1::HealthFinding& finding :
+                   FindSecurityProblems(core_.committed().security(), brokers, controllers)) {
+                *health.add_findings() = std::move(finding);
+              }
+              respond(std::move(health));
             });
       });
 }
@@ -270,6 +335,7 @@ void ControllerNode::GetHealth(Responder<v1::GetHealthResponse> respond) {
 v1::DescribeControllerResponse ControllerNode::DescribeController() const {
   v1::DescribeControllerResponse response;
   response.set_node_id(config_.node_id.value());
+  if (environment_.describe_security) environment_.describe_security(*response.mutable_security());
   const QuorumId quorum = core_.committed().history().quorum;
   if (!quorum.IsNone()) response.set_quorum_id(quorum.ToBytes());
   response.set_disk_problem(ToValidUtf8(disk_.Problem(raft_->last_snapshot_result())));

@@ -107,14 +107,16 @@ Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
   describe.add_names(NativeTopicName(resource.resource_name));
   const auto found = co_await exchange.Call(admin_methods::kDescribeTopics, std::move(describe));
   if (!found.ok()) co_return found.status();
-  if (found->topics(0).has_error()) co_return StatusFromError(found->topics(0).error());
+  const v1::TopicDescription& topic = found->topics(0);
+  if (topic.has_configs_error()) co_return StatusFromError(topic.configs_error());
+  if (topic.has_error() && topic.configs().empty()) co_return StatusFromError(topic.error());
 
   v1::AlterConfigsRequest native;
   native.set_resource(v1::CONFIG_RESOURCE_TOPIC);
   native.set_name(resource.resource_name);
   native.set_validate_only(validate_only);
   native.set_allow_deletion(true);
-  status = AddChanges(resource.configs, found->topics(0), native);
+  status = AddChanges(resource.configs, topic, native);
   if (!status.ok() || (native.set().empty() && native.unset().empty())) co_return status;
   const auto result = co_await exchange.Call(admin_methods::kAlterConfigs, std::move(native));
   co_return result.status();

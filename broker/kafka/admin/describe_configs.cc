@@ -59,12 +59,13 @@ void AddFixedBrokerSettings(const v1::DescribeBrokerResponse& broker, int broker
 }
 
 // Kafka's tools expect that advertised.listeners has the address that they use, in Kafka's form.
-void ShowAdvertisedListener(const Exchange& exchange, std::vector<DescribedSetting>& settings) {
+void ShowAdvertisedListener(Exchange& exchange, std::vector<DescribedSetting>& settings) {
   const Environment& broker = exchange.environment();
   const auto address = broker.addresses.Find(broker.self, exchange.context().listener);
   for (DescribedSetting& setting : settings) {
     if (setting.key != "advertised.listeners" || !address) continue;
-    setting.value = "PLAINTEXT://" + address->endpoint;
+    setting.value = (exchange.connection().sasl.is_encrypted ? "SASL_SSL://" : "PLAINTEXT://") +
+                    address->endpoint;
     setting.source = ConfigSource::kBrokerFile;
   }
 }
@@ -104,7 +105,11 @@ DescribedSettings SettingsOfTopic(const absl::StatusOr<v1::DescribeTopicsRespons
   if (!topics.ok()) return topics.status();
   const v1::TopicDescription& topic = topics->topics(index);
   if (const absl::Status valid = CheckTopicName(topic.name()); !valid.ok()) return valid;
-  if (topic.has_error()) return StatusFromError(topic.error());
+  if (topic.has_configs_error() || (topic.has_error() && topic.configs().empty()))
+    return StatusFromError(topic.has_configs_error() ? topic.configs_error() : topic.error());
+  // The client may not see the partitions.
+  if (topic.partitions().empty())
+    return DescribeTopicSettings(OwnSettings(topic), kDefaultReplicationFactor);
   const v1::PartitionDescription& first = topic.partitions(0);
   return DescribeTopicSettings(OwnSettings(topic),
                                static_cast<size_t>(first.replicas_size() - first.adding_size()));

@@ -17,10 +17,6 @@ namespace {
 
 constexpr int8_t kBrokerEndpoints = 1;
 constexpr int8_t kControllerEndpoints = 2;
-// The operations that Kafka has for a topic and for the cluster, as bits. Without permissions,
-// every client may do all of them.
-constexpr int32_t kAllTopicOperations = 0b1101'1111'1000;
-constexpr int32_t kAllClusterOperations = 0b1'1111'1010'0000;
 
 v1::GetMetadataRequest ToNativeMetadata(const MetadataRequest& request, int16_t version) {
   v1::GetMetadataRequest native;
@@ -106,6 +102,8 @@ std::string ClusterIdText(const std::string& bytes) {
 Future<absl::Status> AddFencedBrokers(Exchange& exchange, DescribeClusterResponse& response) {
   v1::DescribeClusterRequest request;
   const auto cluster = co_await exchange.Call(admin_methods::kDescribeCluster, std::move(request));
+  // Kafka needs no permission for this request, so such a client still gets the active brokers.
+  if (ErrorCodeOf(cluster.status()) == v1::CLUSTER_AUTHORIZATION_FAILED) co_return absl::OkStatus();
   if (!cluster.ok()) co_return cluster.status();
   for (const v1::BrokerDescription& native : cluster->brokers()) {
     const bool is_listed = std::ranges::count(response.brokers, native.broker_id(),
@@ -169,12 +167,14 @@ Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& excha
   response.cluster_id = ClusterIdText(native->cluster_id());
   response.controller_id = ControllerAmong(brokers, exchange.environment().self);
   if (request.include_cluster_authorized_operations) {
-    response.cluster_authorized_operations = kAllClusterOperations;
+    response.cluster_authorized_operations =
+        exchange.connection().access.AuthorizedOperations(v1::RESOURCE_TYPE_CLUSTER, "");
   }
   for (const v1::TopicMetadata& topic : native->topics()) {
     response.topics.push_back(ToMetadataTopic(topic, brokers, exchange));
     if (request.include_topic_authorized_operations) {
-      response.topics.back().topic_authorized_operations = kAllTopicOperations;
+      response.topics.back().topic_authorized_operations =
+          exchange.connection().access.AuthorizedOperations(v1::RESOURCE_TYPE_TOPIC, topic.name());
     }
   }
   AddInvalidTopics(request, exchange, response);
@@ -227,7 +227,8 @@ Future<DescribeClusterResponse> HandleDescribeCluster(DescribeClusterRequest req
   response.cluster_id = ClusterIdText(native->cluster_id());
   response.controller_id = ControllerAmong(brokers, exchange.environment().self);
   if (request.include_cluster_authorized_operations) {
-    response.cluster_authorized_operations = kAllClusterOperations;
+    response.cluster_authorized_operations =
+        exchange.connection().access.AuthorizedOperations(v1::RESOURCE_TYPE_CLUSTER, "");
   }
   if (request.include_fenced_brokers) {
     const absl::Status added = co_await AddFencedBrokers(exchange, response);

@@ -136,7 +136,10 @@ Future<ListPartitionReassignmentsResponse> HandleListPartitionReassignments(
     wanted[NativeTopicName(topic.name)].insert(topic.partition_indexes.begin(),
                                                topic.partition_indexes.end());
   }
-  exchange.SetError(response, CheckItemCount(wanted.size()));
+  absl::Status valid = exchange.connection().access.permissions().Check(
+      v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
+  valid.Update(CheckItemCount(wanted.size()));
+  exchange.SetError(response, valid);
   if (response.error_code != ErrorCode::kNone || (request.topics && wanted.empty()))
     co_return response;
   v1::DescribeTopicsRequest describe;

@@ -1,14 +1,17 @@
 #include "broker/kafka/connection/kafka_connection.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "broker/kafka/connection/api_versions.h"
+#include "broker/kafka/connection/bare_tokens.h"
 #include "common/bytes/printable.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/kafka/api.h"
+#include "common/security/access/authenticator.h"
 
 namespace conclave::kafka {
 namespace {
@@ -16,6 +19,8 @@ namespace {
 constexpr size_t kMaxClientIdBytes = 256;
 // The memory that a request needs in addition to its frame, roughly.
 constexpr size_t kRequestOverheadBytes = 1024;
+// A connection over its quota checks this often whether the quota has been raised.
+constexpr Duration kLongestThrottlePause = Duration::Seconds(1);
 
 // Returns true for the requests that can wait for minutes, because other clients decide when they
 // end.
@@ -41,6 +46,7 @@ KafkaConnection::Running::Running(ConnectionState& state, RequestContext context
                                   const Arrived& request, MonotonicTime now)
     : key(static_cast<ApiKey>(request.header.api_key)),
       start(now),
+      is_bare_token(state.sasl.has_bare_tokens),
       exchange(state, std::move(context), request.header.api_version, request.bytes) {}
 
 KafkaConnection::KafkaConnection(const Shared& shared, std::string listener,
@@ -48,28 +54,37 @@ KafkaConnection::KafkaConnection(const Shared& shared, std::string listener,
     : shared_(shared),
       stream_(std::move(stream)),
       on_end_(std::move(on_end)),
-      context_{.listener = std::move(listener), .peer = stream_->peer()},
-      state_(shared.environment),
+      state_(shared.environment, {.listener = std::move(listener),
+                                  .peer = stream_->peer(),
+                                  .is_throttled_by_protocol = true}),
       last_request_ended_(Now()) {}
 
+KafkaConnection::~KafkaConnection() {
+  if (throttle_timer_) shared_.environment.executor.Cancel(*throttle_timer_);
+}
+
 MonotonicTime KafkaConnection::idle_since() const {
-  return running_.empty() ? last_request_ended_ : MonotonicTime::Never();
+  return running_.empty() && !throttle_timer_ ? last_request_ended_ : MonotonicTime::Never();
 }
 
 std::string KafkaConnection::DescribeClient() const {
-  if (context_.client_id.empty()) return absl::StrCat("the client at ", context_.peer);
-  return absl::StrCat("the client \"", Printable(context_.client_id), "\" at ", context_.peer);
+  const RequestContext& client = state_.access.client();
+  if (client.client_id.empty()) return absl::StrCat("the client at ", client.peer);
+  return absl::StrCat("the client \"", Printable(client.client_id), "\" at ", client.peer);
 }
 
 void KafkaConnection::OnMessage(Buffer frame) {
+  if (state_.sasl.has_failed) return;
+  if (state_.sasl.has_bare_tokens) frame = RequestOfBareToken(frame);
   Arrived request;
   request.bytes = frame.size();
   request.reader = std::make_unique<Reader>(std::move(frame));
   const absl::Status readable = ReadHeader(request);
-  if (const auto& id = request.header.client_id; id && *id != context_.client_id) {
-    context_.client_id = ToValidUtf8(id->substr(0, kMaxClientIdBytes));
+  if (const auto& id = request.header.client_id; id && *id != state_.access.client().client_id) {
+    state_.access.SetClientId(ToValidUtf8(id->substr(0, kMaxClientIdBytes)));
   }
   if (!readable.ok()) return End(CloseReason::kInvalidRequest, readable);
+  if (const absl::Status proved = ReadProof(); !proved.ok()) return End(ReasonOf(proved), proved);
   arrived_bytes_ += request.bytes;
   arrived_.push_back(std::move(request));
   Advance();
@@ -116,7 +131,9 @@ void KafkaConnection::Advance() {
       if (const absl::Status why = FinishFirst(); !why.ok()) return End(ReasonOf(why), why);
     } else if (has_client_closed_ && !running_.empty() && WaitsForOthers(running_.front().key)) {
       AbandonFirst();
-    } else if (!arrived_.empty() && MayStart(arrived_.front())) {
+    } else if (!arrived_.empty() && MayStart(arrived_.front()) && !Throttle(arrived_.front())) {
+      if (const absl::Status why = CheckLogin(arrived_.front()); !why.ok())
+        return End(ReasonOf(why), why);
       Arrived request = std::move(arrived_.front());
       arrived_.pop_front();
       arrived_bytes_ -= request.bytes;
@@ -146,18 +163,64 @@ absl::Status KafkaConnection::FinishFirst() {
   last_request_ended_ = Now();
   shared_.statistics.Finished(first.key, last_request_ended_ - first.start, exchange.first_error());
   RETURN_IF_ERROR(exchange.close_reason());
-  if (exchange.has_response() && sends_responses_) stream_->Send(first.response->Take());
+  if (first.is_bare_token && state_.sasl.has_failed)
+    return MakeError(v1::AUTHENTICATION_FAILED, "its login has failed");
+  if (exchange.has_response() && sends_responses_) {
+    stream_->Send(first.is_bare_token ? BareTokenOfResponse(first.response->Take())
+                                      : first.response->Take());
+  }
+  if (state_.sasl.has_failed) stream_->Finish(absl::OkStatus());
+  if (first.key == ApiKey::kSaslAuthenticate && !state_.sasl.principal.empty())
+    stream_->MarkLoggedIn();
   running_bytes_ -= exchange.request_bytes();
   running_.pop_front();
   return absl::OkStatus();
 }
 
 bool KafkaConnection::MayStart(const Arrived& request) const {
-  if (stream_->pending_bytes() > 0) return false;
+  if (stream_->pending_bytes() > 0 || state_.sasl.has_failed) return false;
   if (running_.empty()) return true;
   return request.api != nullptr && request.api->order == ApiTable::Order::kPipelined &&
          !running_.back().exchange.runs_alone() && running_.size() < kMaxRequests &&
          running_bytes_ + request.bytes <= kMaxRequestBytes;
+}
+
+bool KafkaConnection::Throttle(const Arrived& request) {
+  if (throttle_timer_) return true;
+  const Duration wait = state_.access.ThrottleTime(static_cast<ApiKey>(request.header.api_key));
+  if (wait <= Duration()) return false;
+  throttle_timer_ =
+      shared_.environment.executor.PostAfter(std::min(wait, kLongestThrottlePause), [this] {
+        throttle_timer_.reset();
+        Advance();
+      });
+  return true;
+}
+
+absl::Status KafkaConnection::ReadProof() {
+  security::Authenticator* const authenticator = shared_.environment.authenticator;
+  if (std::exchange(has_read_proof_, true) || authenticator == nullptr) return absl::OkStatus();
+  const PeerProof proof = stream_->proof();
+  state_.sasl.is_encrypted = proof.is_encrypted;
+  ASSIGN_OR_RETURN(Login login, authenticator->FromCertificate(proof, state_.access.client()));
+  if (login.proof != Login::Proof::kNone) stream_->MarkLoggedIn();
+  state_.access.SetLogin(std::move(login));
+  return absl::OkStatus();
+}
+
+absl::Status KafkaConnection::CheckLogin(const Arrived& request) {
+  const auto key = static_cast<ApiKey>(request.header.api_key);
+  if (key == ApiKey::kSaslAuthenticate) return absl::OkStatus();
+  if (!state_.sasl.mechanism.empty()) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the client has sent another request during its login with SASL");
+  }
+  if (key == ApiKey::kApiVersions || key == ApiKey::kSaslHandshake) return absl::OkStatus();
+  const absl::Status login = state_.access.CheckLogin(Now());
+  if (ErrorCodeOf(login) != v1::AUTHENTICATION_FAILED) return login;
+  return MakeError(v1::AUTHENTICATION_FAILED,
+                   "the client has not logged in. Set security.protocol=SASL_SSL with a "
+                   "user and a password, or give it a certificate");
 }
 
 void KafkaConnection::StartRequest(Arrived request) {
@@ -167,7 +230,7 @@ void KafkaConnection::StartRequest(Arrived request) {
     if (!sends_responses_) return;
     return stream_->Send(AnswerApiVersions(shared_.apis, request.header, *request.reader));
   }
-  RequestContext context = context_;
+  RequestContext context = state_.access.client();
   context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);
   Running& running = running_.emplace_back(state_, std::move(context), request, Now());
   running_bytes_ += request.bytes;

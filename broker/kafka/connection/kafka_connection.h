@@ -24,7 +24,8 @@ namespace conclave::kafka {
 
 // The connection of one Kafka client. It starts a handler for each request, and sends the responses
 // in the order of the requests. It stops reading while a request must wait for earlier ones, while
-// too many are in progress, and while the client does not read its responses.
+// too many are in progress, while the client does not read its responses, and while it is over its
+// quota.
 //
 // Not thread-safe; use it on the executor of the environment.
 class KafkaConnection : private StreamHandler {
@@ -50,12 +51,14 @@ class KafkaConnection : private StreamHandler {
   KafkaConnection(const Shared& shared, std::string listener, std::unique_ptr<ServerStream> stream,
                   OnEnd on_end);
 
+  ~KafkaConnection() override;
+
   void Start() { stream_->Start(this); }
   // Call this after RequestMemory::is_full() has changed.
   void UpdateReading();
   // Returns since when the connection has had no request in progress; Never() if it has one.
   MonotonicTime idle_since() const;
-  const std::string& listener() const { return context_.listener; }
+  const std::string& listener() const { return state_.access.client().listener; }
   // The size of the requests that the connection keeps in memory: those that wait for earlier ones,
   // and one that runs alone.
   size_t held_bytes() const { return held_bytes_; }
@@ -77,6 +80,7 @@ class KafkaConnection : private StreamHandler {
 
     const ApiKey key;
     const MonotonicTime start;
+    const bool is_bare_token;
     Exchange exchange;
     std::optional<Future<Buffer>> response;
   };
@@ -94,6 +98,12 @@ class KafkaConnection : private StreamHandler {
   absl::Status FinishFirst();
   void AbandonFirst();
   bool MayStart(const Arrived& request) const;
+  // Returns true if the request must wait for the client's quota. Advance() is then called later.
+  bool Throttle(const Arrived& request);
+  // Logs the client in with its certificate, if it has one.
+  absl::Status ReadProof();
+  // Returns the reason to close the connection if the client may not send this request now.
+  absl::Status CheckLogin(const Arrived& request);
   void StartRequest(Arrived request);
   void End(std::optional<CloseReason> reason, const absl::Status& why);
   MonotonicTime Now() const { return shared_.environment.executor.clock().Now(); }
@@ -101,7 +111,6 @@ class KafkaConnection : private StreamHandler {
   const Shared& shared_;
   const std::unique_ptr<ServerStream> stream_;
   OnEnd on_end_;
-  RequestContext context_;
   ConnectionState state_;
   std::deque<Arrived> arrived_;
   size_t arrived_bytes_ = 0;
@@ -110,6 +119,8 @@ class KafkaConnection : private StreamHandler {
   size_t running_bytes_ = 0;
   MonotonicTime last_request_ended_;
   bool is_reading_ = true;
+  bool has_read_proof_ = false;
+  std::optional<TimerId> throttle_timer_;
   bool has_client_closed_ = false;
   // False after a request was abandoned, because later responses would be out of order.
   bool sends_responses_ = true;

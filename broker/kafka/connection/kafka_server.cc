@@ -32,6 +32,7 @@ KafkaServer::KafkaServer(Environment environment, ApiTable apis, KafkaLimits lim
       warnings_paid_at_(environment.executor.clock().Now()) {
   environment_.warn = std::bind_front(&KafkaServer::Warn, this);
   environment_.buffer_bytes = limits.buffer_bytes;
+  environment_.max_login = limits.max_login;
 }
 
 void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStream> stream) {

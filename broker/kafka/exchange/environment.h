@@ -10,6 +10,11 @@
 #include "common/executor/executor.h"
 #include "common/rpc/server.h"
 #include "common/types/ids.h"
+#include "common/types/time.h"
+
+namespace conclave::security {
+class Authenticator;
+}
 
 namespace conclave::kafka {
 
@@ -24,6 +29,10 @@ struct Environment {
   // The settings `num.partitions` and `kafka.buffer.bytes`.
   int32_t default_partitions = 1;
   size_t buffer_bytes = 0;
+  // Checks logins with SASL; nullptr if the broker has no TLS.
+  security::Authenticator* authenticator = nullptr;
+  // See KafkaLimits.
+  Duration max_login = Duration();
   // The number of connections that have fetched. They share the memory for responses.
   size_t fetching_connections = 0;
   // Logs a warning about a client. The number of such lines is limited.

@@ -23,6 +23,9 @@ constexpr std::pair<v1::ErrorCode, ErrorCode> kRenamedErrors[] = {
     {v1::BROKER_SESSION_ALIVE, ErrorCode::kRequestTimedOut},
     {v1::BROKER_FENCED, ErrorCode::kRequestTimedOut},
     {v1::METADATA_BEHIND, ErrorCode::kRequestTimedOut},
+    {v1::LOGIN_EXPIRED, ErrorCode::kRequestTimedOut},
+    // A secured controller refuses a client that an insecure broker has let in without a login.
+    {v1::AUTHENTICATION_FAILED, ErrorCode::kClusterAuthorizationFailed},
 };
 
 // No error of Kafka has a greater number.

@@ -1,5 +1,7 @@
 #include "broker/kafka/exchange/exchange.h"
 
+#include <algorithm>
+
 #include "broker/kafka/exchange/errors.h"
 
 namespace conclave::kafka {
@@ -8,6 +10,12 @@ Future<bool> Exchange::Pause(Duration duration) {
   const Future<bool>::Promise over;
   environment().executor.PostAfter(duration, [over] { over.Set(true); });
   return over.future();
+}
+
+int32_t Exchange::ThrottleMilliseconds(ApiKey key) {
+  // A client sends nothing during this time, not even heartbeats, so it must be short.
+  return static_cast<int32_t>(
+      std::min(connection_.access.ThrottleTime(key), Duration::Seconds(10)).milliseconds());
 }
 
 ErrorCode Exchange::Report(ErrorCode code) {

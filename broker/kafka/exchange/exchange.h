@@ -9,10 +9,12 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/kafka/exchange/connection_access.h"
 #include "broker/kafka/exchange/connection_fetches.h"
 #include "broker/kafka/exchange/environment.h"
 #include "broker/kafka/exchange/first_batches.h"
 #include "broker/kafka/exchange/future.h"
+#include "broker/kafka/exchange/sasl_state.h"
 #include "broker/kafka/exchange/used_partitions.h"
 #include "common/error/error.h"
 #include "common/executor/executor.h"
@@ -26,9 +28,12 @@ namespace conclave::kafka {
 
 // What the requests of one connection share.
 struct ConnectionState {
-  explicit ConnectionState(Environment& shared) : environment(shared), fetches(shared) {}
+  ConnectionState(Environment& shared, RequestContext client)
+      : environment(shared), access(shared.methods.gate(), std::move(client)), fetches(shared) {}
 
   Environment& environment;
+  ConnectionAccess access;
+  SaslState sasl;
   ConnectionFetches fetches;
   FirstBatches first_batches;
   UsedPartitions used_partitions;
@@ -79,6 +84,8 @@ class Exchange {
     return context;
   }
 
+  // Returns the value for `throttle_time_ms` in the response to a produce or a fetch.
+  int32_t ThrottleMilliseconds(ApiKey key);
   // Waits for a fixed time.
   Future<bool> Pause(Duration duration);
   // Keeps later requests of the connection from starting before this one has ended. A pipelined

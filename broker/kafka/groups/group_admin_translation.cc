@@ -18,8 +18,6 @@ namespace {
 
 constexpr char kConsumerGroupType[] = "consumer";
 constexpr int8_t kConsumerMemberType = 1;
-// The operations that Kafka has for a group, as bits. Without permissions, every client may do all.
-constexpr int32_t kAllGroupOperations = 0b1101'0100'1000;
 
 std::string KafkaStateOf(const std::string& state) {
   if (state == "empty") return "Empty";
@@ -118,7 +116,6 @@ DescribeGroupsResponse ToKafka(const DescribeGroupsRequest& request, int16_t ver
     out.group_state = KafkaStateOf(group.state() == "reconciling" ? "assigning" : group.state());
     out.protocol_type = group.protocol_type();
     out.protocol_data = group.protocol();
-    if (request.include_authorized_operations) out.authorized_operations = kAllGroupOperations;
     for (const v1::MemberDescription& member : group.members())
       out.members.push_back(ClassicMemberOf(group, member));
   }
@@ -151,7 +148,6 @@ ConsumerGroupDescribeResponse ToKafka(const ConsumerGroupDescribeRequest& reques
     out.group_epoch = group.epoch();
     out.assignment_epoch = group.epoch();
     out.assignor_name = group.protocol();
-    if (request.include_authorized_operations) out.authorized_operations = kAllGroupOperations;
     for (const v1::MemberDescription& member : group.members())
       out.members.push_back(ConsumerMemberOf(member));
   }

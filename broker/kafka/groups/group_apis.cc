@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <limits>
 #include <utility>
+#include <vector>
 
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/groups/call_each.h"
@@ -60,13 +61,26 @@ Response WithErrorsReported(Response response, Exchange& exchange) {
   return response;
 }
 
+template <class Group>
+void AddAuthorizedOperations(std::vector<Group>& groups, Exchange& exchange) {
+  for (Group& group : groups) {
+    if (group.error_code != ErrorCode::kNone) continue;
+    group.authorized_operations =
+        exchange.connection().access.AuthorizedOperations(v1::RESOURCE_TYPE_GROUP, group.group_id);
+  }
+}
+
 // Serves an API with one call of a native method.
 template <class Request, const auto& kMethod>
 Future<typename Request::Response> HandleWithOneCall(Request request, Exchange& exchange) {
   if (!AcceptSize(request, exchange)) co_return typename Request::Response();
   auto call = exchange.Call(kMethod, ToNative(request, exchange.version()), kLongestGroupCall);
   const auto result = co_await call;
-  co_return WithErrorsReported(ToKafka(request, exchange.version(), result), exchange);
+  auto response = ToKafka(request, exchange.version(), result);
+  if constexpr (requires { request.include_authorized_operations; }) {
+    if (request.include_authorized_operations) AddAuthorizedOperations(response.groups, exchange);
+  }
+  co_return WithErrorsReported(std::move(response), exchange);
 }
 
 // Serves an API with one call of a native method for each group.

@@ -87,8 +87,14 @@ OffsetFetchResponse::Group FetchResultOf(const FetchedGroup& group, int16_t vers
       // For Kafka, an unknown name is a topic without offsets, but an unknown id is an error.
       const v1::CommittedOffset& offset = result->offsets(index++);
       partitions.push_back(FetchedPartition(offset));
-      if (version >= 10 && (offset.topic().empty() || topic.topic_id.IsNone()))
+      if (offset.error().code() == v1::TOPIC_AUTHORIZATION_FAILED) {
+        partitions.back().error_code = ErrorCode::kTopicAuthorizationFailed;
+      } else if (offset.error().code() == v1::LOGIN_EXPIRED) {
+        // Without an error, the client would believe that the group has no offset.
+        partitions.back().error_code = out.error_code = ErrorCode::kNotCoordinator;
+      } else if (version >= 10 && (offset.topic().empty() || topic.topic_id.IsNone())) {
         partitions.back().error_code = ErrorCode::kUnknownTopicId;
+      }
     }
   }
   return out;

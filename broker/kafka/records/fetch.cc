@@ -125,6 +125,7 @@ Future<FetchResponse> HandleFetch(FetchRequest request, Exchange& exchange) {
     response.error_code = exchange.Report(ErrorCode::kFetchSessionIdNotFound);
     co_return response;
   }
+  response.throttle_time_ms = exchange.ThrottleMilliseconds(ApiKey::kFetch);
   response.session_id = fetches.session_id();
   for (int i = 0; i < result->message.partitions_size(); ++i) {
     AddFetchResult(result->message.partitions(i),

@@ -162,6 +162,7 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
     first_batches.Answered(result.ok() && !result->partitions(index).has_error(), clock.Now());
   }
   ProduceResponse response = ToProduceResponse(request, result, exchange);
+  response.throttle_time_ms = exchange.ThrottleMilliseconds(ApiKey::kProduce);
   if (request.acks == 0) CloseAfterSilentFailure(response, exchange);
   co_return response;
 }

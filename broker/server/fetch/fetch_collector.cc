@@ -55,6 +55,10 @@ void FetchCollector::MarkChanged(size_t index) {
   if (!std::exchange(flags_[index].is_changed, true)) changed_.push_back(index);
 }
 
+void FetchCollector::CheckAllAgain() {
+  for (size_t index = 0; index < cursors_.size(); ++index) MarkChanged(index);
+}
+
 size_t FetchCollector::Room() const {
   if (unpacked_bytes_ >= kMostDecodedBytes) return 0;
   return Remaining(max_bytes_, bytes_ + bytes_being_read_);

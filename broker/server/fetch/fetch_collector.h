@@ -43,6 +43,8 @@ class FetchCollector : private FetchCursor::Owner {
   // Call this instead of Step() while the client has not yet received the last response. It
   // continues only a fetch that reads old records, and only if there is enough memory.
   void ReadAhead();
+  // Makes the next steps look at every partition.
+  void CheckAllAgain();
   // Ignores later changes of the partitions until Resume(), so that the collector soon becomes
   // idle.
   void IgnoreNewRecords() { ignores_new_records_ = true; }

@@ -15,7 +15,7 @@
 
 namespace conclave::broker {
 
-// What all requests of the fetch service share. The references must outlive the requests.
+// What a request of the fetch service works with. The references must outlive the request.
 struct FetchContext {
   // Returns the replica if this broker may answer as its leader, and if the leader epoch that the
   // client has sent is the current one. Errors: those of FindLeader() and CheckEpoch().

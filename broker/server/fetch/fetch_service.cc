@@ -24,31 +24,38 @@ constexpr int64_t kMostSessionPartitions = 500'000;
 }  // namespace
 
 FetchService::FetchService(ReplicaSet& replicas, Executor& executor)
-    : context_{.find_leader = [&replicas](const PartitionName& name, std::optional<int32_t> epoch)
-                   -> absl::StatusOr<const Replica*> {
-                 ASSIGN_OR_RETURN(const Replica* const leader, FindLeader(replicas, name));
-                 RETURN_IF_ERROR(CheckEpoch(*leader, epoch));
-                 return leader;
-               },
-               .partitions = replicas.partitions(),
-               .reads = replicas.reads(),
-               .budget = budget_,
-               .executor = executor} {}
+    : replicas_(replicas), executor_(executor) {}
+
+FetchContext FetchService::ContextOf(const RequestContext& caller) {
+  return {.find_leader = [&replicas = replicas_, guard = caller.guard](
+                             const PartitionName& name,
+                             std::optional<int32_t> epoch) -> absl::StatusOr<const Replica*> {
+            ASSIGN_OR_RETURN(const Replica* const leader, FindLeader(replicas, name, *guard));
+            RETURN_IF_ERROR(CheckEpoch(*leader, epoch));
+            return leader;
+          },
+          .partitions = replicas_.partitions(),
+          .reads = replicas_.reads(),
+          .budget = budget_,
+          .executor = executor_};
+}
 
 template <class Request, class... Arguments>
-void FetchService::Start(Requests<Request>& requests, Arguments&&... arguments) {
+void FetchService::Start(Requests<Request>& requests, FetchContext context,
+                         Arguments&&... arguments) {
   const uint64_t number = ++last_number_;
-  auto request = std::make_unique<Request>(context_, std::forward<Arguments>(arguments)...,
-                                           [&requests, number] { requests.erase(number); });
-  requests.emplace(number, std::move(request)).first->second->Start();
+  Running<Request>& running = requests.try_emplace(number, std::move(context)).first->second;
+  running.request.emplace(running.context, std::forward<Arguments>(arguments)...,
+                          [&requests, number] { requests.erase(number); });
+  running.request->Start();
 }
 
 void FetchService::OnSessionResized(int64_t change) {
   session_partitions_ += change;
   while (change > 0 && session_partitions_ > kMostSessionPartitions) {
     const auto largest = std::ranges::max_element(
-        sessions_, {}, [](const auto& entry) { return entry.second->size(); });
-    largest->second->End(MakeError(
+        sessions_, {}, [](const auto& entry) { return entry.second.request->size(); });
+    largest->second.request->End(MakeError(
         v1::OVERLOADED,
         absl::StrCat("the fetch sessions of this broker have more than ", kMostSessionPartitions,
                      " partitions, and this one was the largest; open a new one")));
@@ -56,7 +63,7 @@ void FetchService::OnSessionResized(int64_t change) {
 }
 
 v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
-    const v1::OffsetsForLeaderEpochRequest& request) const {
+    const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request) {
   v1::OffsetsForLeaderEpochResponse response;
   for (const v1::EpochQuery& asked : request.partitions()) {
     v1::EpochEnd& result = *response.add_partitions();
@@ -65,10 +72,10 @@ v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
     result.set_partition(asked.partition());
     result.set_leader_epoch(-1);
     result.set_end_offset(-1);
-    const auto leader = context_.find_leader({asked.topic(), asked.topic_id(), asked.partition()},
-                                             asked.has_current_leader_epoch()
-                                                 ? std::optional(asked.current_leader_epoch())
-                                                 : std::nullopt);
+    const auto leader = context.find_leader({asked.topic(), asked.topic_id(), asked.partition()},
+                                            asked.has_current_leader_epoch()
+                                                ? std::optional(asked.current_leader_epoch())
+                                                : std::nullopt);
     if (!leader.ok()) {
       *result.mutable_error() = ErrorFromStatus(leader.status());
       continue;
@@ -81,20 +88,24 @@ v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
 }
 
 void FetchService::AddMethods(MethodTable& table) {
-  Executor& executor = context_.executor;
+  Executor& executor = executor_;
   table.Unary<v1::FetchRequest, FetchResponse>(
       fetch_methods::kFetchWithPayloads, executor,
       [this](v1::FetchRequest request, RequestContext caller, Responder<FetchResponse> respond) {
         if (absl::Status valid = CheckFetchRequest(request); !valid.ok()) return respond(valid);
         size_t& first_partition = turns_.FirstPartition(caller.peer, request);
-        Start(fetches_, std::move(request), caller, first_partition, std::move(respond));
+        Start(fetches_, ContextOf(caller), std::move(request), caller, first_partition,
+              std::move(respond));
       });
   table.Stream<v1::FetchRequest, FetchResponse>(
       fetch_methods::kFetchStreamWithPayloads, executor,
-      [this](std::unique_ptr<FetchStream::Stream> stream) { Start(streams_, std::move(stream)); });
+      [this](std::unique_ptr<FetchStream::Stream> stream) {
+        Start(streams_, ContextOf(stream->context()), std::move(stream));
+      });
   table.Stream<v1::FetchSessionRequest, FetchResponse>(
       fetch_methods::kFetchSession, executor, [this](std::unique_ptr<FetchSession::Stream> stream) {
-        Start(sessions_, std::move(stream), std::bind_front(&FetchService::OnSessionResized, this));
+        Start(sessions_, ContextOf(stream->context()), std::move(stream),
+              std::bind_front(&FetchService::OnSessionResized, this));
       });
   table.Unary<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
       fetch_methods::kListOffsets, executor,
@@ -105,13 +116,13 @@ void FetchService::AddMethods(MethodTable& table) {
                                    absl::StrCat("a request for offsets can name at most ",
                                                 kMostPartitionsPerRequest, " partitions")));
         }
-        Start(listings_, std::move(request), caller, std::move(respond));
+        Start(listings_, ContextOf(caller), std::move(request), caller, std::move(respond));
       });
   table.Unary<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
       fetch_methods::kOffsetsForLeaderEpoch, executor,
-      [this](const v1::OffsetsForLeaderEpochRequest& request, RequestContext,
+      [this](const v1::OffsetsForLeaderEpochRequest& request, const RequestContext& caller,
              Responder<v1::OffsetsForLeaderEpochResponse> respond) {
-        respond(OffsetsForLeaderEpoch(request));
+        respond(OffsetsForLeaderEpoch(ContextOf(caller), request));
       });
 }
 

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
+#include <utility>
 
 #include "broker/partition/reads/read_budget.h"
 #include "broker/partition/replica_set.h"
@@ -31,18 +33,28 @@ class FetchService {
 
  private:
   template <class Request>
-  using Requests = std::map<uint64_t, std::unique_ptr<Request>>;
+  struct Running {
+    explicit Running(FetchContext own) : context(std::move(own)) {}
 
+    const FetchContext context;
+    std::optional<Request> request;
+  };
+  template <class Request>
+  using Requests = std::map<uint64_t, Running<Request>>;
+
+  // Returns a context that finds only the partitions for which the caller has the permission.
+  FetchContext ContextOf(const RequestContext& caller);
   // Creates and starts a request. Passes it a callback that removes it from `requests`.
   template <class Request, class... Arguments>
-  void Start(Requests<Request>& requests, Arguments&&... arguments);
+  void Start(Requests<Request>& requests, FetchContext context, Arguments&&... arguments);
   // Ends the largest sessions while all of them together have too many partitions.
   void OnSessionResized(int64_t change);
-  v1::OffsetsForLeaderEpochResponse OffsetsForLeaderEpoch(
-      const v1::OffsetsForLeaderEpochRequest& request) const;
+  static v1::OffsetsForLeaderEpochResponse OffsetsForLeaderEpoch(
+      const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request);
 
+  ReplicaSet& replicas_;
+  Executor& executor_;
   ReadBudget budget_;
-  const FetchContext context_;
   FetchTurns turns_;
   uint64_t last_number_ = 0;
   Requests<WaitingFetch> fetches_;

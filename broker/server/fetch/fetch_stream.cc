@@ -16,6 +16,11 @@ void FetchStream::OnMessage(v1::FetchRequest request) {
   Advance();
 }
 
+void FetchStream::OnAclsChanged() {
+  if (collector_) collector_->CheckAllAgain();
+  Advance();
+}
+
 void FetchStream::Advance() {
   if (!collector_) return;
   if (stream_->pending_bytes() > 0) return collector_->ReadAhead();

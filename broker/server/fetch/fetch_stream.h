@@ -35,6 +35,7 @@ class FetchStream : private MessageHandler<v1::FetchRequest> {
  private:
   void OnMessage(v1::FetchRequest request) override;
   void OnDrained() override { Advance(); }
+  void OnAclsChanged() override;
   void OnClosed(absl::Status) override { std::exchange(on_closed_, nullptr)(); }
 
   void Advance();

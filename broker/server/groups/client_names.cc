@@ -2,9 +2,9 @@
 
 #include <string_view>
 
-#include "absl/strings/str_replace.h"
 #include "broker/group/names.h"
 #include "common/bytes/utf8.h"
+#include "common/config/ip_address.h"
 
 namespace conclave::broker {
 namespace {
@@ -20,11 +20,7 @@ std::string ToGroupName(std::string_view bytes) {
 std::string ClientIdOf(const RequestContext& context) { return ToGroupName(context.client_id); }
 
 std::string ClientHostOf(const RequestContext& context) {
-  std::string_view address = context.peer;
-  // gRPC writes "ipv4:10.0.0.7:5000" and "ipv6:%5B::1%5D:5000".
-  if (address.starts_with("ipv4:") || address.starts_with("ipv6:")) address.remove_prefix(5);
-  const std::string host(address.substr(0, address.rfind(':')));
-  return ToGroupName(absl::StrReplaceAll(host, {{"[", ""}, {"]", ""}, {"%5B", ""}, {"%5D", ""}}));
+  return ToGroupName(HostOfPeer(context.peer));
 }
 
 }  // namespace conclave::broker

@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_partition.h"
 #include "broker/server/groups/client_names.h"
+#include "broker/server/groups/group_permissions.h"
 #include "broker/server/services/partition_lookup.h"
 #include "common/config/replication_factor.h"
 #include "common/error/error.h"
@@ -61,6 +62,18 @@ absl::StatusOr<v1::FindCoordinatorResponse> AtListener(
                                 listener, "; add it to the settings of that broker"));
 }
 
+// Requests that name no topic need only the permission for their group, which the table has
+// checked.
+template <class Response, class Request>
+absl::StatusOr<GroupPermissions::Screened<Response>> Screen(const GroupPermissions& topics,
+                                                            Request& request) {
+  if constexpr (requires { topics.Screen(request); }) {
+    return topics.Screen(request);
+  } else {
+    return GroupPermissions::Screened<Response>();
+  }
+}
+
 template <class Request>
 absl::Status CheckRequest(const MetadataImage&, const Request&) {
   return absl::OkStatus();
@@ -74,12 +87,20 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   using Stream = TypedServerStream<v1::MemberMessage, v1::CoordinatorMessage>;
 
   MemberStream(GroupService& service, group::StreamId id, std::unique_ptr<Stream> stream)
-      : service_(service), id_(id), stream_(std::move(stream)) {}
+      : service_(service),
+        id_(id),
+        stream_(std::move(stream)),
+        topics_(service.replicas_.image(), stream_->context().guard) {}
 
   void Start() { stream_->Start(this); }
 
   void OnMessage(v1::MemberMessage message) override {
     if (ended_) return;
+    if (!has_group_) group_ = message.group();
+    absl::Status allowed = CheckGroup(group_);
+    if (allowed.ok() && !message.group().empty()) allowed = CheckGroup(message.group());
+    if (allowed.ok()) allowed = topics_.CheckSubscription(message.subscription().topics());
+    if (!allowed.ok()) return End(allowed);
     if (!has_group_) {
       const auto host = service_.HostOf(message.group());
       if (!host.ok()) return End(host.status());
@@ -93,6 +114,11 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     if (host != nullptr) host->Coordinator()->HandleMemberMessage(id_, message, host->Now());
   }
 
+  void OnAclsChanged() override {
+    if (!has_group_) return;
+    if (const absl::Status allowed = CheckGroup(group_); !allowed.ok()) End(allowed);
+  }
+
   void OnHalfClose() override { Closed(); }
 
   // Destroys this object.
@@ -101,7 +127,8 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     service_.member_streams_.erase(id_);
   }
 
-  void Send(const v1::CoordinatorMessage& message) {
+  void Send(v1::CoordinatorMessage message) {
+    if (message.has_assignment()) topics_.Hide(*message.mutable_assignment());
     if (!ended_) stream_->Send(message);
   }
   void End(const absl::Status& why) {
@@ -110,6 +137,10 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   }
 
  private:
+  absl::Status CheckGroup(const std::string& name) const {
+    return stream_->context().guard->CheckItem(name);
+  }
+
   void Closed() {
     const auto host = host_.lock();
     host_.reset();
@@ -119,6 +150,8 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   GroupService& service_;
   const group::StreamId id_;
   const std::unique_ptr<Stream> stream_;
+  const GroupPermissions topics_;
+  std::string group_;
   std::weak_ptr<GroupHost> host_;
   bool has_group_ = false;
   bool ended_ = false;
@@ -384,21 +417,30 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
           request.set_client_id(ClientIdOf(context));
           request.set_client_host(ClientHostOf(context));
         }
+        auto screened =
+            Screen<Response>(GroupPermissions(replicas_.image(), context.guard), request);
+        if (!screened.ok()) return respond(screened.status());
+        const auto answer = [respond,
+                             complete = screened->complete](absl::StatusOr<Response> response) {
+          if (response.ok() && complete) complete(*response);
+          Responder<Response>{respond}(std::move(response));
+        };
+        if (screened->denies_all) return answer(Response());
         if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
           return respond(valid);
         }
         const auto host = HostOf(request.group());
         if (!host.ok()) return respond(host.status());
-        auto shared = std::make_shared<Responder<Response>>(std::move(respond));
-        const group::RequestId id = NewRequest([shared](group::Reply reply) {
-          if (!reply.status.ok()) return (*shared)(reply.status);
-          (*shared)(std::get<Response>(std::move(reply.response)));
+        const group::RequestId id = NewRequest([answer](group::Reply reply) {
+          if (!reply.status.ok()) return answer(reply.status);
+          answer(std::get<Response>(std::move(reply.response)));
         });
         ((*host)->Coordinator().template Get<Part>().*call)(id, request, (*host)->Now());
       });
 }
 
 void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
+                                  const RequestContext& caller,
                                   Responder<v1::DescribeGroupsResponse> respond) {
   struct Collector {
     explicit Collector(Responder<v1::DescribeGroupsResponse> r) : respond(std::move(r)) {}
@@ -415,24 +457,27 @@ void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
     description->set_group(group);
     description->set_coordinator(-1);
   }
+  const GroupPermissions topics(replicas_.image(), caller.guard);
   std::set<std::string> named;
   for (int i = 0; i < request.groups_size(); ++i) {
     // The description of a group can be large, so that repetitions could exhaust the memory.
-    const auto host =
-        named.insert(request.groups(i)).second
-            ? HostOf(request.groups(i))
-            : MakeError(v1::INVALID_REQUEST, "the request names the group more than once");
+    absl::Status valid = caller.guard->CheckItem(request.groups(i));
+    if (valid.ok() && !named.insert(request.groups(i)).second) {
+      valid = MakeError(v1::INVALID_REQUEST, "the request names the group more than once");
+    }
+    const auto host = valid.ok() ? HostOf(request.groups(i)) : valid;
     if (!host.ok()) {
       *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(host.status());
       continue;
     }
     ++collector->open;
-    const group::RequestId id = NewRequest([collector, i](group::Reply reply) {
+    const group::RequestId id = NewRequest([collector, i, topics](group::Reply reply) {
       if (!reply.status.ok()) {
         *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(reply.status);
       } else {
         *collector->response.mutable_groups(i) =
             std::get<v1::DescribeGroupsResponse>(reply.response).groups(0);
+        topics.Hide(*collector->response.mutable_groups(i));
       }
       collector->Done();
     });
@@ -443,7 +488,7 @@ void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
   collector->Done();
 }
 
-void GroupService::ListGroups(const v1::ListGroupsRequest& request,
+void GroupService::ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
                               Responder<v1::ListGroupsResponse> respond) {
   struct Collector {
     explicit Collector(Responder<v1::ListGroupsResponse> r) : respond(std::move(r)) {}
@@ -464,15 +509,18 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request,
   }
   for (const auto& [partition, host] : std::map(hosts_)) {
     ++collector->open;
-    const group::RequestId id = NewRequest([collector](group::Reply reply) {
-      if (!reply.status.ok()) {
-        // An incomplete list would look like a complete one, so the whole request fails.
-        collector->failed = reply.status;
-      } else {
-        collector->response.MergeFrom(std::get<v1::ListGroupsResponse>(reply.response));
-      }
-      collector->Done();
-    });
+    const group::RequestId id =
+        NewRequest([collector, permissions = GroupPermissions(replicas_.image(), caller.guard)](
+                       group::Reply reply) {
+          if (!reply.status.ok()) {
+            // An incomplete list would look like a complete one, so the whole request fails.
+            collector->failed = reply.status;
+          } else {
+            permissions.Hide(std::get<v1::ListGroupsResponse>(reply.response));
+            collector->response.MergeFrom(std::get<v1::ListGroupsResponse>(reply.response));
+          }
+          collector->Done();
+        });
     host->Coordinator()->ListGroups(id, request);
   }
   collector->Done();
@@ -510,15 +558,15 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
   table.Unary<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse>(
       group_methods::kDescribeGroups, executor_,
-      [this](const v1::DescribeGroupsRequest& request, RequestContext,
+      [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,
              Responder<v1::DescribeGroupsResponse> respond) {
-        DescribeGroups(request, std::move(respond));
+        DescribeGroups(request, caller, std::move(respond));
       });
   table.Unary<v1::ListGroupsRequest, v1::ListGroupsResponse>(
       group_methods::kListGroups, executor_,
-      [this](const v1::ListGroupsRequest& request, RequestContext,
+      [this](const v1::ListGroupsRequest& request, const RequestContext& caller,
              Responder<v1::ListGroupsResponse> respond) {
-        ListGroups(request, std::move(respond));
+        ListGroups(request, caller, std::move(respond));
       });
 }
 

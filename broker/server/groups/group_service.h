@@ -75,9 +75,10 @@ class GroupService {
   template <class Request, class Response, class Part>
   void AddCall(MethodTable& table, const Method<Request, Response>& method,
                void (Part::*call)(group::RequestId, const Request&, group::Now));
-  void DescribeGroups(const v1::DescribeGroupsRequest& request,
+  void DescribeGroups(const v1::DescribeGroupsRequest& request, const RequestContext& caller,
                       Responder<v1::DescribeGroupsResponse> respond);
-  void ListGroups(const v1::ListGroupsRequest& request, Responder<v1::ListGroupsResponse> respond);
+  void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
+                  Responder<v1::ListGroupsResponse> respond);
   // The error while this broker is still becoming the leader of `partition`.
   absl::Status NotStarted(const std::string& group, int32_t partition) const;
   group::RequestId NewRequest(ReplyHandler handler);

@@ -76,7 +76,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
           Responder<v1::DeleteRecordsResponse> respond)
       : service_(service), request_(std::move(request)), respond_(std::move(respond)) {}
 
-  void Run(MonotonicTime deadline) {
+  void Run(MonotonicTime deadline, Permissions& permissions) {
     waits_.resize(static_cast<size_t>(request_.partitions_size()));
     for (int i = 0; i < request_.partitions_size(); ++i) {
       const v1::DeleteRecordsPartition& asked = request_.partitions(i);
@@ -85,7 +85,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
       result.set_topic_id(asked.topic_id());
       result.set_partition(asked.partition());
       result.set_log_start_offset(-1);
-      if (absl::Status begun = Begin(asked, i); !begun.ok()) {
+      if (absl::Status begun = Begin(asked, i, permissions); !begun.ok()) {
         *result.mutable_error() = ErrorFromStatus(begun);
       }
     }
@@ -107,10 +107,11 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
     std::optional<RemovalId> removal;
   };
 
-  absl::Status Begin(const v1::DeleteRecordsPartition& asked, int index) {
-    ASSIGN_OR_RETURN(const auto leader,
-                     FindLeaderForUpdate(service_.replicas_,
-                                         {asked.topic(), asked.topic_id(), asked.partition()}));
+  absl::Status Begin(const v1::DeleteRecordsPartition& asked, int index, Permissions& permissions) {
+    ASSIGN_OR_RETURN(
+        const auto leader,
+        FindLeaderForUpdate(service_.replicas_,
+                            {asked.topic(), asked.topic_id(), asked.partition()}, permissions));
     Replica& replica = *leader;
     absl::Status good = CheckEpoch(
         replica, asked.has_leader_epoch() ? std::optional(asked.leader_epoch()) : std::nullopt);
@@ -213,7 +214,7 @@ void DeleteRecordsService::AddMethods(MethodTable& table) {
                                                 kMostPartitionsPerRequest, " partitions")));
         }
         std::make_shared<Request>(*this, std::move(request), std::move(respond))
-            ->Run(context.deadline);
+            ->Run(context.deadline, *context.guard);
       });
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/security/access/topic_permission.h"
 
 namespace conclave::broker {
 namespace {
@@ -87,7 +88,11 @@ absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image,
   return PartitionId{topic->id, PartitionIndex(name.partition)};
 }
 
-absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name) {
+absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name,
+                                          Permissions& permissions) {
+  RETURN_IF_ERROR(security::CheckNamedTopic(
+      replicas.image(), name.topic, name.topic_id,
+      [&](const std::string& topic) { return permissions.CheckItem(topic); }));
   ASSIGN_OR_RETURN(const auto id, ResolvePartition(replicas.image(), name));
   const Replica* replica = replicas.Find(id);
   if (replica == nullptr || replica->leader() == nullptr) {
@@ -101,8 +106,9 @@ absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const Part
   return replica;
 }
 
-absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name) {
-  ASSIGN_OR_RETURN(const auto leader, FindLeader(replicas, name));
+absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name,
+                                                  Permissions& permissions) {
+  ASSIGN_OR_RETURN(const auto leader, FindLeader(replicas, name, permissions));
   return replicas.FindForUpdate(leader->id());
 }
 

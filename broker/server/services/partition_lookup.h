@@ -10,6 +10,7 @@
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "common/metadata/image.h"
+#include "common/rpc/permissions.h"
 #include "common/types/ids.h"
 
 namespace conclave::broker {
@@ -26,12 +27,15 @@ struct PartitionName {
 // deleted and created again, or that the id belongs to a topic with another name.
 absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image, const PartitionName& name);
 
-// Return the replica if this broker is the leader of the partition. Errors: those of
-// ResolvePartition(), LEADER_NOT_AVAILABLE, OUT_OF_RESOURCES if the log cannot be created, and
-// NOT_LEADER_OR_FOLLOWER with the address of the leader (KIP-951). The last error has no address if
-// this broker's own leadership is not confirmed; see LeadershipLease.
-absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name);
-absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name);
+// Return the replica if the client has the permission of its method for the topic, and this broker
+// is the leader of the partition. Errors: those of Permissions and of ResolvePartition(),
+// LEADER_NOT_AVAILABLE, OUT_OF_RESOURCES if the log cannot be created, and NOT_LEADER_OR_FOLLOWER
+// with the address of the leader (KIP-951). The last error has no address if this broker's own
+// leadership is not confirmed; see LeadershipLease.
+absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name,
+                                          Permissions& permissions);
+absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name,
+                                                  Permissions& permissions);
 
 // Compares the leader epoch that a client has sent with the current one (KIP-320). Returns
 // FENCED_LEADER_EPOCH if the client's is older, UNKNOWN_LEADER_EPOCH if it is newer. Returns OK if

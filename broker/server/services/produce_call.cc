@@ -52,9 +52,9 @@ absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer bat
 }  // namespace
 
 size_t ProduceCall::Start(const Context& context, produce_methods::ProduceRequest request,
-                          Answer answer) {
+                          Permissions& permissions, Answer answer) {
   const auto call = std::make_shared<ProduceCall>(context, std::move(request), std::move(answer));
-  call->Run();
+  call->Run(permissions);
   return call->unappended_bytes_;
 }
 
@@ -67,7 +67,7 @@ ProduceCall::ProduceCall(const Context& context, produce_methods::ProduceRequest
   response_.set_correlation_id(request_.correlation_id());
 }
 
-void ProduceCall::Run() {
+void ProduceCall::Run(Permissions& permissions) {
   waits_.resize(static_cast<size_t>(request_.partitions_size()));
   for (const v1::ProducePartition& partition : request_.partitions()) {
     v1::ProducePartitionResult* result = response_.add_partitions();
@@ -76,7 +76,7 @@ void ProduceCall::Run() {
     result->set_partition(partition.partition());
     result->set_base_offset(-1);
     const int index = response_.partitions_size() - 1;
-    if (absl::Status status = ProduceOne(partition, index); !status.ok()) {
+    if (absl::Status status = ProduceOne(partition, index, permissions); !status.ok()) {
       *response_.mutable_partitions(index)->mutable_error() = ErrorFromStatus(status);
     }
   }
@@ -90,10 +90,12 @@ void ProduceCall::Run() {
                                   [self = shared_from_this(), timeout] { self->TimeOut(timeout); });
 }
 
-absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int index) {
+absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int index,
+                                     Permissions& permissions) {
   v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
   ASSIGN_OR_RETURN(const auto leader, context_.find_leader({partition.topic(), partition.topic_id(),
-                                                            partition.partition()}));
+                                                            partition.partition()},
+                                                           permissions));
   Replica& replica = *leader;
   RETURN_IF_ERROR(CheckTopicAndAcks(replica));
   result.set_log_start_offset(replica.log().log_start().value());

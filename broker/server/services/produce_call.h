@@ -16,6 +16,7 @@
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
 #include "common/record/batch_check.h"
+#include "common/rpc/permissions.h"
 #include "common/rpc/produce_methods.h"
 #include "conclave/v1/produce.pb.h"
 
@@ -30,7 +31,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
  public:
   struct Context {
     // See FindLeaderForUpdate() and ReplicaSet::FindForUpdate().
-    std::function<absl::StatusOr<ReplicaHandle>(const PartitionName&)> find_leader;
+    std::function<absl::StatusOr<ReplicaHandle>(const PartitionName&, Permissions&)> find_leader;
     std::function<ReplicaHandle(const PartitionId&)> find_replica;
     Executor& executor;
   };
@@ -39,7 +40,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // Calls `answer` once, possibly before this returns. `context` must exist until then. Returns the
   // size of the batches that wait in memory until their logs can take them.
   static size_t Start(const Context& context, produce_methods::ProduceRequest request,
-                      Answer answer);
+                      Permissions& permissions, Answer answer);
 
   // Use Start() instead.
   ProduceCall(const Context& context, produce_methods::ProduceRequest request, Answer answer);
@@ -53,10 +54,11 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     std::vector<ProducedBatch> unappended;
   };
 
-  void Run();
+  void Run(Permissions& permissions);
   // Appends the records of one partition. The caller writes a returned error into the result. With
   // acks=all, Committed() sets the base offset later.
-  absl::Status ProduceOne(const v1::ProducePartition& partition, int index);
+  absl::Status ProduceOne(const v1::ProducePartition& partition, int index,
+                          Permissions& permissions);
   // Calls CheckProduced(), unless the checks of this request have taken too long already.
   absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;

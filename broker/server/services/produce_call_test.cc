@@ -32,7 +32,8 @@ class ProduceCallTest : public testing::Test {
     request.message.add_partitions()->set_partition(partition);
     request.payloads.push_back(std::move(batch));
     Result& result = results_.emplace_back();
-    ProduceCall::Start(context_, std::move(request), [&result](v1::ProduceResponse response) {
+    Permissions all;
+    ProduceCall::Start(context_, std::move(request), all, [&result](v1::ProduceResponse response) {
       EXPECT_FALSE(result);
       result = response.partitions(0);
     });
@@ -51,7 +52,8 @@ class ProduceCallTest : public testing::Test {
   Replica& replica_ = world_.Create(0);
   std::deque<Result> results_;
   const ProduceCall::Context context_{
-      .find_leader = [this](const PartitionName& name) -> absl::StatusOr<ReplicaHandle> {
+      .find_leader = [this](const PartitionName& name,
+                            Permissions&) -> absl::StatusOr<ReplicaHandle> {
         if (name.partition != 0)
           return MakeError(v1::NOT_LEADER_OR_FOLLOWER, "another broker leads it");
         return ReplicaHandle(world_.pending, &replica_);

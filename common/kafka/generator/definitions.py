@@ -5,8 +5,8 @@ import os
 import re
 
 INTEGERS = ("int8", "int16", "uint16", "int32", "int64")
-PRIMITIVES = (*INTEGERS, "bool", "error_code", "topic_id", "directory_id", "string", "bytes",
-              "records")
+PRIMITIVES = (*INTEGERS, "float64", "bool", "error_code", "topic_id", "directory_id", "string",
+              "bytes", "records")
 
 
 class DefinitionError(Exception):

@@ -5,6 +5,7 @@ from definitions import INTEGERS
 
 _TYPES = {
     **{name: name + "_t" for name in INTEGERS},
+    "float64": "double",
     "bool": "bool",
     "error_code": "ErrorCode",
     "topic_id": "TopicId",

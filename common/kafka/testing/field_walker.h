@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_KAFKA_TESTING_FIELD_WALKER_H_
 #define CONCLAVE_COMMON_KAFKA_TESTING_FIELD_WALKER_H_
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -35,7 +36,7 @@ class FieldWalker {
   }
 
  protected:
-  // Gets integers, booleans and error codes.
+  // Gets integers, booleans, error codes, and the bits of floating-point numbers.
   virtual void OnNumber(int64_t&) {}
   // Gets strings, bytes, records and ids.
   virtual void OnBytes(std::string&) {}
@@ -54,6 +55,12 @@ class FieldWalker {
   }
 
   void Visit(std::string& text) { OnBytes(text); }
+
+  void Visit(double& value) {
+    int64_t bits = std::bit_cast<int64_t>(value);
+    OnNumber(bits);
+    value = std::bit_cast<double>(bits);
+  }
 
   void Visit(Buffer& records) {
     std::string bytes = records.ToString();

@@ -68,6 +68,7 @@ public class MakeVectors {
     if (c == short.class) return (short) n;
     if (c == int.class || c == Integer.class) return type == Type.UINT16 ? 40000 + n : 0x1020300 + n;
     if (c == long.class) return 1000L * (0x10203000 + n);
+    if (c == double.class) return n + 0.5;
     if (c == String.class) return "\u00e9" + n;
     if (c == Uuid.class) return new Uuid(0x8102030405060700L + n, 0x090a0b0c0d0e0f00L + n);
     byte[] bytes = {0, (byte) 0xff, (byte) n};
@@ -116,6 +117,7 @@ public class MakeVectors {
 
   static String text(Object value) throws Exception {
     if (value instanceof Boolean b) return b ? "1" : "0";
+    if (value instanceof Double d) return Long.toString(Double.doubleToLongBits(d));
     if (value instanceof Number) return value.toString();
     if (value instanceof String s) return "x" + HEX.formatHex(s.getBytes("UTF-8"));
     if (value instanceof byte[] bytes) return "x" + HEX.formatHex(bytes);

@@ -1,0 +1,57 @@
+#ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_CONNECTION_ACCESS_H_
+#define CONCLAVE_BROKER_KAFKA_EXCHANGE_CONNECTION_ACCESS_H_
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "common/kafka/api_key.h"
+#include "common/rpc/call_guard.h"
+#include "common/rpc/gate.h"
+#include "common/rpc/request_context.h"
+#include "common/types/time.h"
+
+namespace conclave::kafka {
+
+// The client of one connection: who it is, whether it may send requests, and its quotas. The
+// permissions for single topics and groups are checked by the operations.
+//
+// Not thread-safe; use it on the executor of the connection.
+class ConnectionAccess {
+ public:
+  // `gate` must outlive this object.
+  ConnectionAccess(Gate& gate, RequestContext client) : gate_(gate), client_(std::move(client)) {}
+
+  // The context for the requests of the connection.
+  const RequestContext& client() const { return client_; }
+  void SetClientId(std::string id);
+  // The client must log in again before `ends`.
+  void SetLogin(Login login, MonotonicTime ends = MonotonicTime::Never());
+
+  // Returns the reason to close the connection if the client has no valid login.
+  absl::Status CheckLogin(MonotonicTime now);
+  // Answers questions for which there is no native operation.
+  Permissions& permissions() { return GuardOf(v1::QUOTA_KIND_NONE); }
+  // Returns how long a request must wait because of the client's quota.
+  Duration ThrottleTime(ApiKey key);
+
+  // Returns the operations that the client may do on a resource, as Kafka's bits (KIP-430).
+  int32_t AuthorizedOperations(v1::ResourceType type, std::string_view name);
+
+ private:
+  CallGuard& GuardOf(v1::QuotaKind quota);
+
+  Gate& gate_;
+  RequestContext client_;
+  MonotonicTime login_ends_ = MonotonicTime::Never();
+  // One for each kind of quota; nullptr until it is needed.
+  std::array<std::shared_ptr<CallGuard>, v1::QuotaKind_ARRAYSIZE> guards_;
+};
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_EXCHANGE_CONNECTION_ACCESS_H_

@@ -1,0 +1,18 @@
+#ifndef CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_
+#define CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/create_acls.h"
+#include "common/kafka/messages/delete_acls.h"
+#include "common/kafka/messages/describe_acls.h"
+
+namespace conclave::kafka {
+
+Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest request, Exchange& exchange);
+Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, Exchange& exchange);
+Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_

@@ -1,0 +1,20 @@
+#ifndef CONCLAVE_BROKER_KAFKA_SECURITY_SASL_H_
+#define CONCLAVE_BROKER_KAFKA_SECURITY_SASL_H_
+
+#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/future.h"
+#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/kafka/messages/sasl_handshake.h"
+
+namespace conclave::kafka {
+
+// Logins with SCRAM-SHA-256, SCRAM-SHA-512, PLAIN (RFC 4616) and OAUTHBEARER (RFC 7628), all only
+// over TLS. A client may log in again on the same connection, as the same user (KIP-368). After a
+// temporary error the connection is closed without a response, because clients give up after one.
+Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest request, Exchange& exchange);
+Future<SaslAuthenticateResponse> HandleSaslAuthenticate(SaslAuthenticateRequest request,
+                                                        Exchange& exchange);
+
+}  // namespace conclave::kafka
+
+#endif  // CONCLAVE_BROKER_KAFKA_SECURITY_SASL_H_

@@ -1,0 +1,142 @@
+#include "broker/server/groups/group_permissions.h"
+
+#include <optional>
+
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/security/access/denied_items.h"
+#include "common/security/access/topic_permission.h"
+
+namespace conclave::broker {
+namespace {
+
+using security::DeniedItems;
+using security::EraseIf;
+
+template <class Result, class Named>
+Result DeniedPartition(const Named& named, int32_t partition, const absl::Status& why) {
+  Result result;
+  result.set_topic(named.topic());
+  result.set_topic_id(named.topic_id());
+  result.set_partition(partition);
+  *result.mutable_error() = ErrorFromStatus(why);
+  return result;
+}
+
+}  // namespace
+
+template <class Named>
+absl::Status GroupPermissions::Check(v1::AclOperation operation, const Named& named) const {
+  return security::CheckNamedTopic(
+      *image_, named.topic(), named.topic_id(), [&](const std::string& topic) {
+        return permissions_->Check(operation, v1::RESOURCE_TYPE_TOPIC, topic);
+      });
+}
+
+bool GroupPermissions::MayDescribe(const std::string& topic) const {
+  return permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic);
+}
+
+void GroupPermissions::HideIn(
+    google::protobuf::RepeatedPtrField<v1::GroupTopicPartitions>& topics) const {
+  EraseIf(topics, [this](const auto& named) { return !MayDescribe(named.topic()); });
+}
+
+void GroupPermissions::HideIn(
+    google::protobuf::RepeatedPtrField<v1::CommittedOffset>& offsets) const {
+  EraseIf(offsets, [this](const auto& named) { return !MayDescribe(named.topic()); });
+}
+
+auto GroupPermissions::Screen(v1::CommitOffsetsRequest& request) const
+    -> absl::StatusOr<Screened<v1::CommitOffsetsResponse>> {
+  const DeniedItems<v1::OffsetCommitResult> denied(
+      *request.mutable_offsets(),
+      [this](const v1::OffsetCommit& commit, int) -> std::optional<v1::OffsetCommitResult> {
+        const absl::Status allowed = Check(v1::ACL_OPERATION_READ, commit);
+        if (allowed.ok()) return std::nullopt;
+        return DeniedPartition<v1::OffsetCommitResult>(commit, commit.partition(), allowed);
+      });
+  return Screened<v1::CommitOffsetsResponse>{denied.are_all(), [denied](auto& response) {
+                                               denied.InsertInto(*response.mutable_offsets());
+                                             }};
+}
+
+auto GroupPermissions::Screen(v1::FetchOffsetsRequest& request) const
+    -> absl::StatusOr<Screened<v1::FetchOffsetsResponse>> {
+  // The response has one offset for each named partition, in the same order.
+  return Screened<v1::FetchOffsetsResponse>{
+      false, [self = *this, topics = request.topics()](v1::FetchOffsetsResponse& response) {
+        if (topics.empty()) return self.HideIn(*response.mutable_offsets());
+        auto offset = response.mutable_offsets()->begin();
+        for (const v1::GroupTopicPartitions& topic : topics) {
+          const absl::Status allowed = self.Check(v1::ACL_OPERATION_DESCRIBE, topic);
+          for (const int32_t partition : topic.partitions()) {
+            if (!allowed.ok())
+              *offset = DeniedPartition<v1::CommittedOffset>(topic, partition, allowed);
+            ++offset;
+          }
+        }
+      }};
+}
+
+auto GroupPermissions::Screen(v1::DeleteOffsetsRequest& request) const
+    -> absl::StatusOr<Screened<v1::DeleteOffsetsResponse>> {
+  v1::DeleteOffsetsResponse denied;
+  absl::Status first;
+  EraseIf(*request.mutable_topics(), [&](const v1::GroupTopicPartitions& topic) {
+    const absl::Status allowed = Check(v1::ACL_OPERATION_READ, topic);
+    if (allowed.ok()) return false;
+    if (!request.allow_partial() || topic.partitions().empty()) first.Update(allowed);
+    for (const int32_t partition : topic.partitions()) {
+      *denied.add_refused() = DeniedPartition<v1::OffsetCommitResult>(topic, partition, allowed);
+    }
+    return true;
+  });
+  RETURN_IF_ERROR(first);
+  return Screened<v1::DeleteOffsetsResponse>{
+      request.topics().empty() && !denied.refused().empty(),
+      [denied](auto& response) { response.MergeFrom(denied); }};
+}
+
+auto GroupPermissions::Screen(v1::ConsumerHeartbeatRequest& request) const
+    -> absl::StatusOr<Screened<v1::ConsumerHeartbeatResponse>> {
+  RETURN_IF_ERROR(CheckSubscription(request.topics().names()));
+  return Screened<v1::ConsumerHeartbeatResponse>{
+      false, [self = *this](v1::ConsumerHeartbeatResponse& response) {
+        if (response.has_assignment()) self.Hide(*response.mutable_assignment());
+      }};
+}
+
+absl::Status GroupPermissions::CheckSubscription(
+    const google::protobuf::RepeatedPtrField<std::string>& topics) const {
+  for (const std::string& topic : topics) {
+    RETURN_IF_ERROR(
+        permissions_->Check(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic));
+  }
+  return absl::OkStatus();
+}
+
+void GroupPermissions::Hide(v1::GroupDescription& group) const {
+  HideIn(*group.mutable_offsets());
+  for (v1::MemberDescription& member : *group.mutable_members()) {
+    HideIn(*member.mutable_assignment());
+    HideIn(*member.mutable_revoking());
+    HideIn(*member.mutable_target());
+    EraseIf(*member.mutable_topics(),
+            [this](const std::string& topic) { return !MayDescribe(topic); });
+  }
+}
+
+void GroupPermissions::Hide(v1::ListGroupsResponse& response) const {
+  const bool sees_all =
+      permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
+  EraseIf(*response.mutable_groups(), [&](v1::GroupListing& group) {
+    const bool may_describe =
+        permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_GROUP, group.group());
+    if (!may_describe) group.clear_offsets();
+    HideIn(*group.mutable_offsets());
+    return !may_describe && !sees_all;
+  });
+}
+
+}  // namespace conclave::broker

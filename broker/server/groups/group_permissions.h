@@ -1,0 +1,67 @@
+#ifndef CONCLAVE_BROKER_SERVER_GROUPS_GROUP_PERMISSIONS_H_
+#define CONCLAVE_BROKER_SERVER_GROUPS_GROUP_PERMISSIONS_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/metadata/image.h"
+#include "common/rpc/permissions.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::broker {
+
+// Applies a client's permissions for topics to its requests about a group, and to their responses.
+// The permission for the group itself is checked elsewhere.
+//
+// Not thread-safe; use it on the executor of the partitions.
+class GroupPermissions {
+ public:
+  // What is left to do after the check of a request.
+  template <class Response>
+  struct Screened {
+    // True if nothing is left of the request, so that the coordinator must not get it.
+    bool denies_all = false;
+    // Adds the denials to the response, and removes what the client may not see. May be empty.
+    std::function<void(Response&)> complete = nullptr;
+  };
+
+  // `image` must outlive this object and the results of Screen().
+  GroupPermissions(const MetadataImage& image, std::shared_ptr<Permissions> permissions)
+      : image_(&image), permissions_(std::move(permissions)) {}
+
+  // These may remove parts of the request. An error is for the whole request.
+  absl::StatusOr<Screened<v1::CommitOffsetsResponse>> Screen(
+      v1::CommitOffsetsRequest& request) const;
+  absl::StatusOr<Screened<v1::FetchOffsetsResponse>> Screen(v1::FetchOffsetsRequest& request) const;
+  absl::StatusOr<Screened<v1::DeleteOffsetsResponse>> Screen(
+      v1::DeleteOffsetsRequest& request) const;
+  absl::StatusOr<Screened<v1::ConsumerHeartbeatResponse>> Screen(
+      v1::ConsumerHeartbeatRequest& request) const;
+
+  absl::Status CheckSubscription(
+      const google::protobuf::RepeatedPtrField<std::string>& topics) const;
+
+  // Remove the topics that the client may not describe. A pattern can put them into an assignment.
+  void Hide(v1::OwnedPartitions& assignment) const { HideIn(*assignment.mutable_topics()); }
+  void Hide(v1::GroupDescription& group) const;
+  // Also removes the groups that the client may not describe.
+  void Hide(v1::ListGroupsResponse& response) const;
+
+ private:
+  template <class Named>
+  absl::Status Check(v1::AclOperation operation, const Named& named) const;
+  bool MayDescribe(const std::string& topic) const;
+  void HideIn(google::protobuf::RepeatedPtrField<v1::GroupTopicPartitions>& topics) const;
+  void HideIn(google::protobuf::RepeatedPtrField<v1::CommittedOffset>& offsets) const;
+
+  const MetadataImage* image_;
+  std::shared_ptr<Permissions> permissions_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_GROUPS_GROUP_PERMISSIONS_H_

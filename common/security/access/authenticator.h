@@ -1,0 +1,70 @@
+#ifndef CONCLAVE_COMMON_SECURITY_ACCESS_AUTHENTICATOR_H_
+#define CONCLAVE_COMMON_SECURITY_ACCESS_AUTHENTICATOR_H_
+
+#include <string>
+#include <utility>
+
+#include "absl/functional/any_invocable.h"
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/rpc/login.h"
+#include "common/rpc/request_context.h"
+#include "common/security/access/password_checker.h"
+#include "common/security/access/security_context.h"
+#include "common/security/oidc/token_verifier.h"
+#include "common/security/scram/scram_exchange.h"
+#include "common/transport/peer_proof.h"
+
+namespace conclave::security {
+
+// Turns the proof of a client into a Login, for all protocols, and writes the outcome to the audit
+// log. A wrong proof gives AUTHENTICATION_FAILED; all other errors are retriable. `mechanism` names
+// the kind of login in the audit log. Thread-safe.
+class Authenticator {
+ public:
+  using Done = absl::AnyInvocable<void(absl::StatusOr<Login>)>;
+
+  // `tokens` is nullptr if the node accepts none. All three must outlive this object, and `hashing`
+  // must stop before it is destroyed.
+  Authenticator(SecurityContext& shared, Executor& hashing, const TokenVerifier* tokens)
+      : shared_(shared), passwords_(shared.policy, hashing), tokens_(tokens) {}
+
+  bool accepts_tokens() const { return tokens_ != nullptr; }
+
+  // Uses the header "authorization" if there is one, and otherwise the certificate. Without both,
+  // the login is anonymous. `done` is called on `executor`, possibly before this returns.
+  void FromProof(const PeerProof& proof, const RequestContext& client, Executor& executor,
+                 Done done);
+
+  absl::StatusOr<Login> FromCertificate(const PeerProof& proof, const RequestContext& client);
+  absl::StatusOr<Login> FromToken(const std::string& token, const char* mechanism,
+                                  const RequestContext& client);
+  void FromPassword(const std::string& user, const std::string& password, const char* mechanism,
+                    const RequestContext& client, Executor& executor, Done done);
+
+  // The two steps of SCRAM. The second one sets `reply` to the server's final message.
+  v1::ScramCredential ScramCredentialOf(const std::string& user,
+                                        v1::ScramMechanism mechanism) const {
+    return passwords_.CredentialFor(user, mechanism);
+  }
+  absl::StatusOr<Login> FromScram(const std::string& user, const ScramExchange& exchange,
+                                  const std::string& message, const RequestContext& client,
+                                  std::string& reply);
+
+  // Records a login that has failed before its proof could be checked, and returns `why`.
+  absl::Status Refuse(absl::Status why, const char* mechanism, const RequestContext& client);
+
+ private:
+  absl::StatusOr<Login> LoginOf(const PeerCertificate& certificate) const;
+  // `user` is the name that the client has claimed; it may be empty.
+  absl::StatusOr<Login> Conclude(absl::StatusOr<Login> login, const std::string& user,
+                                 const char* mechanism, const RequestContext& client);
+
+  SecurityContext& shared_;
+  PasswordChecker passwords_;
+  const TokenVerifier* const tokens_;
+};
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_ACCESS_AUTHENTICATOR_H_

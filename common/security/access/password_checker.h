@@ -1,0 +1,89 @@
+#ifndef CONCLAVE_COMMON_SECURITY_ACCESS_PASSWORD_CHECKER_H_
+#define CONCLAVE_COMMON_SECURITY_ACCESS_PASSWORD_CHECKER_H_
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/functional/any_invocable.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/executor/mutex.h"
+#include "common/security/access/policy_store.h"
+#include "common/security/access/rate_buckets.h"
+#include "conclave/v1/security_records.pb.h"
+
+namespace conclave::security {
+
+// Checks passwords, and limits how fast a client can guess them. Hashing a password takes
+// milliseconds, so it runs on an executor of its own, and a good result is remembered. An unknown
+// user and a wrong password give the same error after the same work. Thread-safe.
+class PasswordChecker {
+ public:
+  // An address may try so many wrong passwords for one user at once, and then so many a second. The
+  // user can still log in from other addresses, and keeps the connections that have logged in.
+  static constexpr double kFailureBurst = 20;
+  static constexpr double kFailuresPerSecond = 2;
+  // The limits for different passwords that wait to be hashed.
+  static constexpr size_t kMaxChecksOfHost = 32;
+  static constexpr size_t kMaxChecks = 512;
+
+  // Receives the stored key of the password. Errors: AUTHENTICATION_FAILED, and OVERLOADED.
+  using Done = absl::AnyInvocable<void(absl::StatusOr<std::string>)>;
+
+  // The references must outlive this object, and `hashing` must stop before it is destroyed.
+  PasswordChecker(const PolicyStore& policy, Executor& hashing);
+
+  // Call this on `executor`. `done` is called there, too, possibly before this returns.
+  void Check(const std::string& user, const std::string& password, const std::string& peer,
+             Executor& executor, Done done);
+
+  // Returns the user's credential for a mechanism, or the newest one if that is unspecified. If
+  // there is none, returns one that no password matches, and that looks the same on every broker.
+  v1::ScramCredential CredentialFor(const std::string& user, v1::ScramMechanism mechanism) const;
+  // Counts an attempt as a failure, or returns OVERLOADED if there were too many. Call
+  // EndGoodAttempt() if the attempt then succeeds.
+  absl::Status BeginAttempt(const std::string& user, const std::string& peer);
+  void EndGoodAttempt(const std::string& user, const std::string& peer);
+
+  static absl::Status WrongPassword();
+
+ private:
+  struct Waiter {
+    Executor* executor;
+    Done done;
+  };
+  struct Attempt {
+    std::string user;
+    std::string peer;
+    v1::ScramCredential credential;
+    // Stands for the credential together with the password, without revealing it.
+    std::string digest;
+  };
+
+  // Returns the result if it is known at once. Otherwise takes `waiter`.
+  std::optional<absl::Status> Start(const Attempt& attempt, const std::string& password,
+                                    Waiter& waiter) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Finish(const Attempt& attempt, bool is_right);
+  void Remember(const Attempt& attempt) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  const PolicyStore& policy_;
+  Executor& hashing_;
+  const std::string digest_key_;
+  RateBuckets<std::pair<std::string, std::string>> failures_;
+  Mutex mutex_;
+  // The digests of right passwords, alone and followed by each connection that has sent them.
+  std::set<std::string> accepted_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::string, std::vector<Waiter>> waiting_ ABSL_GUARDED_BY(mutex_);
+  std::multiset<std::string> waiting_hosts_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_ACCESS_PASSWORD_CHECKER_H_

@@ -1,0 +1,275 @@
+#include "common/security/access/rule_guard.h"
+
+#include <google/protobuf/util/json_util.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/config/ip_address.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/metadata/acl.h"
+#include "common/metadata/secrets.h"
+#include "common/security/scram/scram_keys.h"
+
+namespace conclave::security {
+namespace {
+
+using Mode = SecurityConfig::Mode;
+
+// A client that has been quiet may use the quota of this time at once.
+constexpr double kQuotaBurstSeconds = 0.25;
+// Larger requests and responses are described by their size.
+constexpr size_t kMaxAuditedBytes = 1 << 20;
+
+std::string UserOf(const Login& login) {
+  return login.principal.substr(login.principal.find(':') + 1);
+}
+
+v1::ErrorCode DenialCodeOf(v1::ResourceType type) {
+  if (type == v1::RESOURCE_TYPE_TOPIC) return v1::TOPIC_AUTHORIZATION_FAILED;
+  return type == v1::RESOURCE_TYPE_GROUP ? v1::GROUP_AUTHORIZATION_FAILED
+                                         : v1::CLUSTER_AUTHORIZATION_FAILED;
+}
+
+// Returns a name as one argument of a shell command. An unusual name is replaced, because an
+// administrator may paste the command, and the client has chosen the name.
+std::string AsArgument(std::string_view name) {
+  constexpr std::string_view kSafe =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-@";
+  const bool is_safe = !name.empty() && name.size() <= 255 &&
+                       name.find_first_not_of(kSafe) == std::string_view::npos;
+  return is_safe ? std::string(name) : "NAME";
+}
+
+std::string AuditedJson(const google::protobuf::Message& message) {
+  if (const size_t bytes = message.ByteSizeLong(); bytes > kMaxAuditedBytes) {
+    return absl::StrCat("{\"omitted_bytes\":", bytes, "}");
+  }
+  const std::unique_ptr<google::protobuf::Message> copy(message.New());
+  copy->CopyFrom(message);
+  ClearSecrets(*copy);
+  google::protobuf::util::JsonPrintOptions options;
+  options.preserve_proto_field_names = true;
+  std::string json;
+  const auto printed = google::protobuf::util::MessageToJsonString(*copy, &json, options);
+  return printed.ok() ? json : printed.ToString();
+}
+
+}  // namespace
+
+RuleGuard::RuleGuard(SecurityContext& shared, const MethodRule& rule, const RequestContext& client)
+    : shared_(shared),
+      rule_(rule),
+      client_{.login = client.login,
+              .client_id = client.client_id,
+              .listener = client.listener,
+              .peer = client.peer},
+      host_(HostOfPeer(client.peer)),
+      reported_version_(shared.policy.version()) {}
+
+void RuleGuard::Refresh() {
+  const uint64_t version = shared_.policy.version();
+  if (std::exchange(version_, version) == version) return;
+  security_ = shared_.policy.Get();
+  const Login& login = client_.login;
+  if (!login.node)
+    quota_ = security_->quotas->Find(UserOf(login), client_.client_id, rule_.access().quota());
+  if (login.proof != Login::Proof::kPassword) return;
+  const v1::User* user = security_->users->Find(UserOf(login));
+  is_password_current_ =
+      user != nullptr && std::ranges::any_of(user->credentials(), [&](const auto& each) {
+        return AreSecretsEqual(each.stored_key(), login.password_key);
+      });
+}
+
+absl::Status RuleGuard::LoginState() {
+  Refresh();
+  const Login& login = client_.login;
+  const auto ended = [&](const char* why) {
+    return MakeError(v1::LOGIN_EXPIRED,
+                     absl::StrCat("the login of ", login.principal, " has ended, because ", why));
+  };
+  switch (login.proof) {
+    case Login::Proof::kNone:
+      return MakeError(v1::AUTHENTICATION_FAILED,
+                       "this cluster needs a login. Give the client a certificate, a user and a "
+                       "password, or a token; see docs/security.md");
+    case Login::Proof::kCertificate:
+      if (login.certificate->is_valid()) break;
+      return ended("its certificate has expired or is not trusted any more");
+    case Login::Proof::kPassword:
+      if (is_password_current_) break;
+      return ended("its password was changed or removed");
+    case Login::Proof::kToken:
+      if (shared_.clock.WallNow() < login.token_expiry) break;
+      return ended("its token has expired");
+    case Login::Proof::kForwarded:
+      break;
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RuleGuard::Deny(absl::Status error, AuditEvent event) {
+  const bool is_enforced = shared_.mode == Mode::kEnforced;
+  ++shared_.denials;
+  event.outcome = is_enforced ? "denied" : "would-deny";
+  event.method = rule_.name();
+  if (event.reason.empty()) event.reason = std::string(error.message());
+  shared_.Audit(std::move(event), client_);
+  return is_enforced ? std::move(error) : absl::OkStatus();
+}
+
+AclSet::Request RuleGuard::RequestFor(v1::AclOperation operation, v1::ResourceType type,
+                                      std::string_view name) const {
+  return {client_.login.principal, host_, operation, type,
+          type == v1::RESOURCE_TYPE_CLUSTER ? kClusterResource : name};
+}
+
+absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
+  if (absl::Status outdated = shared_.policy.outdated(); !outdated.ok()) {
+    return shared_.mode == Mode::kEnforced ? outdated : absl::OkStatus();
+  }
+  const std::optional<v1::Acl> acl = security_->acls->Decide(request);
+  const std::string operation = OperationName(request.operation);
+  const std::string resource = DescribeResource(request.type, request.name);
+  const std::string arguments =
+      absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ", operation, " --",
+                   ResourceTypeName(request.type),
+                   request.type == v1::RESOURCE_TYPE_CLUSTER ? "" : " " + AsArgument(request.name));
+  const std::string advice =
+      acl ? "An ACL denies it; an administrator can see which with 'conclave acl explain"
+          : "An administrator can allow it with 'conclave acl add";
+  return Deny(MakeError(DenialCodeOf(request.type),
+                        absl::StrCat(client_.login.principal, " lacks the permission ", operation,
+                                     " on ", resource, ". ", advice, arguments, "'")),
+              {.kind = AuditEvent::Kind::kDenial,
+               .operation = operation,
+               .resource = absl::StrCat(ResourceTypeName(request.type), ":",
+                                        std::string(request.name.substr(0, 255))),
+               .reason = acl ? ToText(*acl) : "no ACL allows it"});
+}
+
+absl::Status RuleGuard::Check(v1::AclOperation operation, v1::ResourceType type,
+                              std::string_view name) {
+  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  // CheckCall() writes this error to the audit log.
+  if (absl::Status login = LoginState(); !login.ok())
+    return shared_.mode == Mode::kEnforced ? login : absl::OkStatus();
+  const AclSet::Request request = RequestFor(operation, type, name);
+  if (client_.login.is_admin || security_->acls->Allows(request)) return absl::OkStatus();
+  return DenyByAcls(request);
+}
+
+absl::Status RuleGuard::CheckItem(std::string_view name) {
+  return Check(rule_.access().operation(), rule_.access().resource(), name);
+}
+
+bool RuleGuard::Allows(v1::AclOperation operation, v1::ResourceType type, std::string_view name) {
+  if (shared_.mode != Mode::kEnforced) return true;
+  return LoginState().ok() &&
+         (client_.login.is_admin || security_->acls->Allows(RequestFor(operation, type, name)));
+}
+
+absl::Status RuleGuard::CheckProducer() {
+  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  Refresh();
+  if (security_->acls->AllowsSome(RequestFor(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, "")))
+    return absl::OkStatus();
+  const absl::Status allowed =
+      Check(v1::ACL_OPERATION_IDEMPOTENT_WRITE, v1::RESOURCE_TYPE_CLUSTER, "");
+  if (ErrorCodeOf(allowed) != v1::CLUSTER_AUTHORIZATION_FAILED) return allowed;
+  return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
+                   absl::StrCat(client_.login.principal,
+                                " may not write to any topic. An administrator can allow it with "
+                                "'conclave acl add --user ",
+                                AsArgument(UserOf(client_.login)), " --producer --topic NAME'"));
+}
+
+absl::Status RuleGuard::CheckRole() {
+  const v1::AccessRule::Callers callers = rule_.access().callers();
+  const NodeRole role =
+      callers == v1::AccessRule::BROKERS ? NodeRole::kBroker : NodeRole::kController;
+  const std::optional<NodeName>& node = client_.login.node;
+  if (callers == v1::AccessRule::USERS || (node && node->role == role)) return absl::OkStatus();
+  return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
+                   absl::StrCat("only a ", RoleName(role), " of this cluster may call ",
+                                rule_.name(), ", but the caller is ", client_.login.principal));
+}
+
+absl::Status RuleGuard::CheckCall() {
+  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  absl::Status caller = LoginState();
+  if (caller.ok()) caller = CheckRole();
+  // The stream of a client that is only logged goes on, and this is called for each message.
+  if (!caller.ok() && shared_.mode == Mode::kLogOnly && shared_.clock.Now() < next_log_)
+    return absl::OkStatus();
+  if (!caller.ok()) {
+    next_log_ = shared_.clock.Now() + AuditLog::kPeriod;
+    return Deny(std::move(caller));
+  }
+  const v1::AccessRule& access = rule_.access();
+  return access.resource() == v1::RESOURCE_TYPE_CLUSTER && !access.each_item() ? CheckItem("")
+                                                                               : absl::OkStatus();
+}
+
+absl::Status RuleGuard::CheckMessage(const google::protobuf::Message& message) {
+  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  RETURN_IF_ERROR(CheckCall());
+  if (const auto name = rule_.ResourceNameIn(message)) return CheckItem(*name);
+  const std::optional<int32_t> id = rule_.NodeIdIn(message);
+  const std::optional<NodeName>& node = client_.login.node;
+  if (!id || !node || node->id == *id) return absl::OkStatus();
+  return Deny(
+      MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
+                absl::StrCat("the caller claims the id ", *id, ", but has the certificate of ",
+                             RoleName(node->role), " ", node->id)));
+}
+
+bool RuleGuard::HaveAclsChanged() {
+  const uint64_t version = shared_.policy.version();
+  return std::exchange(reported_version_, version) != version;
+}
+
+std::optional<int64_t> RuleGuard::Quota() {
+  if (rule_.access().quota() == v1::QUOTA_KIND_NONE) return std::nullopt;
+  Refresh();
+  return quota_ ? std::optional(quota_->bytes_per_second) : std::nullopt;
+}
+
+Duration RuleGuard::TakeFromQuota(size_t bytes) {
+  if (!Quota()) return Duration();
+  const auto rate = static_cast<double>(quota_->bytes_per_second);
+  return shared_.quotas.Take({rule_.access().quota(), quota_->shared_by},
+                             {rate, rate * kQuotaBurstSeconds}, static_cast<double>(bytes),
+                             shared_.clock.Now());
+}
+
+void RuleGuard::Charge(size_t bytes) {
+  if (TakeFromQuota(bytes) <= Duration()) return;
+  ++(rule_.access().quota() == v1::QUOTA_KIND_PRODUCE ? shared_.throttled_produces
+                                                      : shared_.throttled_fetches);
+}
+
+CallGuard::AuditOutcome RuleGuard::BeginAudit(const google::protobuf::Message& request) {
+  if (shared_.audit == nullptr) return nullptr;
+  return
+      [&shared = shared_, client = client_, method = rule_.name(), request = AuditedJson(request)](
+          const absl::Status& status, const google::protobuf::Message* response) {
+        // The client repeats such a request, usually at another node.
+        if (IsRetriable(status) && HasNoEffect(ErrorCodeOf(status))) return;
+        shared.Audit({.kind = AuditEvent::Kind::kChange,
+                      .outcome = status.ok()                        ? "answered"
+                                 : HasNoEffect(ErrorCodeOf(status)) ? "failed"
+                                                                    : "unknown",
+                      .method = method,
+                      .reason = status.ok() ? "" : Describe(status),
+                      .request = request,
+                      .response = response == nullptr ? "" : AuditedJson(*response)},
+                     client);
+      };
+}
+
+}  // namespace conclave::security

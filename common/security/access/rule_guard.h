@@ -1,0 +1,76 @@
+#ifndef CONCLAVE_COMMON_SECURITY_ACCESS_RULE_GUARD_H_
+#define CONCLAVE_COMMON_SECURITY_ACCESS_RULE_GUARD_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "common/metadata/acl_set.h"
+#include "common/metadata/quota_set.h"
+#include "common/metadata/security_metadata.h"
+#include "common/rpc/call_guard.h"
+#include "common/rpc/method_rule.h"
+#include "common/rpc/request_context.h"
+#include "common/security/access/security_context.h"
+
+namespace conclave::security {
+
+// The one place that decides whether a client may do something, for gRPC, Kafka's protocol and
+// HTTP. See CallGuard for the methods. In the mode kLogOnly it records denials but returns OK.
+class RuleGuard : public CallGuard {
+ public:
+  // `shared` and `rule` must outlive this object.
+  RuleGuard(SecurityContext& shared, const MethodRule& rule, const RequestContext& client);
+
+  absl::Status CheckItem(std::string_view name) override;
+  absl::Status Check(v1::AclOperation operation, v1::ResourceType type,
+                     std::string_view name) override;
+  bool Allows(v1::AclOperation operation, v1::ResourceType type, std::string_view name) override;
+  absl::Status CheckProducer() override;
+
+  absl::Status CheckCall() override;
+  absl::Status CheckMessage(const google::protobuf::Message& message) override;
+  bool CanBeRevoked() const override { return shared_.mode != SecurityConfig::Mode::kOpen; }
+  bool HaveAclsChanged() override;
+
+  std::optional<int64_t> Quota() override;
+  void Charge(size_t bytes) override;
+  Duration ThrottleTime() override { return TakeFromQuota(0); }
+
+  AuditOutcome BeginAudit(const google::protobuf::Message& request) override;
+
+ private:
+  // Fetches the metadata again if it has changed.
+  void Refresh();
+  // Returns why the client is not logged in now; OK if it is.
+  absl::Status LoginState();
+  absl::Status CheckRole();
+  AclSet::Request RequestFor(v1::AclOperation operation, v1::ResourceType type,
+                             std::string_view name) const;
+  absl::Status DenyByAcls(const AclSet::Request& request);
+  // Records a denial, and returns what the client gets for it.
+  absl::Status Deny(absl::Status error, AuditEvent event = {AuditEvent::Kind::kDenial});
+  Duration TakeFromQuota(size_t bytes);
+
+  SecurityContext& shared_;
+  const MethodRule& rule_;
+  RequestContext client_;
+  const std::string host_;
+
+  // These belong to one version of the metadata.
+  uint64_t version_ = 0;
+  std::optional<SecurityMetadata> security_;
+  std::optional<QuotaSet::Limit> quota_;
+  bool is_password_current_ = false;
+  // The version at the last call of HaveAclsChanged().
+  uint64_t reported_version_;
+  // The time before which CheckCall() does not log the same caller again.
+  MonotonicTime next_log_;
+};
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_ACCESS_RULE_GUARD_H_

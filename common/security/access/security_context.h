@@ -1,0 +1,49 @@
+#ifndef CONCLAVE_COMMON_SECURITY_ACCESS_SECURITY_CONTEXT_H_
+#define CONCLAVE_COMMON_SECURITY_ACCESS_SECURITY_CONTEXT_H_
+
+#include <atomic>
+#include <cstdint>
+#include <utility>
+
+#include "common/clock/clock.h"
+#include "common/config/security_config.h"
+#include "common/metadata/quota_set.h"
+#include "common/rpc/request_context.h"
+#include "common/security/access/policy_store.h"
+#include "common/security/access/rate_buckets.h"
+#include "common/security/audit/audit_log.h"
+#include "common/types/ids.h"
+#include "conclave/v1/access.pb.h"
+
+namespace conclave::security {
+
+// What the checks of all requests to a node share. Thread-safe.
+struct SecurityContext {
+  const SecurityConfig::Mode mode;
+  const ClusterId cluster_id;
+  const Clock& clock;
+  // Is nullptr if the node has no audit log.
+  AuditLog* const audit;
+  PolicyStore policy = {};
+  RateBuckets<std::pair<v1::QuotaKind, QuotaSet::Key>> quotas = {};
+
+  // Counters for the metrics. A denial counts in every mode that checks requests.
+  std::atomic<uint64_t> failed_logins = 0;
+  std::atomic<uint64_t> denials = 0;
+  std::atomic<uint64_t> throttled_produces = 0;
+  std::atomic<uint64_t> throttled_fetches = 0;
+
+  // Adds the description of the client to `event`, and writes it to the audit log.
+  void Audit(AuditEvent event, const RequestContext& client) const {
+    if (audit == nullptr) return;
+    if (event.principal.empty()) event.principal = client.login.principal;
+    event.peer = client.peer;
+    event.listener = client.listener;
+    event.client_id = client.client_id;
+    audit->Record(event);
+  }
+};
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_ACCESS_SECURITY_CONTEXT_H_

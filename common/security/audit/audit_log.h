@@ -1,0 +1,89 @@
+#ifndef CONCLAVE_COMMON_SECURITY_AUDIT_AUDIT_LOG_H_
+#define CONCLAVE_COMMON_SECURITY_AUDIT_AUDIT_LOG_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/base/thread_annotations.h"
+#include "common/clock/clock.h"
+#include "common/executor/mutex.h"
+#include "common/types/time.h"
+
+namespace conclave::security {
+
+// One line of the audit log; docs/security.md describes the fields. Empty ones are left out.
+struct AuditEvent {
+  enum class Kind { kLogin, kFailedLogin, kDenial, kChange };
+
+  Kind kind;
+  std::string outcome = {};
+  std::string principal = {};
+  std::string peer = {};
+  std::string listener = {};
+  std::string client_id = {};
+  // The method of a request, or the mechanism of a login.
+  std::string method = {};
+  std::string operation = {};
+  std::string resource = {};
+  std::string reason = {};
+  // JSON texts, without secrets.
+  std::string request = {};
+  std::string response = {};
+};
+
+// Turns events into lines of JSON. Every change is written, and every login once for its
+// connection. Denials and failed logins have a limit, so that a client cannot fill the disk. Their
+// repetitions within a period become one more line with a count. Thread-safe.
+class AuditLog {
+ public:
+  static constexpr Duration kPeriod = Duration::Seconds(10);
+  // The limits for different denials and failed logins in one period.
+  static constexpr size_t kMaxEventsOfHost = 50;
+  static constexpr size_t kMaxEvents = 2000;
+
+  // Takes a line without its end. It is called under a lock, so it must not block.
+  using Sink = std::function<void(std::string line, bool is_change)>;
+
+  // `node` names this node in each line. `clock` must outlive this object.
+  AuditLog(std::string node, const Clock& clock, Sink sink)
+      : node_(std::move(node)), clock_(clock), sink_(std::move(sink)) {}
+
+  void Record(const AuditEvent& event);
+  // Writes the counts of the period that has ended. Call it every kPeriod, and before the end.
+  void EndPeriod();
+
+ private:
+  struct Repeated {
+    AuditEvent event;
+    int64_t repeats = 0;
+  };
+  struct OfHost {
+    size_t written = 0;
+    int64_t omitted = 0;
+  };
+
+  bool IsNewLogin(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool IsWithinLimits(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // `count` is the number of events for which the line stands.
+  void Write(const AuditEvent& event, int64_t count) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  const std::string node_;
+  const Clock& clock_;
+  const Sink sink_;
+  Mutex mutex_;
+  std::map<std::string, Repeated> repeated_ ABSL_GUARDED_BY(mutex_);
+  // The host "" stands for all that came after kMaxEvents.
+  std::map<std::string, OfHost> hosts_ ABSL_GUARDED_BY(mutex_);
+  // The connections whose login has been written, with their principals.
+  std::set<std::string> logins_ ABSL_GUARDED_BY(mutex_);
+  MonotonicTime logins_since_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_AUDIT_AUDIT_LOG_H_

@@ -1,0 +1,158 @@
+#include "common/security/oidc/token_verifier.h"
+
+#include <cjose/cjose.h>
+#include <openssl/err.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::security {
+
+struct TokenVerifier::Key {
+  std::string id;
+  // "RSA", or the name of the curve.
+  std::string kind;
+  // Empty if the key set does not name one.
+  std::string algorithm;
+  std::shared_ptr<cjose_jwk_t> key;
+};
+
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr size_t kMaxTokenBytes = 16 << 10;
+constexpr size_t kMinRsaBits = 2048;
+// The clock of the provider may be this far ahead.
+constexpr double kClockSkewSeconds = 60;
+constexpr double kLatestExpirySeconds = 1e11;
+
+// Returns the kind of key that an algorithm needs; "" if the algorithm is not accepted.
+std::string KeyKindOf(const std::string& algorithm) {
+  static const auto* const kKinds = new std::map<std::string, std::string>{
+      {"RS256", "RSA"}, {"RS384", "RSA"},   {"RS512", "RSA"},   {"PS256", "RSA"},  {"PS384", "RSA"},
+      {"PS512", "RSA"}, {"ES256", "P-256"}, {"ES384", "P-384"}, {"ES512", "P-521"}};
+  const auto found = kKinds->find(algorithm);
+  return found == kKinds->end() ? "" : found->second;
+}
+
+// Returns "" unless `object` has a text with this name.
+std::string TextOf(const Json& object, const std::string& name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+std::optional<double> NumberOf(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  if (found == object.end() || !found->is_number()) return std::nullopt;
+  return found->get<double>();
+}
+
+// Returns a value that is no object if the part is malformed.
+Json DecodePart(const std::string& part) {
+  std::string text;
+  if (!absl::WebSafeBase64Unescape(part, &text)) return {};
+  return Json::parse(text, nullptr, /*allow_exceptions=*/false);
+}
+
+absl::Status BadToken(const std::string& why) {
+  return MakeError(v1::AUTHENTICATION_FAILED, "the token is not accepted: " + why);
+}
+
+bool HasAudience(const Json& claims, const std::string& audience) {
+  const auto found = claims.find("aud");
+  if (found == claims.end()) return false;
+  if (!found->is_array()) return TextOf(claims, "aud") == audience;
+  return std::any_of(found->begin(), found->end(),
+                     [&](const Json& each) { return each.is_string() && each == audience; });
+}
+
+}  // namespace
+
+absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
+  const Json parsed = Json::parse(key_set, nullptr, /*allow_exceptions=*/false);
+  const auto list = parsed.find("keys");
+  if (list == parsed.end() || !list->is_array()) {
+    return MakeError(v1::INVALID_CONFIG, "it is not a JSON object with the list \"keys\"");
+  }
+  auto keys = std::make_shared<Keys>();
+  for (const Json& entry : *list) {
+    const std::string type = TextOf(entry, "kty");
+    if ((type != "RSA" && type != "EC") || TextOf(entry, "use") == "enc") continue;
+    const std::string text = entry.dump();
+    cjose_err error;
+    cjose_jwk_t* const key = cjose_jwk_import(text.data(), text.size(), &error);
+    if (key == nullptr) continue;
+    Key imported{TextOf(entry, "kid"), type == "RSA" ? type : TextOf(entry, "crv"),
+                 TextOf(entry, "alg"), std::shared_ptr<cjose_jwk_t>(key, cjose_jwk_release)};
+    if (type == "EC" || cjose_jwk_get_keysize(key, &error) >= kMinRsaBits)
+      keys->push_back(std::move(imported));
+  }
+  if (keys->empty()) {
+    return MakeError(v1::INVALID_CONFIG,
+                     "it has no EC key and no RSA key of at least 2048 bits for signatures");
+  }
+  const MutexLock lock(mutex_);
+  keys_ = std::move(keys);
+  return absl::OkStatus();
+}
+
+absl::Status TokenVerifier::CheckSignature(const std::string& token,
+                                           const std::string& header) const {
+  const Json fields = DecodePart(header);
+  const std::string algorithm = TextOf(fields, "alg");
+  const std::string kind = KeyKindOf(algorithm);
+  if (kind.empty() || fields.contains("crit")) {
+    return BadToken("it must be signed with RS256, PS256, ES256 or a longer variant of them");
+  }
+  MutexLock lock(mutex_);
+  const std::shared_ptr<const Keys> keys = keys_;
+  lock.Unlock();
+  const std::string id = TextOf(fields, "kid");
+  for (size_t i = 0; keys != nullptr && i < keys->size(); ++i) {
+    const Key& key = (*keys)[i];
+    if (key.kind != kind || (!id.empty() && !key.id.empty() && key.id != id)) continue;
+    if (!key.algorithm.empty() && key.algorithm != algorithm) continue;
+    cjose_err error;
+    const std::unique_ptr<cjose_jws_t, void (*)(cjose_jws_t*)> signed_token(
+        cjose_jws_import(token.data(), token.size(), &error), cjose_jws_release);
+    if (signed_token != nullptr && cjose_jws_verify(signed_token.get(), key.key.get(), &error))
+      return absl::OkStatus();
+    // OpenSSL would report this error to the next TLS connection of the thread.
+    ERR_clear_error();
+  }
+  return BadToken("none of the keys in the node's oidc.keys.file has signed it");
+}
+
+absl::StatusOr<VerifiedToken> TokenVerifier::Verify(const std::string& token, WallTime now) const {
+  if (token.size() > kMaxTokenBytes) return BadToken("it has more than 16 KiB");
+  const std::vector<std::string> parts = absl::StrSplit(token, '.');
+  if (parts.size() != 3) return BadToken("it is not a signed JSON Web Token");
+  RETURN_IF_ERROR(CheckSignature(token, parts[0]));
+  const Json claims = DecodePart(parts[1]);
+  if (TextOf(claims, "iss") != config_.issuer)
+    return BadToken("its issuer is not the one in the node's oidc.issuer");
+  if (!HasAudience(claims, config_.audience))
+    return BadToken("its audience is not the one in the node's oidc.audience");
+  const double seconds = static_cast<double>(now.unix_millis()) / 1000;
+  const std::optional<double> expiry = NumberOf(claims, "exp");
+  if (!expiry) return BadToken("it has no time of expiry");
+  if (*expiry <= seconds) return BadToken("it has expired; get a new one");
+  if (NumberOf(claims, "nbf").value_or(0) > seconds + kClockSkewSeconds) {
+    return BadToken("it is not valid yet; compare the clocks of the provider and the node");
+  }
+  const std::string user = TextOf(claims, config_.user_claim);
+  if (user.empty()) return BadToken(absl::StrCat("it has no claim ", config_.user_claim));
+  return VerifiedToken{user, WallTime::FromUnixMillis(static_cast<int64_t>(
+                                 std::min(*expiry, kLatestExpirySeconds) * 1000))};
+}
+
+}  // namespace conclave::security

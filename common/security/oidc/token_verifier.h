@@ -1,0 +1,50 @@
+#ifndef CONCLAVE_COMMON_SECURITY_OIDC_TOKEN_VERIFIER_H_
+#define CONCLAVE_COMMON_SECURITY_OIDC_TOKEN_VERIFIER_H_
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/config/security_config.h"
+#include "common/executor/mutex.h"
+#include "common/types/time.h"
+
+namespace conclave::security {
+
+struct VerifiedToken {
+  std::string user;
+  WallTime expiry;
+};
+
+// Verifies the access tokens of an OpenID Connect provider: signed JSON Web Tokens (RFC 7519). It
+// accepts only the signatures RS, PS and ES with 256, 384 or 512 bits, and only by its own keys. It
+// never uses a key or an address from a token (RFC 8725). Thread-safe.
+class TokenVerifier {
+ public:
+  explicit TokenVerifier(OidcConfig config) : config_(std::move(config)) {}
+
+  // Replaces the keys by those of a JSON Web Key Set. After an error, the old keys stay.
+  absl::Status SetKeys(std::string_view key_set);
+
+  // Returns AUTHENTICATION_FAILED with the reason. The error contains no part of the token.
+  absl::StatusOr<VerifiedToken> Verify(const std::string& token, WallTime now) const;
+
+ private:
+  struct Key;
+  using Keys = std::vector<Key>;
+
+  absl::Status CheckSignature(const std::string& token, const std::string& header) const;
+
+  const OidcConfig config_;
+  mutable Mutex mutex_;
+  std::shared_ptr<const Keys> keys_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_OIDC_TOKEN_VERIFIER_H_

@@ -1,0 +1,59 @@
+#include "controller/security/quota_changes.h"
+
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "controller/core/batch_builder.h"
+
+namespace conclave::controller {
+namespace {
+
+constexpr int kMaxQuotaChanges = 1000;
+constexpr size_t kMaxQuotas = 100'000;
+
+}  // namespace
+
+absl::StatusOr<Change<v1::AlterQuotasResponse>> AlterQuotas(const QuotaSet& quotas,
+                                                            const v1::AlterQuotasRequest& request,
+                                                            Now now) {
+  if (request.changes_size() > kMaxQuotaChanges) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("one request can change at most ", kMaxQuotaChanges, " quotas"));
+  }
+  Change<v1::AlterQuotasResponse> change;
+  BatchBuilder builder(now.wall);
+  std::set<QuotaSet::Key> named;
+  for (const v1::QuotaChange& asked : request.changes()) {
+    v1::MetadataRecord record;
+    v1::Quota& quota = *record.mutable_quota() = quotas.Get(asked.entity());
+    const bool is_new =
+        quota.produce_bytes_per_second() == 0 && quota.fetch_bytes_per_second() == 0;
+    if (asked.has_produce_bytes_per_second())
+      quota.set_produce_bytes_per_second(asked.produce_bytes_per_second());
+    if (asked.has_fetch_bytes_per_second())
+      quota.set_fetch_bytes_per_second(asked.fetch_bytes_per_second());
+    absl::Status valid = CheckQuota(quota);
+    if (!named.insert(QuotaSet::KeyOf(asked.entity())).second) {
+      valid = MakeError(v1::INVALID_REQUEST,
+                        "an earlier change of the request is for the same clients");
+    } else if (is_new && quotas.size() >= kMaxQuotas) {
+      valid = MakeError(v1::POLICY_VIOLATION,
+                        absl::StrCat("the cluster has ", kMaxQuotas,
+                                     " quotas, which is the maximum; use defaults"));
+    }
+    *change.response.add_errors() = ErrorFromStatus(valid);
+    if (valid.ok() && !request.validate_only()) builder.Add(std::move(record));
+  }
+  change.batches = builder.Take();
+  return change;
+}
+
+v1::DescribeQuotasResponse DescribeQuotas(const QuotaSet& quotas) {
+  v1::DescribeQuotasResponse response;
+  for (v1::Quota& quota : quotas.ToList()) *response.add_quotas() = std::move(quota);
+  return response;
+}
+
+}  // namespace conclave::controller

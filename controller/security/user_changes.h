@@ -1,0 +1,26 @@
+#ifndef CONCLAVE_CONTROLLER_SECURITY_USER_CHANGES_H_
+#define CONCLAVE_CONTROLLER_SECURITY_USER_CHANGES_H_
+
+#include <functional>
+
+#include "absl/status/statusor.h"
+#include "common/metadata/security_metadata.h"
+#include "conclave/v1/security.pb.h"
+#include "controller/core/change.h"
+
+namespace conclave::controller {
+
+// Derives what the metadata stores of a password that has passed the checks.
+using MakeCredential = std::function<v1::ScramCredential(const v1::NewPassword&)>;
+
+// Applies each change completely or not at all. A cluster has at most 100,000 users.
+absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users,
+                                                          const v1::AlterUsersRequest& request,
+                                                          const MakeCredential& make_credential,
+                                                          Now now);
+
+v1::DescribeUsersResponse DescribeUsers(const UserSet& users);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_SECURITY_USER_CHANGES_H_
