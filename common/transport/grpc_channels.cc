@@ -95,8 +95,9 @@ absl::Status Channels::OnFailed(const std::string& endpoint, Route::Kind kind, a
   if (!may_change_kind()) return error;
   // gRPC reports only the error of one of a host's addresses, so every failure may mean "no TLS".
   const bool is_tls_broken = failure != TlsFailure::kNone && failure != TlsFailure::kServerHasNoTls;
-  if (is_tls_broken)
+  if (is_tls_broken) {
     LOG_EVERY_T(WARNING, 5) << "this node falls back to plain text, because " << error.message();
+  }
   ChangeKind(endpoint, kind, is_tls_broken ? Route::Kind::kPlain : Route::Kind::kPlainUntilTls);
   return error;
 }
