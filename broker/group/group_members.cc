@@ -465,7 +465,10 @@ void GroupCoordinator::WatchRevocations(const MemberName& name, Now now) {
   if (!revoking) {
     ends_at = MonotonicTime::Never();
   } else if (ends_at == MonotonicTime::Never()) {
-    ends_at = now.mono + member->description->rebalance_timeout;
+    // A polling member needs one heartbeat to learn of the revocation, and one to confirm it.
+    const Duration delivery =
+        member->description->polls ? config_.heartbeat_interval * 2 : Duration();
+    ends_at = now.mono + member->description->rebalance_timeout + delivery;
     ScheduleTick(ends_at);
   }
 }
