@@ -7,6 +7,7 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/security_records.pb.h"
 
 // Short functions for tests that build metadata records.
 namespace conclave::metadata_testing {
@@ -93,6 +94,20 @@ class BatchOf {
  private:
   v1::MetadataBatch batch_;
 };
+
+// Returns an ACL for all hosts. A name such as "a*" is the prefix "a".
+inline v1::Acl AclFor(const std::string& user, v1::AclOperation operation, v1::ResourceType type,
+                      const std::string& name, bool deny = false) {
+  v1::Acl acl;
+  acl.set_principal("User:" + user);
+  acl.set_host("*");
+  acl.set_operation(operation);
+  acl.set_resource_type(type);
+  acl.set_prefixed(name.size() > 1 && name.back() == '*');
+  acl.set_name(acl.prefixed() ? name.substr(0, name.size() - 1) : name);
+  acl.set_deny(deny);
+  return acl;
+}
 
 }  // namespace conclave::metadata_testing
 

@@ -19,6 +19,7 @@
 #include "common/kafka/frame.h"
 #include "common/rpc/fetch_methods.h"
 #include "common/rpc/server.h"
+#include "common/security/access/node_gate.h"
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
@@ -34,14 +35,27 @@ struct TestConnection {
   // False makes the responses count as unsent.
   bool takes_responses = true;
   bool is_closed = false;
+  PeerProof proof = {.is_encrypted = true};
+  bool is_logged_in = false;
 };
 
 // A KafkaServer of broker 1 in virtual time. A test provides the native operations.
 class KafkaTest : public testing::Test {
  protected:
-  explicit KafkaTest(KafkaLimits limits = {})
-      : server_({methods_, addresses_, executor_, BrokerId(1), /*default_partitions=*/4},
-                ServedApis(), limits) {}
+  explicit KafkaTest(KafkaLimits limits = {},
+                     SecurityConfig::Mode mode = SecurityConfig::Mode::kOpen)
+      : gate_(std::make_shared<security::NodeGate>(
+            security::NodeGate::Options{mode, ClusterId(), executor_})),
+        server_({.methods = methods_,
+                 .addresses = addresses_,
+                 .executor = executor_,
+                 .self = BrokerId(1),
+                 .default_partitions = 4,
+                 .authenticator =
+                     mode == SecurityConfig::Mode::kOpen ? nullptr : &gate_->authenticator()},
+                ServedApis(), limits) {
+    methods_.SetGate(gate_);
+  }
 
   // Provides the operation with which Produce asks whether a partition is served.
   void ProvideProbe() {
@@ -108,6 +122,7 @@ class KafkaTest : public testing::Test {
   MethodTable methods_;
   broker::AdvertisedAddresses addresses_;
   std::list<TestConnection> connections_;
+  const std::shared_ptr<security::NodeGate> gate_;
   KafkaServer server_;
   v1::ErrorCode probe_result_ = v1::NONE;
   // The correlation ids of the last request and of the last response that was read.
@@ -130,6 +145,8 @@ class KafkaTest : public testing::Test {
     std::string peer() const override { return "client:1"; }
     MonotonicTime deadline() const override { return MonotonicTime::Never(); }
     std::string caller() const override { return ""; }
+    PeerProof proof() const override { return connection_.proof; }
+    void MarkLoggedIn() override { connection_.is_logged_in = true; }
 
    private:
     TestConnection& connection_;

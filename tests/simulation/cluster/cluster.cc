@@ -22,11 +22,18 @@ namespace {
 
 constexpr size_t kTailThatHidesNoSegment = 512;
 
+// Every second seed runs all its faults with certificates and permissions.
+control_sim::ControlPlane::Options SecuredIfOdd(control_sim::ControlPlane::Options options,
+                                                uint64_t seed) {
+  options.is_secured = options.is_secured || seed % 2 == 1;
+  return options;
+}
+
 }  // namespace
 
 Cluster::Cluster(uint64_t seed, const ControlPlane::Options& options)
     : random_(seed),
-      plane_(random_, options),
+      plane_(random_, SecuredIfOdd(options, seed)),
       invariants_(plane_),
       clock_(plane_.scheduler()),
       executor_(plane_.scheduler(), clock_),

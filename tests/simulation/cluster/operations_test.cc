@@ -1,7 +1,6 @@
-// Every operation that a client can ask a broker for is a C++ function: a protocol other than gRPC
-// can call it, and a permission check can stand in front of it, without a change to the services.
-// Here a check lets one principal pass and refuses another one, for each operation, streams
-// included.
+// Every operation that a client can ask a broker for is a C++ function, which a protocol other than
+// gRPC can call. The same checks stand in front of it. Here they let one user pass and refuse
+// another one, for each operation, streams included.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -13,11 +12,14 @@
 #include <vector>
 
 #include "common/error/error.h"
+#include "common/metadata/acl.h"
+#include "common/metadata/testing.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/fetch_methods.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/metadata_methods.h"
 #include "common/rpc/produce_methods.h"
+#include "common/rpc/security_methods.h"
 #include "common/rpc/server.h"
 #include "tests/simulation/cluster/scenario.h"
 
@@ -25,11 +27,11 @@ namespace conclave::cluster_sim {
 namespace {
 
 constexpr char kAlice[] = "User:alice";
-constexpr char kBob[] = "User:bob";
+constexpr char kStranger[] = "User:ANONYMOUS";
 
-absl::Status CheckPermission(const RequestContext& context) {
-  if (context.principal == kAlice) return absl::OkStatus();
-  return MakeError(v1::POLICY_VIOLATION, context.principal + " may not do this");
+Login LoginOf(const std::string& principal) {
+  return {.principal = principal,
+          .proof = principal == kAlice ? Login::Proof::kForwarded : Login::Proof::kNone};
 }
 
 // What the client of a LocalStream has received.
@@ -44,9 +46,9 @@ struct LocalClient {
 template <class In, class Out>
 class LocalStream : public TypedServerStream<In, Out> {
  public:
-  LocalStream(std::shared_ptr<LocalClient<In, Out>> client, std::string principal)
+  LocalStream(std::shared_ptr<LocalClient<In, Out>> client, const std::string& principal)
       : client_(std::move(client)) {
-    context_.principal = std::move(principal);
+    context_.login = LoginOf(principal);
   }
   ~LocalStream() override { client_->handler = nullptr; }
 
@@ -64,10 +66,21 @@ class LocalStream : public TypedServerStream<In, Out> {
 
 class Operations : public Scenario {
  protected:
+  Operations() : Scenario(ControlPlane::Options{.is_secured = true}) {}
+
   void SetUp() override {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
     broker_ = cluster_.LeaderOf("t", 0);
     plane().BrokerAt(broker_).AddMethods(table_);
+    v1::CreateAclsRequest acls;
+    for (const auto type :
+         {v1::RESOURCE_TYPE_TOPIC, v1::RESOURCE_TYPE_GROUP, v1::RESOURCE_TYPE_CLUSTER}) {
+      *acls.add_acls() =
+          metadata_testing::AclFor("alice", v1::ACL_OPERATION_ALL, type,
+                                   type == v1::RESOURCE_TYPE_CLUSTER ? kClusterResource : "*");
+    }
+    ASSERT_TRUE(Ask(broker_, security_methods::kCreateAcls, acls).ok());
+    cluster_.RunFor(Duration::Seconds(1));
   }
 
   template <class Request, class Response>
@@ -75,7 +88,7 @@ class Operations : public Scenario {
                                   const Request& request) {
     std::optional<absl::StatusOr<Response>> answer;
     RequestContext context;
-    context.principal = principal;
+    context.login = LoginOf(principal);
     context.deadline = cluster_.scheduler().now() + kTimeout;
     table_.Call(method, request, context,
                 [&](absl::StatusOr<Response> response) { answer = std::move(response); });
@@ -84,19 +97,11 @@ class Operations : public Scenario {
     return *std::move(answer);
   }
 
-  // Puts the check in front of the operation, and has both principals call it.
+  // Lets both clients call the operation.
   template <class Request, class Response>
   Response Try(const Method<Request, Response>& method, const Request& request) {
     tried_.insert(method.name);
-    using Handler = MethodTable::Handler<Request, Response>;
-    table_.Wrap<Request, Response>(method, [](Handler next) -> Handler {
-      return [next](Request asked, RequestContext context, Responder<Response> respond) {
-        const absl::Status allowed = CheckPermission(context);
-        if (!allowed.ok()) return respond(allowed);
-        next(std::move(asked), std::move(context), std::move(respond));
-      };
-    });
-    EXPECT_EQ(ErrorCodeOf(CallAs(kBob, method, request).status()), v1::POLICY_VIOLATION)
+    EXPECT_EQ(ErrorCodeOf(CallAs(kStranger, method, request).status()), v1::AUTHENTICATION_FAILED)
         << method.name;
     auto response = CallAs(kAlice, method, request);
     EXPECT_TRUE(response.ok()) << method.name << ": " << response.status();
@@ -107,18 +112,10 @@ class Operations : public Scenario {
   template <class In, class Out>
   Out TryStream(const Method<In, Out>& method, const In& message) {
     tried_.insert(method.name);
-    using Acceptor = MethodTable::Acceptor<In, Out>;
-    table_.WrapStream<In, Out>(method, [](Acceptor next) -> Acceptor {
-      return [next](std::unique_ptr<TypedServerStream<In, Out>> stream) {
-        const absl::Status allowed = CheckPermission(stream->context());
-        if (!allowed.ok()) return stream->Finish(allowed);
-        next(std::move(stream));
-      };
-    });
     const auto refused = std::make_shared<LocalClient<In, Out>>();
-    table_.Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(refused, kBob));
+    table_.Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(refused, kStranger));
     EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return refused->finished.has_value(); }));
-    EXPECT_EQ(ErrorCodeOf(*refused->finished), v1::POLICY_VIOLATION) << method.name;
+    EXPECT_EQ(ErrorCodeOf(*refused->finished), v1::AUTHENTICATION_FAILED) << method.name;
 
     const auto client = std::make_shared<LocalClient<In, Out>>();
     table_.Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(client, kAlice));
@@ -276,7 +273,8 @@ class Operations : public Scenario {
     const auto health = Try(admin_methods::kGetHealth, v1::GetHealthRequest());
     EXPECT_EQ(health.brokers(), 3);
     EXPECT_EQ(health.controllers(), 3);
-    EXPECT_EQ(health.findings_size(), 0) << health.DebugString();
+    for (const auto& finding : health.findings())
+      EXPECT_TRUE(finding.is_warning()) << finding.DebugString();
     v1::CheckStopRequest stop;
     stop.set_broker_id(broker_);
     EXPECT_EQ(Try(admin_methods::kCheckStop, stop).obstacles_size(), 0);
@@ -285,6 +283,21 @@ class Operations : public Scenario {
     const auto broker = Try(admin_methods::kDescribeBroker, describe);
     EXPECT_EQ(broker.broker_id(), broker_);
     EXPECT_GT(broker.logs_size(), 0);
+  }
+
+  void TrySecurity() {
+    Try(security_methods::kAlterUsers, v1::AlterUsersRequest());
+    EXPECT_EQ(Try(security_methods::kDescribeUsers, v1::DescribeUsersRequest()).users_size(), 0);
+    Try(security_methods::kCreateAcls, v1::CreateAclsRequest());
+    Try(security_methods::kDeleteAcls, v1::DeleteAclsRequest());
+    EXPECT_EQ(Try(security_methods::kDescribeAcls, v1::DescribeAclsRequest()).acls_size(), 3);
+    v1::ExplainAccessRequest explain;
+    explain.set_principal(kAlice);
+    explain.set_resource_type(v1::RESOURCE_TYPE_CLUSTER);
+    explain.set_operation(v1::ACL_OPERATION_ALTER);
+    EXPECT_TRUE(Try(security_methods::kExplainAccess, explain).allowed());
+    Try(security_methods::kAlterQuotas, v1::AlterQuotasRequest());
+    EXPECT_EQ(Try(security_methods::kDescribeQuotas, v1::DescribeQuotasRequest()).quotas_size(), 0);
   }
 
   // Operations whose success would need a group without members, or a broker that is gone: here the
@@ -308,6 +321,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   TryGroups();
   TryKafkaGroups();
   TryAdministration();
+  TrySecurity();
   v1::DeleteGroupRequest no_group;
   no_group.set_group("nobody's");
   TryRefusal(group_methods::kDeleteGroup, no_group);

@@ -9,6 +9,7 @@
 #include "controller/core/recovered_metadata.h"
 #include "raft/core/voter_set.h"
 #include "raft/storage/snapshot_codec.h"
+#include "tests/simulation/controllers/sim_certificates.h"
 
 namespace conclave::control_sim {
 namespace {
@@ -165,6 +166,9 @@ void ControlPlane::Start(int node) {
   h.stopping = false;
   h.transport = network_->Join(NameOf(node));
   h.executor = std::make_unique<SimExecutor>(scheduler_, *h.clock);
+  h.gate = std::make_shared<security::NodeGate>(security::NodeGate::Options{
+      options_.is_secured ? SecurityConfig::Mode::kEnforced : SecurityConfig::Mode::kOpen, kCluster,
+      *h.executor});
   if (node < kControllers) {
     StartController(node);
   } else {
@@ -209,14 +213,16 @@ void ControlPlane::StartController(int node) {
        .snapshot_executor = *h.background_executor,
        .fs = *h.fs,
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
-       .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); }});
+       .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); },
+       .gate = h.gate});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.controller = *std::move(made);
   if (RaftOf(node).lacks_snapshot() && !h.has_damaged_snapshots)
     Break(NameOf(node) + " has removed entries that no durable snapshot covers");
   MethodTable methods;
   h.controller->AddMethods(methods);
-  h.server = *h.transport->Listen(ToString(h.endpoint), methods.ServerMethods());
+  h.server = *h.transport->Listen(ToString(h.endpoint),
+                                  WithCertificates(methods.ServerMethods(), kCluster));
   h.executor->Post([raw = h.controller.get(), at = h.endpoint] { raw->Start(ToString(at)); });
 }
 
@@ -256,19 +262,21 @@ void ControlPlane::StartBroker(int node) {
              host(node).serving = serving;
            },
        .journal = {.min_file_bytes = options_.journal_file_bytes,
-                   .max_file_bytes = 4 * options_.journal_file_bytes}});
+                   .max_file_bytes = 4 * options_.journal_file_bytes},
+       .gate = h.gate});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.broker = *std::move(made);
   ObserveReplicas(node);
   MethodTable methods;
   h.broker->AddMethods(methods);
-  h.server = *h.transport->Listen(ToString(EndpointOf(node)), methods.ServerMethods());
+  h.server = *h.transport->Listen(ToString(EndpointOf(node)),
+                                  WithCertificates(methods.ServerMethods(), kCluster));
   Endpoint advertised = EndpointOf(node);
   if (node == options_.broker_with_wrong_address) ++advertised.port;
   std::vector<v1::BrokerListener> listeners;
   if (options_.has_kafka_listeners) {
     h.kafka = std::make_unique<SimKafkaListener>(NameOf(node), BrokerId(node), std::move(methods),
-                                                 *h.broker, *h.transport, *h.executor);
+                                                 *h.broker, *h.gate, *h.transport, *h.executor);
     listeners.push_back(h.kafka->Registration());
   }
   h.executor->Post([raw = h.broker.get(), advertised, listeners] {

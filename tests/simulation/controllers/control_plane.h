@@ -73,6 +73,8 @@ class ControlPlane {
     uint64_t snapshot_bytes = 2000;
     uint64_t retained_entries = 5;
     bool has_kafka_listeners = false;
+    // The nodes check certificates and permissions; see sim_certificates.h.
+    bool is_secured = false;
     // The output for a readable trace, or null. Must outlive this object.
     std::ostream* text = nullptr;
   };
@@ -191,6 +193,7 @@ class ControlPlane {
     std::unique_ptr<SimFileSystem> fs;
     std::unique_ptr<broker::ExecutorSyncs> syncs;
     std::unique_ptr<Transport> transport;
+    std::shared_ptr<security::NodeGate> gate;
     std::unique_ptr<controller::ControllerNode> controller;
     std::unique_ptr<broker::BrokerNode> broker;
     std::unique_ptr<Server> server;

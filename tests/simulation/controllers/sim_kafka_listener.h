@@ -21,7 +21,8 @@ class SimKafkaListener {
 
   // `host` is the name of the broker's machine. All references must outlive this object.
   SimKafkaListener(const std::string& host, BrokerId self, MethodTable methods,
-                   const broker::BrokerNode& broker, Transport& transport, Executor& executor);
+                   const broker::BrokerNode& broker, security::NodeGate& gate, Transport& transport,
+                   Executor& executor);
 
   static std::string EndpointOn(const std::string& host) { return host + ":9092"; }
   v1::BrokerListener Registration() const;

@@ -1,0 +1,39 @@
+#include "broker/kafka/security/quotas.h"
+
+#include <gtest/gtest.h>
+
+#include <cmath>
+
+#include "broker/kafka/testing/kafka_testing.h"
+#include "common/rpc/security_methods.h"
+
+namespace conclave::kafka {
+namespace {
+
+using KafkaQuotasTest = KafkaTest;
+
+TEST_F(KafkaQuotasTest, OnlyByteRatesOfUsersAndClientsCanBeSet) {
+  const auto received =
+      Provide(security_methods::kAlterQuotas, [](const v1::AlterQuotasRequest& request) {
+        v1::AlterQuotasResponse response;
+        for (int i = 0; i < request.changes_size(); ++i) response.add_errors();
+        return response;
+      });
+  AlterClientQuotasRequest request;
+  request.entries = {{{{"ip", "10.0.0.1"}}, {}},
+                     {{{"user", "u"}}, {{"request_percentage", 5, false}}},
+                     {{{"user", "u"}}, {{"consumer_byte_rate", std::nan(""), false}}},
+                     {{{"user", std::nullopt}},
+                      {{"producer_byte_rate", 1024, false}, {"consumer_byte_rate", 0, true}}}};
+  const AlterClientQuotasResponse response = Ask(1, request);
+  for (size_t i = 0; i < 4; ++i)
+    EXPECT_EQ(response.entries.at(i).error_code,
+              i < 3 ? ErrorCode::kInvalidRequest : ErrorCode::kNone);
+  EXPECT_EQ(
+      received->at(0).ShortDebugString(),
+      "changes { entity { user: \"\" } produce_bytes_per_second: 1024 fetch_bytes_per_second: 0 }");
+}
+
+}  // namespace
+
+}  // namespace conclave::kafka

@@ -1,0 +1,59 @@
+#include "common/security/access/password_checker.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "common/security/access/gate_testing.h"
+
+namespace conclave::security {
+namespace {
+
+using PasswordCheckerTest = GateTest;
+
+TEST_F(PasswordCheckerTest, AnUnknownUserLooksLikeAWrongPassword) {
+  EXPECT_EQ(Admit(WithPassword("ada:wrong")).status(),
+            Admit(WithPassword("nobody:secret")).status());
+  const auto salt_of = [&](const char* user) {
+    return gate_->authenticator().ScramCredentialOf(user, v1::SCRAM_MECHANISM_SHA_256).salt();
+  };
+  EXPECT_EQ(salt_of("nobody"), salt_of("nobody"));
+  EXPECT_NE(salt_of("nobody"), salt_of("somebody"));
+  EXPECT_EQ(salt_of("nobody").size(), salt_of("ada").size());
+}
+
+TEST_F(PasswordCheckerTest, GuessesAreLimitedWithoutLockingTheUserOut) {
+  ASSERT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.1:1").ok());
+  for (int i = 0; i < PasswordChecker::kFailureBurst; ++i) {
+    ASSERT_EQ(ErrorCodeOf(Admit(WithPassword("ada:" + std::to_string(i)), "10.0.0.1:2").status()),
+              v1::AUTHENTICATION_FAILED);
+  }
+  // At the limit, a right guess must look like a wrong one.
+  for (const char* guess : {"ada:more", "ada:secret"})
+    EXPECT_EQ(ErrorCodeOf(Admit(WithPassword(guess), "10.0.0.1:2").status()), v1::OVERLOADED);
+  EXPECT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.1:1").ok());
+  EXPECT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.2:1").ok());
+  scheduler_.RunFor(Duration::Seconds(1));
+  EXPECT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.1:2").ok());
+}
+
+TEST_F(PasswordCheckerTest, ManyFirstCallsShareOneCheck) {
+  int admitted = 0;
+  for (int i = 0; i < 200; ++i) {
+    gate_->Admit(WithPassword("ada:secret"), "", {.peer = "10.0.0.1:1"}, executor_,
+                 [&](const auto& context) { admitted += context.ok(); });
+  }
+  scheduler_.RunFor(Duration::Milliseconds(1));
+  EXPECT_EQ(admitted, 200);
+}
+
+TEST_F(PasswordCheckerTest, AnOldPasswordIsNotRemembered) {
+  ASSERT_TRUE(Admit(WithPassword("ada:secret")).ok());
+  SetPassword("new");
+  EXPECT_FALSE(Admit(WithPassword("ada:secret")).ok());
+  EXPECT_TRUE(Admit(WithPassword("ada:new")).ok());
+}
+
+}  // namespace
+
+}  // namespace conclave::security

@@ -1,0 +1,114 @@
+#include "common/security/access/rule_guard.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <memory>
+
+#include "common/rpc/admin_methods.h"
+#include "common/rpc/fetch_methods.h"
+#include "common/rpc/raft_methods.h"
+#include "common/rpc/replication_methods.h"
+#include "common/rpc/security_methods.h"
+#include "common/security/access/gate_testing.h"
+
+namespace conclave::security {
+namespace {
+
+using testing::HasSubstr;
+
+class RuleGuardTest : public GateTest {
+ protected:
+  using GateTest::GateTest;
+
+  std::shared_ptr<CallGuard> Guard(const MethodRule& rule,
+                                   const PeerProof& proof = WithPassword("ada:secret")) {
+    return gate_->GuardOf(rule, *Admit(proof));
+  }
+
+  const MethodRule fetch_{fetch_methods::kFetch.name};
+  const MethodRule replicate_{replication_methods::kReplicate.name};
+  const v1::Acl read_ = AclFor("ada", v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, "t");
+};
+
+TEST_F(RuleGuardTest, AnOpenStreamFollowsTheAclsAndThePassword) {
+  const auto guard = Guard(fetch_);
+  EXPECT_THAT(guard->CheckItem("t").ToString(),
+              HasSubstr("conclave acl add --user ada --operation read --topic t'"));
+  EXPECT_THAT(audited_,
+              HasSubstr(R"("operation":"read","resource":"topic:t","reason":"no ACL allows it")"));
+  SetAcl(read_);
+  EXPECT_TRUE(guard->HaveAclsChanged());
+  EXPECT_FALSE(guard->HaveAclsChanged());
+  EXPECT_TRUE(guard->CheckItem("t").ok());
+  SetPassword("new");
+  EXPECT_EQ(ErrorCodeOf(guard->CheckCall()), v1::LOGIN_EXPIRED);
+  EXPECT_EQ(ErrorCodeOf(guard->CheckItem("t")), v1::LOGIN_EXPIRED);
+}
+
+TEST_F(RuleGuardTest, AnAclForAllUsersDoesNotCoverAnonymousClients) {
+  SetAcl(AclFor("*", v1::ACL_OPERATION_ALL, v1::RESOURCE_TYPE_TOPIC, "*"));
+  const auto guard = Guard(fetch_, {});
+  EXPECT_EQ(ErrorCodeOf(guard->CheckCall()), v1::AUTHENTICATION_FAILED);
+  EXPECT_FALSE(guard->CheckItem("t").ok());
+  EXPECT_FALSE(guard->Allows(v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, "t"));
+}
+
+TEST_F(RuleGuardTest, ANodeHasOnlyTheRoleAndTheIdOfItsCertificate) {
+  EXPECT_FALSE(Guard(replicate_, WithCertificate({.common_name = "root", .admin_of = cluster_}))
+                   ->CheckCall()
+                   .ok());
+  const MethodRule raft(raft_methods::kMessages.name);
+  EXPECT_FALSE(Guard(raft, OfBroker(1))->CheckCall().ok());
+  v1::FollowerMessage message;
+  EXPECT_TRUE(Guard(replicate_, OfBroker(1))->CheckMessage(message).ok());
+  message.mutable_hello();
+  EXPECT_FALSE(Guard(replicate_, OfBroker(1))->CheckMessage(message).ok());
+  message.mutable_hello()->set_broker_id(1);
+  EXPECT_TRUE(Guard(replicate_, OfBroker(1))->CheckMessage(message).ok());
+}
+
+TEST_F(RuleGuardTest, ASuggestedCommandHasNothingThatTheClientCouldInject) {
+  EXPECT_THAT(Guard(fetch_)->CheckItem("t; rm -rf /").ToString(), HasSubstr("--topic NAME'"));
+}
+
+TEST_F(RuleGuardTest, AChangeIsAuditedWithoutItsSecrets) {
+  const MethodRule alter(security_methods::kAlterUsers.name);
+  v1::AlterUsersRequest request;
+  request.add_changes()->set_name("bob");
+  request.mutable_changes(0)->add_set()->set_salted_password("hash");
+  Guard(alter)->BeginAudit(request)(absl::OkStatus(), nullptr);
+  EXPECT_THAT(
+      audited_,
+      HasSubstr(R"("method":"AlterUsers","request":{"changes":[{"name":"bob","set":[{}]}]})"));
+}
+
+TEST_F(RuleGuardTest, TheStreamsOfAUserShareItsQuota) {
+  v1::Quota quota;
+  quota.mutable_entity()->set_user("");
+  quota.set_fetch_bytes_per_second(1000);
+  security_.quotas.Edit().Put(quota);
+  gate_->policy().Publish(security_);
+  const auto first = Guard(fetch_);
+  const auto second = Guard(fetch_);
+  first->Charge(2250);
+  EXPECT_EQ(second->ThrottleTime(), Duration::Seconds(2));
+  EXPECT_EQ(Guard(fetch_, WithCertificate({.common_name = "bob"}))->ThrottleTime(), Duration());
+  EXPECT_EQ(Guard(fetch_, OfBroker(1))->Quota(), std::nullopt);
+}
+
+class LogOnlyTest : public RuleGuardTest {
+ protected:
+  LogOnlyTest() : RuleGuardTest(SecurityConfig::Mode::kLogOnly) {}
+};
+
+TEST_F(LogOnlyTest, AllowsEverythingAndRecordsWhatItWouldDeny) {
+  EXPECT_TRUE(Guard(replicate_, {})->CheckCall().ok());
+  EXPECT_THAT(audited_, HasSubstr(R"("outcome":"would-deny","principal":"User:ANONYMOUS")"));
+  EXPECT_TRUE(Guard(fetch_)->CheckItem("t").ok());
+  EXPECT_THAT(audited_, HasSubstr(R"("outcome":"would-deny","principal":"User:ada")"));
+}
+
+}  // namespace
+
+}  // namespace conclave::security

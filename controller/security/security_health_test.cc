@@ -1,0 +1,45 @@
+#include "controller/security/security_health.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace conclave::controller {
+namespace {
+
+std::vector<v1::HealthFinding> FindingsOf(const v1::NodeSecurity& security) {
+  v1::DescribeBrokerResponse broker;
+  *broker.mutable_security() = security;
+  return FindSecurityProblems({}, {{BrokerId(1), broker}}, {});
+}
+
+TEST(SecurityHealthTest, LeadsThroughTheMoveToSecurity) {
+  v1::NodeSecurity security;
+  EXPECT_TRUE(FindingsOf(security).empty());
+  security.set_is_insecure(true);
+  EXPECT_TRUE(FindingsOf(security).at(0).is_warning());
+  EXPECT_THAT(FindingsOf(security).at(0).next_step(),
+              testing::HasSubstr("set tls.dir on broker 1"));
+  security.set_has_tls(true);
+  security.set_would_deny(3);
+  EXPECT_THAT(FindingsOf(security).at(0).next_step(), testing::HasSubstr("denied 3 requests"));
+  security.set_would_deny(0);
+  EXPECT_THAT(FindingsOf(security).at(0).next_step(), testing::HasSubstr("Remove the setting"));
+}
+
+TEST(SecurityHealthTest, WarnsOfExpiryInProportionToTheLifetime) {
+  v1::NodeSecurity security;
+  v1::CertificateExpiry& certificate = *security.add_certificates();
+  certificate.set_lifetime_seconds(24 * 3600);
+  certificate.set_remaining_seconds(8 * 3600);
+  EXPECT_TRUE(FindingsOf(security).empty());
+  certificate.set_lifetime_seconds(365 * 24 * 3600);
+  EXPECT_EQ(FindingsOf(security).at(0).what(), "a certificate of broker 1 expires in 8 hours");
+  certificate.set_remaining_seconds(-1);
+  EXPECT_FALSE(FindingsOf(security).at(0).is_warning());
+}
+
+}  // namespace
+
+}  // namespace conclave::controller
