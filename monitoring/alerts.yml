@@ -350,6 +350,36 @@ groups:
             addresses. If many clients share one, raise security.connections.per.second. Run
             'conclave cluster health' to see whether the cluster still works.
 
+      - alert: ConclaveLoginsFail
+        expr: rate(conclave_failed_logins_total[5m]) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Logins at {{ $labels.instance }} keep failing"
+          description: >-
+            A client has an old password, token or certificate, or somebody guesses passwords. The audit
+            log of the node names the addresses. Run 'conclave user list' to see the users.
+
+      - alert: ConclaveAuditLinesLost
+        expr: increase(conclave_audit_lost_lines_total[5m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its audit log"
+          description: >-
+            The node goes on serving requests without a record of them. Run 'conclave cluster health'
+            to see the file and the reason.
+
+      - alert: ConclaveOidcKeysFail
+        expr: conclave_oidc_keys_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its new OIDC keys"
+          description: >-
+            Tokens with a new key are refused, and the node would not start again. Run
+            'conclave cluster health' to see the file and the reason.
+
       # --- Processes
       - alert: ConclaveOpenFiles
         expr: process_open_fds{job=~"conclave.*"} / process_max_fds > 0.8

@@ -414,6 +414,39 @@ tests:
         eval_time: 13m
         exp_samples: [{labels: '{alertname="ConclaveConnectionsRefused", instance="b1"}', value: 1}]
 
+  - name: Logins fail for 10 minutes
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_failed_logins_total{job="conclave", instance="b1"}', values: 0+15x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="ConclaveLoginsFail", instance="b1"}', value: 1}]
+
+  - name: The audit log loses lines
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_audit_lost_lines_total{job="conclave", instance="b1"}', values: 0x20 5x60}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 7m
+        exp_samples: [{labels: '{alertname="ConclaveAuditLinesLost", instance="b1"}', value: 1}]
+
+  - name: The keys of the OIDC provider cannot be used
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_oidc_keys_failing{job="conclave", instance="b1"}', values: 1x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="ConclaveOidcKeysFail", instance="b1"}', value: 1}]
+
   # --- Processes
   - name: A node with too many open files for 5 minutes
     interval: 15s

@@ -33,6 +33,7 @@
 #include "common/process/server_main.h"
 #include "common/random/entropy.h"
 #include "common/rpc/request_metrics.h"
+#include "common/security/node/security_runtime.h"
 #include "common/tls/node/node_tls.h"
 #include "common/transport/grpc_input_limits.h"
 #include "common/transport/grpc_log.h"
@@ -81,7 +82,8 @@ void CloseLogs(BrokerNode& node) {
 
 Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const PosixFileSystem& fs,
                         const std::string& data_dir, Listeners& listeners, const NodeTls& tls,
-                        Executor& executor, Executor& partitions, Executor& kafka) {
+                        const security::SecurityRuntime& guard, Executor& executor,
+                        Executor& partitions, Executor& kafka) {
   const auto series = std::make_shared<TopicSeries>(kMaxTopicSeries);
   return {{{executor, [&node](MetricSamples& samples) { node.AddMetrics(samples); }},
            {partitions, [data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); },
@@ -96,13 +98,14 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
               AddPartitionMetrics(node.replicas(), topic, partitions, samples, std::move(done));
             }},
            {kafka, [&listeners](MetricSamples& samples) { listeners.AddMetrics(samples); }}},
-          [&methods, &fs, &tls,
+          [&methods, &fs, &tls, &guard,
            listener = listeners.default_server().endpoint()](MetricSamples& samples) {
             AddProcessMetrics(samples);
             AddNodeMetrics(listener, samples);
             AddSyncMetrics("partition", fs.sync_durations(), samples);
             AddRequestMetrics(methods, samples);
             tls.AddMetrics(samples);
+            guard.AddMetrics(samples);
           },
           [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
 }
@@ -124,12 +127,12 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   fs.TieBootIdTo(config.data_dir);
   LogGrpcErrors();
   RETURN_IF_ERROR(CheckGrpcInputLimits());
-  ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security,
-                                                   {identity.cluster_id, NodeRole::kBroker,
-                                                    config.broker_id.value()},
-                                                   ListenersOf(config)));
+  const NodeName name{identity.cluster_id, NodeRole::kBroker, config.broker_id.value()};
+  ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security, name, ListenersOf(config)));
 
   const SystemClock clock;
+  ASSIGN_OR_RETURN(const auto guard,
+                   security::SecurityRuntime::Start(config.security, name, config.data_dir, clock));
   ThreadExecutor executor(clock, {.name = "broker", .takes_lent_threads = true});
   ThreadExecutor partitions(clock, {.name = "partitions", .takes_lent_threads = true});
   ThreadExecutor kafka(clock, {.name = "kafka", .takes_lent_threads = true});
@@ -162,17 +165,24 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
                           .random = Random(EntropySeed()),
                           .on_fatal = [](const absl::Status& why) { EndProcess(why); },
                           .on_serving = [&health](bool serving) { health->SetServing(serving); },
-                          .disk_total_bytes = DiskSizeOf(config.data_dir)});
+                          .disk_total_bytes = DiskSizeOf(config.data_dir),
+                          .gate = guard->gate(),
+                          .describe_security =
+                              [&](v1::NodeSecurity& described) {
+                                tls->Describe(described);
+                                guard->Describe(described);
+                              }});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods;
   node.AddMethods(methods);
-  Listeners listeners(config, methods, node.addresses(), transport, *tls, kafka);
+  Listeners listeners(config, methods, node.addresses(), transport, *tls, *guard->gate(), kafka);
   health = &listeners;
   std::optional<Monitoring> monitoring;
   std::unique_ptr<HttpServer> http;
   // No task may run while the objects above are destroyed, also after an error.
   const absl::Cleanup stop_threads = [&] {
+    guard->Stop();
     for (ThreadExecutor* each : {&kafka, &executor, &partitions, &background}) each->Stop();
     for (ThreadExecutor& reader : read_threads) reader.Stop();
     for (ThreadExecutor* worker : {&append_files, &removal_files, &other_files}) worker->Stop();
@@ -181,8 +191,9 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
     http.reset();
   };
   RETURN_IF_ERROR(listeners.Start());
-  monitoring.emplace(MonitoringOf(node, methods, fs, config.data_dir, listeners, *tls, executor,
-                                  partitions, kafka));
+  monitoring.emplace(MonitoringOf(node, methods, fs, config.data_dir, listeners, *tls, *guard,
+                                  executor, partitions, kafka));
+  monitoring->Protect(guard->MonitoringProtection());
   ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, *monitoring,
                                          tls->OptionsFor(kHttpListener)));
   const std::string endpoint =

@@ -20,6 +20,13 @@ HttpResponse PageOf(const MetricSamples& samples) {
   return {200, samples.ToText(), "text/plain; version=0.0.4; charset=utf-8"};
 }
 
+HttpResponse RefusalOf(const absl::Status& why) {
+  int status = 503;
+  if (absl::IsUnauthenticated(why)) status = 401;
+  if (absl::IsPermissionDenied(why)) status = 403;
+  return {status, Describe(why) + "\n"};
+}
+
 }  // namespace
 
 void Monitoring::VisitSources(size_t next, Visit visit, std::function<void()> done) const {
@@ -58,24 +65,31 @@ void Monitoring::AddPartitions(std::shared_ptr<std::set<std::string>> topics,
       });
 }
 
-void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond) const {
-  if (request.path == "/metrics") {
-    const auto samples = std::make_shared<MetricSamples>();
-    return VisitSources(
-        0,
-        [samples](const Source& source, std::function<void()> finished) {
-          source.collect(*samples);
-          if (!source.collect_later) return finished();
-          source.collect_later(*samples, std::move(finished));
-        },
-        [this, samples, respond = std::move(respond)] {
-          respond([this, samples] {
-            own_metrics_(*samples);
-            return PageOf(*samples);
-          });
+void Monitoring::ServeMetrics(HttpServer::Respond respond) const {
+  const auto samples = std::make_shared<MetricSamples>();
+  VisitSources(
+      0,
+      [samples](const Source& source, std::function<void()> finished) {
+        source.collect(*samples);
+        if (!source.collect_later) return finished();
+        source.collect_later(*samples, std::move(finished));
+      },
+      [this, samples, respond = std::move(respond)] {
+        respond([this, samples] {
+          own_metrics_(*samples);
+          return PageOf(*samples);
         });
+      });
+}
+
+void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond) const {
+  if (request.path == "/metrics" || request.path == "/metrics/partitions") {
+    const auto serve = [this, request, respond](const absl::Status& allowed) {
+      if (!allowed.ok()) return respond([allowed] { return RefusalOf(allowed); });
+      request.path == "/metrics" ? ServeMetrics(respond) : ServePartitions(request, respond);
+    };
+    return protection_.authorize ? protection_.authorize(request, serve) : serve(absl::OkStatus());
   }
-  if (request.path == "/metrics/partitions") return ServePartitions(request, std::move(respond));
   if (request.path == "/livez") {
     return VisitSources(
         0, [](const Source&, const std::function<void()>& finished) { finished(); },
@@ -87,7 +101,10 @@ void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond)
     const auto parameter = request.query.find("in-sync");
     const bool in_sync = parameter != request.query.end() && parameter->second != "0";
     return sources_.front().executor.Post([this, in_sync, respond = std::move(respond)] {
-      respond([why = why_not_ready_(in_sync)] {
+      std::string why = why_not_ready_(in_sync);
+      if (!why.empty() && protection_.hides_reasons)
+        why = "not ready; see 'conclave cluster health'";
+      respond([why] {
         return why.empty() ? HttpResponse{200, "ready\n"} : HttpResponse{503, why + "\n"};
       });
     });

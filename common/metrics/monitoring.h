@@ -42,6 +42,14 @@ class Monitoring {
   // Returns the reason why the node is not ready; empty if it is ready.
   using WhyNotReady = std::function<std::string(bool in_sync)>;
 
+  struct Protection {
+    // Decides whether a client may read the metrics. It calls the function once, on any thread.
+    // Empty: everybody may.
+    std::function<void(const HttpRequest&, std::function<void(absl::Status)>)> authorize = nullptr;
+    // /readyz needs no login. With this, it does not say why the node is not ready.
+    bool hides_reasons = false;
+  };
+
   // `own_metrics` is called on the thread of the HTTP server, for metrics that are thread-safe.
   // `why_not_ready` is called on the executor of the first source.
   Monitoring(std::vector<Source> sources, std::function<void(MetricSamples&)> own_metrics,
@@ -50,6 +58,9 @@ class Monitoring {
         own_metrics_(std::move(own_metrics)),
         why_not_ready_(std::move(why_not_ready)) {}
 
+  // Call this before the first request.
+  void Protect(Protection protection) { protection_ = std::move(protection); }
+
   void Handle(const HttpRequest& request, HttpServer::Respond respond) const;
 
  private:
@@ -57,6 +68,7 @@ class Monitoring {
   using Visit = std::function<void(const Source&, std::function<void()>)>;
   // Calls `visit` for each source on its executor, one after the other, and then `done`.
   void VisitSources(size_t next, Visit visit, std::function<void()> done) const;
+  void ServeMetrics(HttpServer::Respond respond) const;
   void ServePartitions(const HttpRequest& request, HttpServer::Respond respond) const;
   // Adds the partitions of the topics, one topic after the other, and then responds.
   void AddPartitions(std::shared_ptr<std::set<std::string>> topics,
@@ -65,6 +77,7 @@ class Monitoring {
   const std::vector<Source> sources_;
   const std::function<void(MetricSamples&)> own_metrics_;
   const WhyNotReady why_not_ready_;
+  Protection protection_;
 };
 
 // Starts to serve `monitoring`, which must outlive the server. If the address cannot be used,

@@ -24,8 +24,8 @@ class Gate {
 
   virtual ~Gate() = default;
 
-  // Completes `context` with the login that `proof` shows, and with the forwarded `caller`. Call it
-  // on `executor`. `done` is called there, too, possibly before this returns.
+  // Completes `context` with the login that `proof` shows, and with the forwarded `caller`. `done`
+  // is called before this returns, or later on `executor`.
   virtual void Admit(PeerProof /*proof*/, const std::string& caller, RequestContext context,
                      Executor& /*executor*/, Admitted done) {
     ParseCaller(caller, context);

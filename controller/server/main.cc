@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "common/clock/system_clock.h"
 #include "common/config/controller_config.h"
 #include "common/config/listener.h"
@@ -21,6 +22,7 @@
 #include "common/process/server_main.h"
 #include "common/random/entropy.h"
 #include "common/rpc/request_metrics.h"
+#include "common/security/node/security_runtime.h"
 #include "common/tls/node/node_tls.h"
 #include "common/transport/grpc_input_limits.h"
 #include "common/transport/grpc_log.h"
@@ -58,12 +60,12 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(auto opened, OpenData(fs, config));
   LogGrpcErrors();
   RETURN_IF_ERROR(CheckGrpcInputLimits());
-  ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security,
-                                                   {opened.identity.cluster_id,
-                                                    NodeRole::kController, config.node_id.value()},
-                                                   ListenersOf(config)));
+  const NodeName name{opened.identity.cluster_id, NodeRole::kController, config.node_id.value()};
+  ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security, name, ListenersOf(config)));
 
   const SystemClock clock;
+  ASSIGN_OR_RETURN(const auto guard,
+                   security::SecurityRuntime::Start(config.security, name, config.data_dir, clock));
   ThreadExecutor executor(clock, {.name = "controller", .takes_lent_threads = true});
   ThreadExecutor storage_executor(clock, {.name = "raft-storage"});
   ThreadExecutor snapshot_executor(clock, {.name = "snapshots"});
@@ -74,15 +76,21 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   const raft::RocksDbLogStorage* const log = opened.log.get();
   // After a fatal error the process ends at once, without any cleanup, so that it acknowledges
   // nothing more.
-  auto node = ControllerNode::Create(
-      config, opened.identity, std::move(opened.state), std::move(opened.log),
-      {.transport = transport,
-       .executor = executor,
-       .storage_executor = storage_executor,
-       .snapshot_executor = snapshot_executor,
-       .fs = fs,
-       .random = Random(EntropySeed()),
-       .on_fatal = [](const absl::Status& why) { EndProcess(why); }});
+  auto node = ControllerNode::Create(config, opened.identity, std::move(opened.state),
+                                     std::move(opened.log),
+                                     {.transport = transport,
+                                      .executor = executor,
+                                      .storage_executor = storage_executor,
+                                      .snapshot_executor = snapshot_executor,
+                                      .fs = fs,
+                                      .random = Random(EntropySeed()),
+                                      .on_fatal = [](const absl::Status& why) { EndProcess(why); },
+                                      .gate = guard->gate(),
+                                      .describe_security =
+                                          [&](v1::NodeSecurity& described) {
+                                            tls->Describe(described);
+                                            guard->Describe(described);
+                                          }});
   if (!node.ok()) return node.status();
 
   MethodTable methods;
@@ -92,30 +100,33 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(auto server,
                    transport.Listen(ToString(config.listener), methods.ServerMethods(), options));
   server->SetServing(true);
-  const Monitoring monitoring(
+  Monitoring monitoring(
       {{executor, [&node](MetricSamples& samples) { (*node)->AddMetrics(samples); }},
        {storage_executor,
         [data_dir = config.data_dir](MetricSamples& samples) { AddDiskSize(data_dir, samples); }}},
-      [&methods, &tls, log, listener = server->endpoint()](MetricSamples& samples) {
+      [&methods, &tls, &guard, log, listener = server->endpoint()](MetricSamples& samples) {
         AddProcessMetrics(samples);
         AddNodeMetrics(listener, samples);
         AddSyncMetrics("raft", log->sync_durations(), samples);
         AddRequestMetrics(methods, samples);
         tls->AddMetrics(samples);
+        guard->AddMetrics(samples);
       },
       [&node](bool) { return (*node)->WhyNotReady(); });
-  ASSIGN_OR_RETURN(auto http, ServeMonitoring(config.http_listener, config.requires_http,
-                                              monitoring, tls->OptionsFor(kHttpListener)));
+  monitoring.Protect(guard->MonitoringProtection());
+  std::unique_ptr<HttpServer> http;
+  // No task may run while the objects above are destroyed, also after an error.
+  const absl::Cleanup stop_threads = [&] {
+    guard->Stop();
+    for (ThreadExecutor* each : {&executor, &storage_executor, &snapshot_executor}) each->Stop();
+  };
+  ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, monitoring,
+                                         tls->OptionsFor(kHttpListener)));
   const std::string endpoint = AdvertisedEndpoint(config.advertised_listener, *server);
   executor.Post([&node, endpoint] { (*node)->Start(endpoint); });
   LOG(INFO) << "Controller " << config.node_id << " of cluster " << opened.identity.cluster_id
             << ", directory " << opened.identity.directory_id;
   AnnounceAndWait(*server, signals);
-  executor.Stop();
-  storage_executor.Stop();
-  snapshot_executor.Stop();
-  http.reset();
-  server.reset();
   return absl::OkStatus();
 }
 

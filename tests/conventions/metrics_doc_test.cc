@@ -14,6 +14,7 @@
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
 #include "common/rpc/request_metrics.h"
+#include "common/security/node/security_runtime.h"
 #include "common/tls/node/node_tls.h"
 #include "controller/server/controller_metrics.h"
 
@@ -40,7 +41,7 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::GroupMetrics(),
         broker::PartitionMetrics(), kafka::KafkaMetrics(), controller::ControllerMetrics(),
-        ProcessMetrics(), TlsMetrics()}) {
+        ProcessMetrics(), TlsMetrics(), security::SecurityMetrics()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

@@ -12,12 +12,13 @@ namespace conclave::broker {
 
 Listeners::Listeners(const BrokerConfig& config, const MethodTable& methods,
                      const AdvertisedAddresses& addresses, Transport& transport, const NodeTls& tls,
-                     Executor& kafka_executor)
+                     security::NodeGate& gate, Executor& kafka_executor)
     : config_(config),
       methods_(methods),
       addresses_(addresses),
       transport_(transport),
       tls_(tls),
+      gate_(gate),
       kafka_executor_(kafka_executor) {}
 
 absl::Status Listeners::Start() {
@@ -58,9 +59,15 @@ absl::StatusOr<std::string> Listeners::StartGrpc(const ListenerConfig& listener)
 
 absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener) {
   if (!frames_) {
-    kafka_.emplace(kafka::Environment{methods_, addresses_, kafka_executor_, config_.broker_id,
-                                      config_.default_partitions},
-                   kafka::ServedApis(), config_.kafka);
+    const bool has_logins = gate_.mode() != SecurityConfig::Mode::kOpen;
+    kafka_.emplace(
+        kafka::Environment{.methods = methods_,
+                           .addresses = addresses_,
+                           .executor = kafka_executor_,
+                           .self = config_.broker_id,
+                           .default_partitions = config_.default_partitions,
+                           .authenticator = has_logins ? &gate_.authenticator() : nullptr},
+        kafka::ServedApis(), config_.kafka);
     frames_.emplace(
         FrameServer::Options{config_.kafka.max_request_bytes, config_.kafka.buffer_bytes,
                              &kafka::KafkaServer::ExplainLength},

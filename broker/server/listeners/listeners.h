@@ -14,6 +14,7 @@
 #include "common/executor/executor.h"
 #include "common/metrics/metric_samples.h"
 #include "common/rpc/server.h"
+#include "common/security/access/node_gate.h"
 #include "common/tcp/frame_server.h"
 #include "common/tls/node/node_tls.h"
 #include "common/transport/transport.h"
@@ -29,7 +30,7 @@ class Listeners {
   // The connections of Kafka clients run on `kafka_executor`.
   Listeners(const BrokerConfig& config, const MethodTable& methods,
             const AdvertisedAddresses& addresses, Transport& transport, const NodeTls& tls,
-            Executor& kafka_executor);
+            security::NodeGate& gate, Executor& kafka_executor);
 
   // Starts to listen on all addresses. The error names the address that cannot be used.
   absl::Status Start();
@@ -55,6 +56,7 @@ class Listeners {
   const AdvertisedAddresses& addresses_;
   Transport& transport_;
   const NodeTls& tls_;
+  security::NodeGate& gate_;
   Executor& kafka_executor_;
   std::vector<std::unique_ptr<Server>> grpc_;
   // These two exist if there is a Kafka listener. The connections in `kafka_` need `frames_`.

@@ -40,7 +40,7 @@ class PasswordChecker {
   // The references must outlive this object, and `hashing` must stop before it is destroyed.
   PasswordChecker(const PolicyStore& policy, Executor& hashing);
 
-  // Call this on `executor`. `done` is called there, too, possibly before this returns.
+  // `done` is called before this returns, or later on `executor`.
   void Check(const std::string& user, const std::string& password, const std::string& peer,
              Executor& executor, Done done);
 

@@ -137,6 +137,26 @@ void SecurityRuntime::EndPeriodLater() {
   });
 }
 
+Monitoring::Protection SecurityRuntime::MonitoringProtection() {
+  if (gate_->mode() == SecurityConfig::Mode::kOpen) return {};
+  const auto check = [this](absl::StatusOr<RequestContext> client) -> absl::Status {
+    static const auto* const kRule = new MethodRule(MethodRule::AnyUser("metrics"));
+    RETURN_IF_ERROR(client.status());
+    const std::shared_ptr<CallGuard> guard = gate_->GuardOf(*kRule, *client);
+    RETURN_IF_ERROR(guard->CheckCall());
+    return guard->Check(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
+  };
+  return {.authorize =
+              [this, check](const HttpRequest& request, std::function<void(absl::Status)> done) {
+                gate_->Admit(
+                    request.proof, "", {.listener = "http", .peer = request.peer}, hashing_,
+                    [check, done = std::move(done)](absl::StatusOr<RequestContext> client) {
+                      done(check(std::move(client)));
+                    });
+              },
+          .hides_reasons = gate_->mode() == SecurityConfig::Mode::kEnforced};
+}
+
 void SecurityRuntime::Describe(v1::NodeSecurity& security) const {
   security.set_is_insecure(config_.insecure);
   security.set_has_tls(!config_.tls_dir.empty());

@@ -16,6 +16,7 @@
 #include "common/executor/mutex.h"
 #include "common/executor/thread_executor.h"
 #include "common/metrics/metric_samples.h"
+#include "common/metrics/monitoring.h"
 #include "common/security/access/node_gate.h"
 #include "common/security/audit/audit_file.h"
 #include "common/security/audit/audit_log.h"
@@ -42,6 +43,8 @@ class SecurityRuntime {
   void Stop();
 
   const std::shared_ptr<NodeGate>& gate() const { return gate_; }
+  // Lets only clients with Describe on the cluster read the metrics. The result uses this object.
+  Monitoring::Protection MonitoringProtection();
   // Adds everything except the certificates.
   void Describe(v1::NodeSecurity& security) const;
   void AddMetrics(MetricSamples& samples) const;
