@@ -8,6 +8,7 @@
 #include "client/admin/leader_offsets.h"
 #include "client/admin/record_deletion.h"
 #include "common/rpc/admin_methods.h"
+#include "common/rpc/security_methods.h"
 
 namespace conclave::client {
 
@@ -87,8 +88,8 @@ void AdminClient::DescribeTopicsWithOffsets(v1::DescribeTopicsRequest request,
       std::move(request),
       [this, done = std::move(done)](absl::StatusOr<v1::DescribeTopicsResponse> topics) mutable {
         if (!topics.ok()) return done(std::move(topics));
-        DescribeCluster({}, [this, topics = *std::move(topics), done = std::move(done)](
-                                absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+        FindBrokers([this, topics = *std::move(topics), done = std::move(done)](
+                        absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
           // Without the addresses of the leaders the response lacks offsets, but it is still
           // useful.
           std::map<int32_t, std::string> brokers;
@@ -143,9 +144,13 @@ void AdminClient::DescribeCluster(v1::DescribeClusterRequest request,
   Call(admin_methods::kDescribeCluster, std::move(request), Repeatable::kYes, std::move(done));
 }
 
+void AdminClient::FindBrokers(Done<v1::DescribeClusterResponse> done) {
+  caller_.FindBrokers(executor_.clock().Now() + timeout_, std::move(done));
+}
+
 void AdminClient::DescribeBrokers(v1::DescribeBrokerRequest request, Done<BrokerAnswers> done) {
-  DescribeCluster({}, [this, request = std::move(request), done = std::move(done)](
-                          absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+  FindBrokers([this, request = std::move(request), done = std::move(done)](
+                  absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
     if (!cluster.ok()) return done(cluster.status());
     AskBrokers(*cluster, std::move(request),
                executor_.clock().Now() + std::min(timeout_, attempt_timeout_), transport_,
@@ -159,6 +164,42 @@ void AdminClient::GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResp
 
 void AdminClient::CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResponse> done) {
   Call(admin_methods::kCheckStop, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done) {
+  Call(security_methods::kAlterUsers, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::DescribeUsers(v1::DescribeUsersRequest request,
+                                Done<v1::DescribeUsersResponse> done) {
+  Call(security_methods::kDescribeUsers, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::CreateAcls(v1::CreateAclsRequest request, Done<v1::CreateAclsResponse> done) {
+  Call(security_methods::kCreateAcls, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::DeleteAcls(v1::DeleteAclsRequest request, Done<v1::DeleteAclsResponse> done) {
+  Call(security_methods::kDeleteAcls, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::DescribeAcls(v1::DescribeAclsRequest request,
+                               Done<v1::DescribeAclsResponse> done) {
+  Call(security_methods::kDescribeAcls, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::ExplainAccess(v1::ExplainAccessRequest request,
+                                Done<v1::ExplainAccessResponse> done) {
+  Call(security_methods::kExplainAccess, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::AlterQuotas(v1::AlterQuotasRequest request, Done<v1::AlterQuotasResponse> done) {
+  Call(security_methods::kAlterQuotas, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::DescribeQuotas(v1::DescribeQuotasRequest request,
+                                 Done<v1::DescribeQuotasResponse> done) {
+  Call(security_methods::kDescribeQuotas, std::move(request), Repeatable::kYes, std::move(done));
 }
 
 }  // namespace conclave::client

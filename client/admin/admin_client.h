@@ -19,10 +19,11 @@
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/health.pb.h"
+#include "conclave/v1/security.pb.h"
 
 namespace conclave::client {
 
-// Administers a cluster: topics, settings, brokers and the controller quorum.
+// Administers a cluster: topics, settings, brokers, the controller quorum, users, ACLs and quotas.
 //
 // The client sends a request to one of the bootstrap endpoints, which may be brokers or
 // controllers. If that endpoint is unreachable or not ready, the client tries another one, or a
@@ -75,6 +76,9 @@ class AdminClient {
   void DeleteRecords(v1::DeleteRecordsRequest request, Done<v1::DeleteRecordsResponse> done);
   void DescribeQuorum(v1::DescribeQuorumRequest request, Done<v1::DescribeQuorumResponse> done);
   void DescribeCluster(v1::DescribeClusterRequest request, Done<v1::DescribeClusterResponse> done);
+  // Like DescribeCluster, but needs no permission. Only the ids, addresses and states are certain
+  // to be set, and fenced brokers may be missing.
+  void FindBrokers(Done<v1::DescribeClusterResponse> done);
   // These two requests take one step each. Repeat them until the response has no `waiting_for`.
   void ChangeVoters(v1::ChangeVotersRequest request, Done<v1::ChangeVotersResponse> done);
   void TransferLeader(v1::TransferLeaderRequest request, Done<v1::TransferLeaderResponse> done);
@@ -84,6 +88,17 @@ class AdminClient {
   // Finds everything in the cluster that does not work as it should; see health.proto.
   void GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResponse> done);
   void CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResponse> done);
+
+  // Users, ACLs and quotas; see security.proto and security_requests.h. If the
+  // client must repeat a removal, the response may say that there was nothing to remove.
+  void AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done);
+  void DescribeUsers(v1::DescribeUsersRequest request, Done<v1::DescribeUsersResponse> done);
+  void CreateAcls(v1::CreateAclsRequest request, Done<v1::CreateAclsResponse> done);
+  void DeleteAcls(v1::DeleteAclsRequest request, Done<v1::DeleteAclsResponse> done);
+  void DescribeAcls(v1::DescribeAclsRequest request, Done<v1::DescribeAclsResponse> done);
+  void ExplainAccess(v1::ExplainAccessRequest request, Done<v1::ExplainAccessResponse> done);
+  void AlterQuotas(v1::AlterQuotasRequest request, Done<v1::AlterQuotasResponse> done);
+  void DescribeQuotas(v1::DescribeQuotasRequest request, Done<v1::DescribeQuotasResponse> done);
 
  private:
   template <class Request, class Response>

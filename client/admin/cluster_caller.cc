@@ -1,10 +1,12 @@
 #include "client/admin/cluster_caller.h"
 
+#include <atomic>
 #include <cstdint>
 
 #include "absl/status/statusor.h"
 #include "client/base/option_check.h"
 #include "common/error/error.h"
+#include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/metadata_methods.h"
@@ -14,6 +16,24 @@ namespace conclave::client {
 namespace {
 
 constexpr Duration kMaxBrokersAge = Duration::Seconds(60);
+
+void FindActiveBrokers(FailoverCaller& caller, MonotonicTime deadline,
+                       FailoverCaller::Done<v1::DescribeClusterResponse> done) {
+  caller.Call<v1::GetMetadataRequest, v1::GetMetadataResponse>(
+      metadata_methods::kGetMetadata, {}, Repeatable::kYes, deadline,
+      [done = std::move(done)](absl::StatusOr<v1::GetMetadataResponse> metadata) mutable {
+        if (!metadata.ok()) return done(metadata.status());
+        v1::DescribeClusterResponse cluster;
+        cluster.set_cluster_id(metadata->cluster_id());
+        for (const v1::BrokerEndpoint& active : metadata->brokers()) {
+          v1::BrokerDescription& broker = *cluster.add_brokers();
+          broker.set_broker_id(active.broker_id());
+          broker.set_endpoint(active.endpoint());
+          broker.set_state(v1::BROKER_LIFECYCLE_ACTIVE);
+        }
+        done(std::move(cluster));
+      });
+}
 
 }  // namespace
 
@@ -35,6 +55,8 @@ struct ClusterCaller::Brokers {
     chooser->SetLearned(endpoints);
   }
 
+  // False after a denial, so that the audit log does not get one for each call.
+  std::atomic<bool> may_describe_cluster = true;
   const std::shared_ptr<EndpointChooser> chooser;
   uint64_t index = 0;
   MonotonicTime ask_at;
@@ -54,6 +76,22 @@ ClusterCaller::ClusterCaller(const Options& options, Transport& transport, Execu
                                                              : std::vector<std::string>(1))),
       caller_(transport, executor, brokers_->chooser,
               {.attempt_timeout = options.attempt_timeout}) {}
+
+void ClusterCaller::FindBrokers(MonotonicTime deadline,
+                                FailoverCaller::Done<v1::DescribeClusterResponse> done) {
+  if (!brokers_->may_describe_cluster) return FindActiveBrokers(caller_, deadline, std::move(done));
+  // The controller is asked first, because a broker that is cut off may not know all others.
+  Call<v1::DescribeClusterRequest, v1::DescribeClusterResponse>(
+      admin_methods::kDescribeCluster, {}, Repeatable::kYes, deadline,
+      [brokers = brokers_, caller = caller_, deadline,
+       done = std::move(done)](absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+        if (ErrorCodeOf(cluster.status()) != v1::CLUSTER_AUTHORIZATION_FAILED) {
+          return done(std::move(cluster));
+        }
+        brokers->may_describe_cluster = false;
+        FindActiveBrokers(caller, deadline, std::move(done));
+      });
+}
 
 void ClusterCaller::LearnBrokers() {
   executor_.Post([brokers = brokers_, timeout = attempt_timeout_, &transport = transport_,

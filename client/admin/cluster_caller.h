@@ -12,6 +12,7 @@
 #include "common/rpc/method.h"
 #include "common/transport/transport.h"
 #include "common/types/time.h"
+#include "conclave/v1/admin.pb.h"
 
 namespace conclave::client {
 
@@ -45,6 +46,10 @@ class ClusterCaller {
     caller_.Call<Request, Response>(method, std::move(request), repeatable, deadline,
                                     std::move(done));
   }
+
+  // Finds the cluster's id, and the ids, addresses and states of its brokers. This needs no
+  // permission: if the user may not describe the cluster, a broker lists the active brokers.
+  void FindBrokers(MonotonicTime deadline, FailoverCaller::Done<v1::DescribeClusterResponse> done);
 
  private:
   struct Brokers;

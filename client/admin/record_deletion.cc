@@ -55,11 +55,11 @@ void RecordDeletion::FindLeaders() {
   admin_.DescribeTopics(std::move(request), [self = shared_from_this()](
                                                 absl::StatusOr<v1::DescribeTopicsResponse> topics) {
     if (!topics.ok()) return self->done_(topics.status());
-    self->admin_.DescribeCluster({}, [self, topics = *std::move(topics)](
-                                         absl::StatusOr<v1::DescribeClusterResponse> cluster) {
-      if (!cluster.ok()) return self->done_(cluster.status());
-      self->AskLeaders(topics, *cluster);
-    });
+    self->admin_.FindBrokers(
+        [self, topics = *std::move(topics)](absl::StatusOr<v1::DescribeClusterResponse> cluster) {
+          if (!cluster.ok()) return self->done_(cluster.status());
+          self->AskLeaders(topics, *cluster);
+        });
   });
 }
 

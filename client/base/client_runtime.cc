@@ -6,7 +6,11 @@
 #include <atomic>
 #include <tuple>
 
+#include "absl/strings/str_cat.h"
+#include "client/base/refusing_transport.h"
+#include "client/config/credentials.h"
 #include "common/error/error.h"
+#include "common/transport/grpc_transport.h"
 
 namespace conclave::client {
 namespace {
@@ -24,7 +28,21 @@ pid_t AddRuntime() {
 
 }  // namespace
 
-ClientRuntime::ClientRuntime() : process_(AddRuntime()), parts_(std::make_unique<Parts>()) {}
+ClientRuntime::ClientRuntime(const absl::StatusOr<ClientConfig>& config)
+    : process_(AddRuntime()), parts_(std::make_unique<Parts>()) {
+  if (config.ok()) bootstrap_ = config->bootstrap;
+  auto security = config.ok() ? LoadCredentials(*config) : config.status();
+  status_ = security.status();
+  if (status_.ok()) {
+    parts_->transport = std::make_unique<GrpcTransport>(*std::move(security));
+    return;
+  }
+  const std::string why =
+      absl::StrCat("the client cannot use its credentials: ", status_.message());
+  LOG(ERROR) << why;
+  parts_->transport =
+      std::make_unique<RefusingTransport>(MakeError(v1::AUTHENTICATION_FAILED, why));
+}
 
 ClientRuntime::~ClientRuntime() {
   if (IsForked()) {

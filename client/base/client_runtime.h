@@ -5,15 +5,18 @@
 
 #include <future>
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "client/config/client_config.h"
 #include "common/clock/system_clock.h"
 #include "common/executor/executor.h"
 #include "common/executor/thread_executor.h"
 #include "common/random/entropy.h"
 #include "common/random/random.h"
-#include "common/transport/grpc_transport.h"
 #include "common/transport/transport.h"
 
 namespace conclave::client {
@@ -27,10 +30,18 @@ namespace conclave::client {
 // because the child lacks the threads of the runtime and of gRPC. It may destroy the runtime.
 class ClientRuntime {
  public:
-  ClientRuntime();
+  // All clients of the runtime connect and log in as `config` says. By default that is the user's
+  // credentials file, if there is one.
+  explicit ClientRuntime(const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   ~ClientRuntime();
 
-  Transport& transport() { return parts_->transport; }
+  // OK, or the INVALID_CONFIG that says why the credentials cannot be used. All requests then fail
+  // with AUTHENTICATION_FAILED and the same text.
+  const absl::Status& status() const { return status_; }
+  // The addresses in `config`; may be empty.
+  const std::vector<std::string>& bootstrap() const { return bootstrap_; }
+
+  Transport& transport() { return *parts_->transport; }
   ThreadExecutor& executor() { return parts_->executor; }
   const Random& random() const { return parts_->random; }
 
@@ -68,7 +79,7 @@ class ClientRuntime {
     // The transport must be destroyed first and the clock last.
     const SystemClock clock{};
     ThreadExecutor executor{clock, {.name = "client"}};
-    GrpcTransport transport;
+    std::unique_ptr<Transport> transport;
     const Random random{EntropySeed()};
   };
 
@@ -77,6 +88,8 @@ class ClientRuntime {
   // The process in which the threads run.
   const pid_t process_;
   std::unique_ptr<Parts> parts_;
+  absl::Status status_;
+  std::vector<std::string> bootstrap_;
 };
 
 }  // namespace conclave::client

@@ -11,8 +11,11 @@
 namespace conclave::client {
 
 BlockingGroupConsumer::BlockingGroupConsumer(GroupConsumerOptions options,
-                                             std::vector<std::string> topics) {
+                                             std::vector<std::string> topics,
+                                             const absl::StatusOr<ClientConfig>& config)
+    : runtime_(config) {
   if (runtime_.IsForked()) return;
+  if (options.consumer.bootstrap.empty()) options.consumer.bootstrap = runtime_.bootstrap();
   runtime_.Run([&] {
     consumer_ = std::make_unique<GroupConsumer>(std::move(options), runtime_.transport(),
                                                 runtime_.executor(), runtime_.random());

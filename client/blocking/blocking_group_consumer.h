@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "client/base/client_runtime.h"
+#include "client/config/client_config.h"
 #include "client/consumer/consumer.h"
 #include "client/group/group_consumer.h"
 #include "common/types/time.h"
@@ -25,8 +27,10 @@ namespace conclave::client {
 // work. If the program ends in between, the group reads the records again.
 class BlockingGroupConsumer {
  public:
-  // Joins the group. Does not wait for it; the first Poll() does.
-  BlockingGroupConsumer(GroupConsumerOptions options, std::vector<std::string> topics);
+  // Joins the group. Does not wait for it; the first Poll() does. `config` has the credentials
+  // (see ClientRuntime), and the addresses if `options` has none.
+  BlockingGroupConsumer(GroupConsumerOptions options, std::vector<std::string> topics,
+                        const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   // Calls Close() and logs its error.
   ~BlockingGroupConsumer();
 

@@ -25,9 +25,13 @@ std::future<Delivery> Refused(const ProducerRecord& record, absl::Status why) {
 
 }  // namespace
 
-BlockingProducer::BlockingProducer(ProducerOptions options)
-    : producer_(std::make_unique<Producer>(std::move(options), runtime_.transport(),
-                                           runtime_.executor(), runtime_.random())) {}
+BlockingProducer::BlockingProducer(ProducerOptions options,
+                                   const absl::StatusOr<ClientConfig>& config)
+    : runtime_(config) {
+  if (options.bootstrap.empty()) options.bootstrap = runtime_.bootstrap();
+  producer_ = std::make_unique<Producer>(std::move(options), runtime_.transport(),
+                                         runtime_.executor(), runtime_.random());
+}
 
 BlockingProducer::~BlockingProducer() {
   if (runtime_.IsForked()) {

@@ -6,7 +6,9 @@
 #include <span>
 #include <vector>
 
+#include "absl/status/statusor.h"
 #include "client/base/client_runtime.h"
+#include "client/config/client_config.h"
 #include "client/producer/producer.h"
 #include "client/producer/producer_record.h"
 
@@ -28,7 +30,9 @@ namespace conclave::client {
 //   if (!delivery.status.ok()) std::cerr << Describe(delivery.status);
 class BlockingProducer {
  public:
-  explicit BlockingProducer(ProducerOptions options);
+  // `config` has the credentials (see ClientRuntime), and the addresses if `options` has none.
+  explicit BlockingProducer(ProducerOptions options,
+                            const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   ~BlockingProducer();
 
   // Sends a record and waits until it is stored or has failed. This takes slightly longer than

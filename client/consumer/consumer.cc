@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "client/base/option_check.h"
 #include "client/consumer/unreadable_records.h"
 #include "common/error/error.h"
@@ -193,7 +194,14 @@ void Consumer::CheckTopics() {
   for (auto& [name, partition] : partitions_) {
     const MetadataCache::Topic* topic = metadata_.Find(name.topic);
     // A failed partition stays untouched until Seek() or Assign().
-    if (topic == nullptr || partition.state == Partition::State::kFailed) continue;
+    if (partition.state == Partition::State::kFailed) continue;
+    if (const auto denial = metadata_.DenialOf(name.topic); denial && !metadata_.LeaderOf(name)) {
+      if (!partition.paused && denial->asked_at >= partition.not_before) {
+        Deny(partition, denial->error);
+      }
+      continue;
+    }
+    if (topic == nullptr) continue;
     if (!topic->status.ok()) {
       if (CheckDeleted(name, partition, *topic)) continue;
       if (std::exchange(partition.reported_missing, true)) continue;
@@ -309,6 +317,11 @@ void Consumer::HandleLookupResult(const TopicPartition& name, uint64_t generatio
                                   absl::StatusOr<OffsetAnswer> answer) {
   Partition* partition = Find(name);
   if (partition == nullptr || partition->generation != generation) return;
+  if (IsDenial(answer.status())) {
+    partition->state = Partition::State::kNeedsPosition;
+    Deny(*partition, answer.status());
+    return Wake();
+  }
   if (!answer.ok()) return Fail(name, *partition, answer.status());
   // If the leader answered late, records may have arrived since the lookup began. The consumer must
   // not skip them. It therefore looks up the offset again, by the time at which the first lookup
@@ -417,6 +430,25 @@ void Consumer::Fail(const TopicPartition& name, Partition& partition, absl::Stat
   Wake();
 }
 
+void Consumer::Deny(Partition& partition, const absl::Status& denial) {
+  partition.denial = denial;
+  partition.not_before = executor_.clock().Now() + kDenialPause;
+}
+
+absl::Status Consumer::TakeDenial() {
+  absl::Status denial;
+  std::string topic;
+  for (auto& [name, partition] : partitions_) {
+    if (partition.denial.ok()) continue;
+    if (denial.ok()) {
+      denial = partition.denial;
+      topic = name.topic;
+    }
+    if (name.topic == topic || partition.denial == denial) partition.denial = absl::OkStatus();
+  }
+  return denial;
+}
+
 void Consumer::Report(ConsumerEvent event) {
   if (options_.on_event) options_.on_event(event);
 }
@@ -442,6 +474,10 @@ void Consumer::ServePoll() {
     result = *std::exchange(partition.failure, std::nullopt);
     done = true;
     break;
+  }
+  if (absl::Status denial = result.ok() ? TakeDenial() : absl::OkStatus(); !denial.ok()) {
+    result = std::move(denial);
+    done = true;
   }
   if (result.ok()) {
     result = TakeRecords(poll_->max_records);
@@ -497,13 +533,17 @@ void Consumer::ServePartitions() {
   for (auto it = asked_partitions_.begin(); it != asked_partitions_.end();) {
     metadata_.Watch(it->topic);
     const MetadataCache::Topic* topic = metadata_.Find(it->topic);
+    const std::optional<Denial> denial = metadata_.DenialOf(it->topic);
     absl::StatusOr<std::vector<PartitionIndex>> answer = std::vector<PartitionIndex>();
     if (topic != nullptr && topic->status.ok()) {
       for (size_t i = 0; i < topic->partitions.size(); ++i) {
         answer->push_back(PartitionIndex(static_cast<int32_t>(i)));
       }
-    } else if (topic != nullptr && (!IsRetriable(topic->status) ||
-                                    now >= it->asked_at + options_.unknown_topic_timeout)) {
+    } else if (denial && denial->asked_at >= it->asked_at) {
+      answer = denial->error;
+    } else if (!denial && topic != nullptr &&
+               (!IsRetriable(topic->status) ||
+                now >= it->asked_at + options_.unknown_topic_timeout)) {
       answer = topic->status;
     } else if (metadata_.no_endpoint_serves_metadata()) {
       // The bootstrap addresses do not belong to brokers, so a retry would fail in the same way.

@@ -201,6 +201,10 @@ class Consumer : private FetchConnection::Owner {
   // A malformed batch, whose records cannot be read, causes such an error, too. The consumer does
   // not skip these records by itself. UnreadableRecordsOf() returns the offsets of the records, and
   // Seek() to the offset after them skips them.
+  //
+  // If the cluster refuses the login or denies a topic, Poll() returns that error at once. The
+  // partitions keep their positions. The consumer tries again every second, and Poll() returns each
+  // new denial. Other topics continue meanwhile.
   using PollResult = absl::StatusOr<std::vector<PartitionRecords>>;
   void Poll(size_t max_records, MonotonicTime deadline, absl::AnyInvocable<void(PollResult)> done);
   // Ends a running Poll() without calling its callback. The records stay for the next Poll().
@@ -281,6 +285,8 @@ class Consumer : private FetchConnection::Owner {
     std::optional<MonotonicTime> refused_since;
     // Set if `state` is kFailed and Poll() has not returned the error yet.
     std::optional<absl::Status> failure;
+    // A denial that Poll() has not returned yet, or OK.
+    absl::Status denial;
   };
   struct PendingPoll {
     size_t max_records;
@@ -316,6 +322,10 @@ class Consumer : private FetchConnection::Owner {
   void SetByPolicy(const TopicPartition& name, Partition& partition, const OffsetAnswer& answer);
   void SetPosition(Partition& partition, Offset position, LeaderEpoch epoch);
   void Fail(const TopicPartition& name, Partition& partition, absl::Status why);
+  // Lets Poll() return the denial, and pauses the requests of the partition.
+  void Deny(Partition& partition, const absl::Status& denial);
+  // Returns a denial that Poll() must return, or OK. It counts for all partitions of its topic.
+  absl::Status TakeDenial();
   void UpdateStreams();
   // Refreshes the metadata if a stream is silent, because its broker may no longer be the leader.
   void CheckSilentStreams();

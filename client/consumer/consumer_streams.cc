@@ -1,8 +1,10 @@
 #include <glog/logging.h>
 
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "client/consumer/consumer.h"
 #include "common/error/error.h"
 
@@ -27,6 +29,7 @@ void Consumer::UpdateStreams() {
     if (partition.state != Partition::State::kFetching || partition.paused) continue;
     const auto leader = metadata_.LeaderOf(name);
     const MetadataCache::Topic* topic = metadata_.Find(name.topic);
+    if (!leader && partition.not_before > now && metadata_.DenialOf(name.topic)) continue;
     if (!leader || topic->id != partition.topic_id) {
       metadata_.Refresh();
       continue;
@@ -147,6 +150,7 @@ void Consumer::HandleError(const TopicPartition& name, Partition& partition,
   const v1::ErrorCode code = ErrorCodeOf(status);
   // The new generation makes UpdateStreams() fetch the partition again, on a new stream.
   partition.generation = ++last_generation_;
+  if (IsDenial(status)) return Deny(partition, status);
   if (code == v1::OFFSET_OUT_OF_RANGE) {
     // Records that were fetched before the error are valid, and are returned first.
     if (partition.buffer.empty()) return Reset(name, partition, status);
@@ -172,6 +176,20 @@ void Consumer::HandleError(const TopicPartition& name, Partition& partition,
 }
 
 void Consumer::OnEnded(FetchConnection& from, const absl::Status& status) {
+  if (IsDenial(status)) {
+    // If the broker has denied single partitions, HandleError() has seen them, and they have a new
+    // generation. Otherwise the denial applies to the whole stream.
+    std::vector<Partition*> denied;
+    for (const auto& [name, member] : from.members()) {
+      Partition* partition = Find(name);
+      if (partition != nullptr && partition->generation == member.generation) {
+        denied.push_back(partition);
+      }
+    }
+    if (denied.size() < from.members().size()) denied.clear();
+    for (Partition* partition : denied) Deny(*partition, status);
+    return Wake();
+  }
   metadata_.Failed(from.endpoint());
   // If the stream had several partitions, the status does not show whose leader has moved.
   const bool learned =

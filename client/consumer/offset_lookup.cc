@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
@@ -28,8 +29,9 @@ OffsetLookup::OffsetLookup(MetadataCache& metadata, Transport& transport, Execut
 OffsetLookup::~OffsetLookup() { executor_.Cancel(timer_); }
 
 void OffsetLookup::Ask(OffsetQuery query, MonotonicTime deadline, Done done) {
-  pending_.push_back({std::move(query), deadline, std::move(done), false, MonotonicTime(),
-                      Backoff(Duration::Milliseconds(50), Duration::Seconds(1)), absl::OkStatus()});
+  pending_.push_back({std::move(query), executor_.clock().Now(), deadline, std::move(done), false,
+                      MonotonicTime(), Backoff(Duration::Milliseconds(50), Duration::Seconds(1)),
+                      absl::OkStatus()});
   Wake();
 }
 
@@ -39,6 +41,17 @@ void OffsetLookup::Wake() {
     step_posted_ = false;
     Step();
   }));
+}
+
+void OffsetLookup::CheckMetadata(Pending& pending) {
+  const TopicPartition& partition = pending.query.partition;
+  if (metadata_.LeaderOf(partition)) return;
+  const MetadataCache::Topic* topic = metadata_.Find(partition.topic);
+  if (const auto denial = metadata_.DenialOf(partition.topic)) {
+    if (denial->asked_at >= pending.began_at) pending.last_error = denial->error;
+  } else if (topic != nullptr && !topic->status.ok()) {
+    pending.last_error = topic->status;
+  }
 }
 
 bool OffsetLookup::IsFinal(const Pending& pending, MonotonicTime now) {
@@ -60,7 +73,7 @@ void OffsetLookup::Step() {
     if (entry->asking) continue;
     metadata_.Watch(entry->query.partition.topic);
     const MetadataCache::Topic* topic = metadata_.Find(entry->query.partition.topic);
-    if (topic != nullptr && !topic->status.ok()) entry->last_error = topic->status;
+    CheckMetadata(*entry);
     if (entry->deadline <= now || IsFinal(*entry, now)) {
       const absl::Status why =
           entry->last_error.ok()

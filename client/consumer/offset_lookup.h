@@ -62,6 +62,7 @@ class OffsetLookup {
  private:
   struct Pending {
     OffsetQuery query;
+    MonotonicTime began_at;
     MonotonicTime deadline;
     Done done;
     bool asking = false;
@@ -74,6 +75,8 @@ class OffsetLookup {
   using Entry = std::list<Pending>::iterator;
 
   void Step();
+  // Sets `last_error` if the metadata shows why the partition has no leader.
+  void CheckMetadata(Pending& pending);
   static bool IsFinal(const Pending& pending, MonotonicTime now);
   void Answered(const std::vector<Entry>& entries, absl::StatusOr<v1::ListOffsetsResponse> answer);
   void HandleError(Entry entry, const absl::Status& status);

@@ -5,7 +5,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
 #include "common/rpc/backoff.h"
 #include "common/rpc/client.h"
 #include "common/rpc/failover_caller.h"
@@ -153,10 +152,9 @@ void GroupAdmin::StartListing(v1::ListGroupsRequest request, Duration retry_time
 
 void GroupAdmin::TryListing(std::shared_ptr<Listing> listing) {
   const MonotonicTime deadline = listing->deadline;
-  cluster_.Call<v1::DescribeClusterRequest, v1::DescribeClusterResponse>(
-      admin_methods::kDescribeCluster, {}, Repeatable::kYes, deadline,
-      lifetime_.Guard([this, listing = std::move(listing)](
-                          absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+  cluster_.FindBrokers(
+      deadline, lifetime_.Guard([this, listing = std::move(listing)](
+                                    absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
         // If a retry cannot begin, the result of the previous attempt is still useful.
         if (!cluster.ok() && !listing->failures.empty()) return listing->Finish();
         if (!cluster.ok()) return listing->done(cluster.status());

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "client/base/option_check.h"
 #include "common/bytes/printable.h"
 #include "common/error/error.h"
@@ -89,6 +90,7 @@ void GroupConsumer::Subscribe(std::vector<std::string> topics) {
   if (!options_error_.ok() || state_ == State::kClosing || state_ == State::kClosed) return;
   topics_ = std::move(topics);
   refusal_ = absl::OkStatus();
+  rejoin_at_ = MonotonicTime::Never();
   if (leaving_) {
     rejoin_ = true;
     return;
@@ -109,7 +111,8 @@ void GroupConsumer::Poll(size_t max_records, MonotonicTime deadline,
                                              : "the consumer is closed; create a new one"));
   }
   if (!options_error_.ok()) return done(options_error_);
-  if (!refusal_.ok()) return done(refusal_);
+  if (executor_.clock().Now() >= rejoin_at_) Subscribe(topics_);
+  if (!refusal_.ok()) return done(ReportRefusal());
   executor_.Cancel(idle_timer_);
   ++polls_;
   uncommitted_.ForgetReported();
@@ -289,7 +292,12 @@ void GroupConsumer::OnRefused(const absl::Status& why) {
   refusal_ = why;
   state_ = State::kIdle;
   if (!held_.empty()) Drop(why);
-  EndPoll(why);
+  if (poll_) EndPoll(ReportRefusal());
+}
+
+absl::Status GroupConsumer::ReportRefusal() {
+  if (IsDenial(refusal_)) rejoin_at_ = std::min(rejoin_at_, executor_.clock().Now() + kDenialPause);
+  return refusal_;
 }
 
 bool GroupConsumer::NoteUncommitted(const TopicPartition& name, const Held& held,

@@ -131,7 +131,8 @@ class GroupConsumer : private Membership::Owner {
   // Like Consumer::Poll(), for the partitions that the member owns. Also fails if the coordinator
   // refuses the member (for example with GROUP_MAX_SIZE_REACHED or UNRELEASED_INSTANCE_ID), until
   // Subscribe() is called again. A deleted topic is not an error but an event, because the group
-  // continues without it.
+  // continues without it. After a refused login or a missing permission, no Subscribe() is needed:
+  // a Poll() that comes at least a second after the error tries to join again.
   void Poll(size_t max_records, MonotonicTime deadline,
             absl::AnyInvocable<void(Consumer::PollResult)> done);
 
@@ -219,6 +220,8 @@ class GroupConsumer : private Membership::Owner {
   ConsumerOptions OptionsOfConsumer();
   void PollConsumer(size_t max_records, MonotonicTime deadline);
   void Polled(size_t max_records, MonotonicTime deadline, Consumer::PollResult result);
+  // Returns `refusal_`, for a Poll() that fails with it.
+  absl::Status ReportRefusal();
   void CountAsConsumed();
   void StartClosing(bool commits_consumed, Done done);
   // Call this before the member forgets a partition. Returns true if it has uncommitted records.
@@ -286,6 +289,8 @@ class GroupConsumer : private Membership::Owner {
   bool leaving_ = false;
   bool rejoin_ = false;
   absl::Status refusal_;
+  // When the member tries to join again, if Poll() has returned `refusal_` and that is a denial.
+  MonotonicTime rejoin_at_ = MonotonicTime::Never();
   UncommittedRecords uncommitted_;
 
   std::vector<CommitWaiter> commit_waiters_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "client/group/group_consumer.h"
 #include "common/error/error.h"
 #include "common/rpc/group_methods.h"
@@ -184,6 +185,10 @@ void GroupConsumer::RetryStarting(uint64_t token, const absl::Status& why) {
                          v1::UNKNOWN_SERVER_ERROR,
                          "the coordinator's answer lacks the committed offsets of these partitions")
                    : why});
+  if (IsDenial(why) && poll_) {
+    ArmIdleTimer();
+    EndPoll(why);
+  }
 }
 
 void GroupConsumer::AssignConsumer() {

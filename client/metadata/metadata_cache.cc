@@ -98,6 +98,7 @@ void MetadataCache::Ask() {
 void MetadataCache::Answered(const std::string& endpoint, MonotonicTime asked_at,
                              absl::StatusOr<v1::GetMetadataResponse> response) {
   asking_ = false;
+  last_asked_at_ = asked_at;
   const MonotonicTime now = executor_.clock().Now();
   last_failure_ = response.ok() ? CheckAnswer(*response) : ExplainFailure(response.status());
   if (!last_failure_.ok()) {
@@ -225,6 +226,13 @@ std::optional<MetadataCache::Leader> MetadataCache::LeaderOf(
   const auto broker = brokers_.find(known.leader);
   if (broker == brokers_.end()) return std::nullopt;
   return Leader{known.leader, known.leader_epoch, broker->second};
+}
+
+std::optional<Denial> MetadataCache::DenialOf(const std::string& topic) const {
+  if (IsDenial(last_failure_)) return Denial{last_failure_, last_asked_at_};
+  const Topic* found = Find(topic);
+  if (found == nullptr || !IsDenial(found->status)) return std::nullopt;
+  return Denial{found->status, refreshed_at_};
 }
 
 bool MetadataCache::Learn(const TopicPartition& partition, const v1::NodeHint& hint) {

@@ -10,6 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "client/base/denial.h"
 #include "client/base/lifetime.h"
 #include "client/base/topic_partition.h"
 #include "common/executor/executor.h"
@@ -95,6 +96,8 @@ class MetadataCache {
   const Topic* Find(const std::string& topic) const;
   // Returns nullopt if the topic, its leader or the leader's address is unknown.
   std::optional<Leader> LeaderOf(const TopicPartition& partition) const;
+  // Returns the denial of the last refresh, if it refused the client's login or this topic.
+  std::optional<Denial> DenialOf(const std::string& topic) const;
 
   // Applies the leader that a broker named in an error. Returns true if this changed the cache: the
   // hint has a newer leader epoch and the address of the leader is known.
@@ -163,6 +166,8 @@ class MetadataCache {
   Backoff unchanged_pause_;
   Backoff failed_pause_;
   absl::Status last_failure_;
+  // The time at which the last refresh began that has ended.
+  MonotonicTime last_asked_at_;
   // The number of consecutive answers which said that the node does not serve metadata.
   size_t not_served_ = 0;
   uint64_t asked_ = 0;

@@ -35,6 +35,11 @@ void IdentitySource::Replace(const ProducerIdentity& failed) {
   if (failed == current_ && !asking_) Ask();
 }
 
+std::optional<Denial> IdentitySource::denial() const {
+  if (!IsDenial(last_failure_)) return std::nullopt;
+  return Denial{last_failure_, last_asked_at_};
+}
+
 void IdentitySource::Ask() {
   asking_ = true;
   v1::InitProducerIdRequest request;
@@ -43,17 +48,19 @@ void IdentitySource::Ask() {
     request.set_producer_epoch(current_.epoch.value());
   }
   const std::string endpoint = metadata_.endpoint();
+  const MonotonicTime now = executor_.clock().Now();
   CallMethod<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
       transport_, endpoint, produce_methods::kInitProducerId, request,
-      {.deadline = executor_.clock().Now() + kAttemptTimeout}, executor_,
-      lifetime_.Guard([this, endpoint](absl::StatusOr<v1::InitProducerIdResponse> response) {
-        Answered(endpoint, std::move(response));
+      {.deadline = now + kAttemptTimeout}, executor_,
+      lifetime_.Guard([this, endpoint, now](absl::StatusOr<v1::InitProducerIdResponse> response) {
+        Answered(endpoint, now, std::move(response));
       }));
 }
 
-void IdentitySource::Answered(const std::string& endpoint,
+void IdentitySource::Answered(const std::string& endpoint, MonotonicTime asked_at,
                               absl::StatusOr<v1::InitProducerIdResponse> response) {
   last_failure_ = response.status();
+  last_asked_at_ = asked_at;
   if (response.ok()) {
     asking_ = false;
     pause_.Reset();
@@ -68,7 +75,11 @@ void IdentitySource::Answered(const std::string& endpoint,
   } else {
     VLOG(1) << "producer id from " << endpoint << ": " << Describe(last_failure_);
     metadata_.Failed(endpoint);
-    timer_ = executor_.PostAfter(pause_.Next(random_), lifetime_.Guard([this] { Ask(); }));
+    timer_ = executor_.PostAfter(pause_.Next(random_), lifetime_.Guard([this] {
+      if (!IsDenial(last_failure_)) return Ask();
+      asking_ = false;
+      changed_();
+    }));
   }
   changed_();
 }

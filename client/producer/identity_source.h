@@ -2,9 +2,11 @@
 #define CONCLAVE_CLIENT_PRODUCER_IDENTITY_SOURCE_H_
 
 #include <functional>
+#include <optional>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "client/base/denial.h"
 #include "client/base/lifetime.h"
 #include "client/metadata/metadata_cache.h"
 #include "client/producer/produce_batch.h"
@@ -17,8 +19,8 @@
 namespace conclave::client {
 
 // Requests a producer id, and new producer epochs, from any broker (KIP-98, KIP-360). Retries until
-// a broker answers. All methods and callbacks run on the executor. All references must outlive the
-// object.
+// a broker answers. After a denial, it asks again only on request. All methods and callbacks run on
+// the executor. All references must outlive the object.
 class IdentitySource {
  public:
   // `changed` is called when the identity has changed and after each failed request.
@@ -35,10 +37,13 @@ class IdentitySource {
 
   // The error of the last request; OK if it succeeded.
   const absl::Status& last_failure() const { return last_failure_; }
+  // Returns the error of the last request if it was a denial.
+  std::optional<Denial> denial() const;
 
  private:
   void Ask();
-  void Answered(const std::string& endpoint, absl::StatusOr<v1::InitProducerIdResponse> response);
+  void Answered(const std::string& endpoint, MonotonicTime asked_at,
+                absl::StatusOr<v1::InitProducerIdResponse> response);
 
   MetadataCache& metadata_;
   Transport& transport_;
@@ -50,6 +55,8 @@ class IdentitySource {
   TimerId timer_;
   Backoff pause_;
   absl::Status last_failure_;
+  // The time at which the last request began that has ended.
+  MonotonicTime last_asked_at_;
   Lifetime lifetime_;
 };
 

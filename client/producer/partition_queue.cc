@@ -335,6 +335,16 @@ void PartitionQueue::ExpireUnsent(std::shared_ptr<ProduceBatch> batch,
   completed_.push_back(std::move(batch));
 }
 
+void PartitionQueue::FailWaiting(MonotonicTime deadline, const absl::Status& why) {
+  if (in_flight_ > 0) return;
+  for (const auto& batch : window_) {
+    if (batch->state != State::kWaiting) continue;
+    if (batch->deadline() > deadline) break;
+    FailBatch(*batch, why);
+  }
+  PopCompleted();
+}
+
 void PartitionQueue::Abort(const absl::Status& why) {
   for (const auto& batch : window_) {
     if (batch->abandoned) continue;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "common/error/error.h"
 #include "common/transport/not_sent.h"
 
@@ -38,7 +39,10 @@ bool ProduceConnection::HasRoom() const {
 
 void ProduceConnection::Send(std::vector<Item> items) {
   CHECK(HasRoom() && !items.empty());
-  if (!stream_.is_open()) stream_.Open(options_.endpoint);
+  if (!stream_.is_open()) {
+    answered_at_.reset();
+    stream_.Open(options_.endpoint);
+  }
   produce_methods::ProduceRequest request;
   request.message.set_correlation_id(++last_id_);
   request.message.set_acks(options_.acks);
@@ -54,9 +58,7 @@ void ProduceConnection::Send(std::vector<Item> items) {
     request.payloads.push_back(item.batch->encoded());
     bytes += item.batch->encoded().size();
   }
-  const MonotonicTime now = executor_.clock().Now();
-  requests_[last_id_] = {std::move(items), bytes, now,
-                         now + options_.request_timeout + kAnswerGrace};
+  requests_[last_id_] = {std::move(items), bytes, executor_.clock().Now()};
   bytes_in_flight_ += bytes;
   ArmTimer();
   stream_.Send(request);
@@ -80,6 +82,7 @@ void ProduceConnection::OnMessage(v1::ProduceResponse response) {
   const std::vector<Item> items = std::move(found->second.items);
   bytes_in_flight_ -= found->second.bytes;
   requests_.erase(found);
+  answered_at_ = executor_.clock().Now();
   stream_.ResetPause();
   for (size_t i = 0; i < items.size(); ++i) {
     if (static_cast<int>(i) < response.partitions_size()) {
@@ -109,7 +112,11 @@ void ProduceConnection::OnDrained() {
 }
 
 void ProduceConnection::OnClosed(absl::Status status) {
-  const bool unknown = !WasNotSent(status);
+  if (IsDenial(status) && answered_at_) {
+    // The broker had accepted the stream, so it may have stored the requests without an answer.
+    status = MakeError(v1::LOGIN_EXPIRED, std::string(status.message()));
+  }
+  const bool unknown = !WasNotSent(status) && !IsDenial(status);
   if (status.ok()) {
     status = MakeError(v1::NETWORK_EXCEPTION,
                        absl::StrCat(options_.endpoint, " ended the stream; it may be stopping"));
@@ -137,14 +144,22 @@ void ProduceConnection::Break(const absl::Status& status, bool unknown) {
   }
 }
 
+// A broker that enforces a quota reads the requests slowly. As long as it answers some of them, the
+// others are not overdue.
+MonotonicTime ProduceConnection::OverdueAt() const {
+  const MonotonicTime sent_at = requests_.begin()->second.sent_at;
+  return std::max(sent_at, answered_at_.value_or(sent_at)) + options_.request_timeout +
+         kAnswerGrace;
+}
+
 // Sets one timer for the oldest request. If that request was answered meanwhile, the timer is set
 // again.
 void ProduceConnection::ArmTimer() {
   if (timer_armed_ || requests_.empty()) return;
   timer_armed_ = true;
-  timer_ = executor_.PostAt(requests_.begin()->second.overdue_at, lifetime_.Guard([this] {
+  timer_ = executor_.PostAt(OverdueAt(), lifetime_.Guard([this] {
     timer_armed_ = false;
-    if (requests_.empty() || requests_.begin()->second.overdue_at > executor_.clock().Now()) {
+    if (requests_.empty() || OverdueAt() > executor_.clock().Now()) {
       return ArmTimer();
     }
     Break(MakeError(v1::REQUEST_TIMED_OUT,

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,8 +39,8 @@ class ProduceConnection
   struct Options {
     std::string endpoint;
     v1::Acks acks = v1::ACKS_ALL;
-    // How long a broker may wait for its replicas. If it does not answer within this time plus five
-    // seconds, the connection counts as broken.
+    // How long a broker may wait for its replicas. If it answers no request for this time plus
+    // five seconds, the connection counts as broken.
     Duration request_timeout = Duration::Seconds(30);
     // The maximum number of requests without an answer.
     size_t max_in_flight = 5;
@@ -90,7 +91,6 @@ class ProduceConnection
     std::vector<Item> items;
     size_t bytes = 0;
     MonotonicTime sent_at;
-    MonotonicTime overdue_at;
   };
 
   void OnMayOpen() override;
@@ -100,6 +100,7 @@ class ProduceConnection
 
   std::map<int64_t, Request> TakeRequests();
   void Break(const absl::Status& status, bool unknown);
+  MonotonicTime OverdueAt() const;
   void ArmTimer();
 
   const Options options_;
@@ -110,6 +111,8 @@ class ProduceConnection
   std::map<int64_t, Request> requests_;
   size_t bytes_in_flight_ = 0;
   int64_t last_id_ = 0;
+  // The time of the last answer on the open stream; nullopt before the first one.
+  std::optional<MonotonicTime> answered_at_;
   TimerId timer_;
   bool timer_armed_ = false;
   absl::AnyInvocable<void()> finished_;

@@ -78,7 +78,8 @@ absl::Status CheckOptions(const ProducerOptions& options);
 //
 // If a record cannot be sent, the producer retries until the delivery timeout, at the current
 // leader. If a record fails, its error says whether it may be stored nevertheless; see Delivery. A
-// record that the topic refuses fails alone.
+// record that the topic refuses fails alone. If the cluster refuses the login or denies a topic,
+// the records fail at once; the producer tries again for later records.
 //
 // Send() and WhenRoom() may be called from any thread and from callbacks. Call all other methods on
 // the executor; callbacks run there, too. Destroy the producer on the executor or after the

@@ -66,11 +66,12 @@ Producer::Core::Core(ProducerOptions options, Transport& transport, Executor& ex
       accumulator_(AccumulatorOptions(options_), random_, executor),
       metadata_({.bootstrap = options_.bootstrap}, transport, executor, random,
                 [this] {
-                  metadata_changed_ = true;
+                  metadata_changed_ = may_be_denied_ = true;
                   Wake();
                 }),
       identity_(metadata_, transport, executor, random,
                 [this] {
+                  may_be_denied_ = true;
                   recheck_at_ = executor_.clock().Now();
                   Wake();
                 }),
@@ -111,6 +112,7 @@ void Producer::Core::Pump() {
   do {
     CollectNews();
   } while (Route(now));
+  if (std::exchange(may_be_denied_, false)) FailDenied();
   if (!active_.empty() && options_.idempotent && options_.acks != v1::ACKS_NONE) {
     identity_.Ensure();
   }
@@ -194,8 +196,11 @@ void Producer::Core::ServeUnknown(const std::string& name, const MetadataCache::
     waiting_.erase(name);
     return;
   }
-  // A topic without partitions is still being created.
-  if (metadata != nullptr && metadata->status.ok()) {
+  if (const auto denial = metadata_.DenialOf(name)) {
+    FailWaiting(name, denial->asked_at, denial->error);
+    if (accumulator_.OldestWaiting(name)) metadata_.Refresh();
+  } else if (metadata != nullptr && metadata->status.ok()) {
+    // A topic without partitions is still being created.
     metadata_.Refresh();
   } else if (metadata != nullptr) {
     const bool passes = IsRetriable(metadata->status);
@@ -358,6 +363,34 @@ absl::Status Producer::Core::Obstacle(const TopicPartition& partition) const {
 void Producer::Core::CollectCompleted(Partition& partition) {
   for (auto& batch : partition.queue.TakeCompleted()) {
     completed_.push_back({partition.name(), std::move(batch)});
+  }
+}
+
+std::optional<Denial> Producer::Core::DenialOf(const Partition& partition) const {
+  if (!partition.leader || failed_.contains(partition.lane)) {
+    if (auto denial = metadata_.DenialOf(partition.name().topic)) return denial;
+  }
+  const ProducerIdentity& identity = identity_.current();
+  if (identity.valid() && !partition.queue.NeedsNewIdentity(identity)) return std::nullopt;
+  return identity_.denial();
+}
+
+void Producer::Core::FailDenied() {
+  for (auto it = active_.begin(); it != active_.end();) {
+    Partition& partition = PartitionOf(*it++);
+    const std::optional<Denial> denial = DenialOf(partition);
+    if (!denial) continue;
+    // The deadline of a batch shows whether it is older than the denied request.
+    const MonotonicTime deadline = denial->asked_at + options_.delivery_timeout;
+    partition.queue.FailWaiting(deadline, denial->error);
+    CollectCompleted(partition);
+    while (partition.queue.empty()) {
+      auto unsent = accumulator_.TakeExpired(partition.lane, deadline);
+      if (unsent == nullptr) break;
+      unsent->result = denial->error;
+      completed_.push_back({partition.name(), std::move(unsent)});
+    }
+    MakeReady(partition);
   }
 }
 

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/base/denial.h"
 #include "client/base/lifetime.h"
 #include "client/metadata/metadata_cache.h"
 #include "client/producer/identity_source.h"
@@ -96,6 +97,10 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   // Looks for brokers that have not answered for some time. If another broker leads one of their
   // partitions now, the core closes the connection and sends the batches to the new leaders.
   void CheckSilentBrokers(MonotonicTime now);
+  // Fails the records that cannot be sent because the cluster denies their metadata or a producer
+  // id.
+  void FailDenied();
+  std::optional<Denial> DenialOf(const Partition& partition) const;
   // Fails records whose delivery timeout is over.
   void Expire(MonotonicTime now);
   void Activate(Partition& partition);
@@ -138,6 +143,8 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   // Topics with records that wait for metadata.
   std::set<std::string> waiting_;
   bool metadata_changed_ = false;
+  // True if an answer has come that FailDenied() has not seen yet.
+  bool may_be_denied_ = false;
   // All partitions, by lane id.
   std::vector<std::unique_ptr<Partition>> partitions_;
   // Partitions with records that are not completed.

@@ -19,6 +19,10 @@ namespace {
 // A fetch stream stops at this number of unsent bytes until the consumer reads.
 constexpr size_t kFetchWindow = size_t{64} << 10;
 
+absl::Status WrongPassword() {
+  return MakeError(v1::AUTHENTICATION_FAILED, "the fake password is wrong");
+}
+
 }  // namespace
 
 class FakeBroker::ProduceStream : public MessageHandler<v1::ProduceRequest> {
@@ -26,9 +30,17 @@ class FakeBroker::ProduceStream : public MessageHandler<v1::ProduceRequest> {
   ProduceStream(FakeBroker& broker, std::unique_ptr<ProduceEnd> stream)
       : broker_(broker), stream_(std::move(stream)) {}
 
-  void Start() { stream_->Start(this); }
+  void Start() {
+    stream_->Start(this);
+    if (broker_.world_.refuse_logins) End(WrongPassword());
+  }
+  void End(const absl::Status& why) {
+    over_ = true;
+    stream_->Finish(why);
+  }
 
   void OnMessage(v1::ProduceRequest request) override {
+    if (over_) return;
     FakeWorld& world = broker_.world_;
     ++world.produce_requests;
     v1::ProduceResponse response = broker_.Handle(request);
@@ -65,6 +77,7 @@ class FakeBroker::ProduceStream : public MessageHandler<v1::ProduceRequest> {
   FakeBroker& broker_;
   const std::unique_ptr<ProduceEnd> stream_;
   std::deque<v1::ProduceResponse> answers_;
+  bool over_ = false;
 };
 
 class FakeBroker::FetchStream : public MessageHandler<v1::FetchRequest> {
@@ -72,7 +85,14 @@ class FakeBroker::FetchStream : public MessageHandler<v1::FetchRequest> {
   FetchStream(FakeBroker& broker, std::unique_ptr<FetchEnd> stream)
       : broker_(broker), stream_(std::move(stream)) {}
 
-  void Start() { stream_->Start(this); }
+  void Start() {
+    stream_->Start(this);
+    if (broker_.world_.refuse_logins) End(WrongPassword());
+  }
+  void End(const absl::Status& why) {
+    over_ = true;
+    stream_->Finish(why);
+  }
 
   void OnMessage(v1::FetchRequest request) override {
     request_ = std::move(request);
@@ -162,6 +182,7 @@ FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor&
       [this](v1::GetMetadataRequest request, RequestContext,
              Responder<v1::GetMetadataResponse> answer) {
         ++world_.metadata_requests;
+        if (world_.refuse_logins) return answer(WrongPassword());
         const auto stale = world_.stale_metadata.find(id_);
         answer(stale != world_.stale_metadata.end() ? stale->second : world_.Metadata(request));
       });
@@ -170,6 +191,10 @@ FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor&
       [this](v1::InitProducerIdRequest request, RequestContext,
              Responder<v1::InitProducerIdResponse> answer) {
         ++world_.inits;
+        if (world_.refuse_logins) return answer(WrongPassword());
+        if (world_.denied_topics.size() == world_.topics.size() && !world_.topics.empty()) {
+          return answer(MakeError(v1::CLUSTER_AUTHORIZATION_FAILED, "the user may write no topic"));
+        }
         if (world_.refuse_producer_ids) {
           return answer(MakeError(v1::NOT_READY, "the fake broker refuses producer ids"));
         }
@@ -229,6 +254,11 @@ void FakeBroker::AnswerHeld() {
   for (const auto& stream : produce_streams_) stream->Answer();
 }
 
+void FakeBroker::EndStreams(const absl::Status& why) {
+  for (const auto& stream : produce_streams_) stream->End(why);
+  for (const auto& stream : fetch_streams_) stream->End(why);
+}
+
 void FakeBroker::Wake() {
   std::vector<FetchStream*> streams;
   for (const auto& stream : fetch_streams_) streams.push_back(stream.get());
@@ -243,6 +273,9 @@ FakePartition* FakeBroker::Led(const std::string& topic, const std::string& topi
     error.set_message(message);
     return nullptr;
   };
+  if (world_.denied_topics.contains(topic) || world_.hidden_topics.contains(topic)) {
+    return fail(v1::TOPIC_AUTHORIZATION_FAILED, "no ACL for " + topic);
+  }
   if (found == nullptr) return fail(v1::UNKNOWN_TOPIC_OR_PARTITION, "no such partition: " + topic);
   if (!topic_id.empty() && topic_id != world_.topics[topic].id.ToBytes()) {
     return fail(v1::UNKNOWN_TOPIC_ID, "the topic has another id: " + topic);

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -75,6 +76,12 @@ class FakeWorld {
   bool hold_answers = false;
   // The delay before each produce answer.
   Duration answer_delay;
+  // If true, new calls for metadata or producer ids and new streams fail with
+  // AUTHENTICATION_FAILED.
+  bool refuse_logins = false;
+  // The topics that the user may not read or write, and those that it may not even describe.
+  std::set<std::string> denied_topics;
+  std::set<std::string> hidden_topics;
   // If true, InitProducerId fails.
   bool refuse_producer_ids = false;
   // If true, NOT_LEADER_OR_FOLLOWER errors contain the leader.
@@ -110,6 +117,8 @@ class FakeBroker {
 
   // Sends all produce answers that were held back or delayed, in order.
   void AnswerHeld();
+  // Ends all open streams with an error.
+  void EndStreams(const absl::Status& why);
   // Sends new records on the fetch streams, and ends the streams of partitions that this broker no
   // longer leads.
   void Wake();

@@ -72,6 +72,11 @@ v1::GetMetadataResponse FakeWorld::Metadata(const v1::GetMetadataRequest& reques
   for (const std::string& name : request.topics()) {
     v1::TopicMetadata* metadata = response.add_topics();
     metadata->set_name(name);
+    if (hidden_topics.contains(name)) {
+      *metadata->mutable_error() =
+          ErrorFromStatus(MakeError(v1::TOPIC_AUTHORIZATION_FAILED, "no ACL for " + name));
+      continue;
+    }
     const auto found = topics.find(name);
     if (found == topics.end()) {
       *metadata->mutable_error() = ErrorFromStatus(

@@ -12,9 +12,11 @@ from waiting import wait_until
 # For one command. A slow machine must not fail the test.
 COMMAND_TIMEOUT_S = 120
 
-# Each test program has its own list of local clusters, which is not the user's.
+# Each test program has its own list of local clusters, which is not the user's. It does not use
+# the user's credentials either.
 _STATE = tempfile.TemporaryDirectory(prefix="state.", dir=os.environ.get("TEST_TMPDIR"))
-os.environ["XDG_STATE_HOME"] = _STATE.name
+os.environ["XDG_STATE_HOME"] = os.environ["XDG_CONFIG_HOME"] = _STATE.name
+os.environ.pop("CONCLAVE_CLIENT_CONFIG", None)
 
 
 def runfile(path):
@@ -27,11 +29,12 @@ CONTROLLER = runfile("controller/conclave-controller")
 BROKER = runfile("broker/conclave-broker")
 
 
-def run(*arguments, timeout=COMMAND_TIMEOUT_S, cwd=None, env=None):
+def run(*arguments, timeout=COMMAND_TIMEOUT_S, cwd=None, env=None, stdin=""):
     """Runs a program until it ends. Returns the result for any exit code."""
     return subprocess.run(
-        [str(a) for a in arguments], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE, text=True, timeout=timeout, cwd=cwd, env=env)
+        [str(a) for a in arguments], stdin=None if stdin else subprocess.DEVNULL,
+        input=stdin or None, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+        timeout=timeout, cwd=cwd, env=env)
 
 
 class CommandFailed(AssertionError):
@@ -44,13 +47,15 @@ class CommandFailed(AssertionError):
 
 class Cluster:
     """A local cluster with its own directory and its own loopback host. close() stops the cluster
-    and removes the directory."""
+    and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
+    they have --client-config."""
 
-    def __init__(self, controllers=3, brokers=3):
+    def __init__(self, controllers=3, brokers=3, secure=False):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
-                                     "--controllers", controllers, "--brokers", brokers)
+                                     "--controllers", controllers, "--brokers", brokers,
+                                     *(["--secure"] if secure else []))
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
 
@@ -66,22 +71,37 @@ class Cluster:
 
     # --- Commands
 
-    def cli(self, *arguments):
+    def cli(self, *arguments, stdin=""):
         """Runs a command for this cluster and returns the result for any exit code."""
         extra = []
         local = arguments[0] in ("cluster", "storage", "dump") and arguments[1:2] != ("health",)
         if not local and "--bootstrap" not in arguments:
             extra = ["--bootstrap", self.bootstrap]
-        return run(CONCLAVE, *extra, *arguments)
+        if not local and "--client-config" not in arguments and self.description["secure"]:
+            extra += ["--client-config", self.description["client_config_file"]]
+        return run(CONCLAVE, *extra, *arguments, stdin=stdin)
 
-    def must(self, *arguments):
-        result = self.cli(*arguments)
+    def must(self, *arguments, stdin=""):
+        result = self.cli(*arguments, stdin=stdin)
         if result.returncode != 0:
             raise CommandFailed(arguments, result)
         return result.stdout
 
     def json(self, *arguments):
         return json.loads(self.must(*arguments, "--output", "json"))
+
+    def add_user(self, name, *acl):
+        """Creates a user in a secure cluster, with the options `acl` of 'acl add'. Returns the path
+        of its credentials file. The password is in the file NAME.password next to it."""
+        self.must("user", "add", name, "--generate-password",
+                  os.path.join(self.dir, f"{name}.password"))
+        if acl:
+            self.must("acl", "add", "--user", name, *acl)
+        path = os.path.join(self.dir, f"{name}.toml")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(f'bootstrap = "{self.bootstrap}"\nca.file = "{self.description["ca_file"]}"\n'
+                       f'user = "{name}"\npassword.file = "{name}.password"\n')
+        return path
 
     # --- Nodes
 

@@ -213,7 +213,7 @@ class DirectoryTest(unittest.TestCase):
         self.assertIn("use another --dir", refused.stderr)
         self.assert_done(self.on(self.cluster.dir, "start", "--host", self.cluster.host))
 
-    def test_the_host_must_be_a_loopback_address(self):
+    def test_the_host_must_be_a_loopback_address_unless_an_option_allows_others(self):
         for host in ("", "0.0.0.0", "192.0.2.1", "localhost", "127.0.0.2:7401", "127.255.255.255"):
             refused = self.on(self.other, "start", "--host", host)
             self.assertEqual(refused.returncode, 2, host)

@@ -11,11 +11,12 @@ from conclave_cluster import CONCLAVE, Cluster, wait_until
 
 
 def problems(cluster):
-    """Returns the kinds of all findings, or None if no controller answers."""
+    """Returns the kinds of all findings but warnings, or None if no controller answers."""
     result = cluster.cli("cluster", "health", "--bootstrap", cluster.bootstrap, "--output", "json")
     if result.returncode not in (0, 1) or not result.stdout:
         return None
-    return {finding["problem"] for finding in json.loads(result.stdout)["findings"]}
+    return {finding["problem"] for finding in json.loads(result.stdout)["findings"]
+            if not finding["warning"]}
 
 
 def partitions(cluster, topic):

@@ -24,8 +24,10 @@ class _Recorder(unittest.TextTestResult):
 
 
 def _hide_the_users_cluster():
-    """Makes sure that a command without --bootstrap finds no cluster."""
+    """Makes sure that a command without --bootstrap finds no cluster, and no credentials."""
     os.environ.pop("CONCLAVE_BOOTSTRAP", None)
+    os.environ.pop("CONCLAVE_CLIENT_CONFIG", None)
+    os.environ["XDG_CONFIG_HOME"] = os.devnull
     if os.path.lexists(".conclave"):
         sys.exit(f"The tests could change the cluster in {os.path.abspath('.conclave')}. Run them "
                  "with Bazel, or in another directory.")

@@ -15,6 +15,7 @@
 #include "tools/cli/group/commands.h"
 #include "tools/cli/produce/commands.h"
 #include "tools/cli/quorum/commands.h"
+#include "tools/cli/security/commands.h"
 #include "tools/cli/storage/commands.h"
 #include "tools/cli/topic/commands.h"
 
@@ -35,9 +36,17 @@ int main(int argc, char** argv) {
   Globals globals;
   root.AddOption("--bootstrap", globals.bootstrap,
                  "Addresses of one or more brokers, as host:port, separated by commas (default: "
-                 "$CONCLAVE_BOOTSTRAP, or the local cluster in ./.conclave). 'topic', 'broker' and "
+                 "$CONCLAVE_BOOTSTRAP, the credentials file, or the local cluster in ./.conclave). "
+                 "'topic', 'broker' and "
                  "'quorum' also accept controllers")
       ->Check(NotEmpty());
+  root.AddOption("--client-config", globals.client_config,
+                 "Credentials file with the settings for TLS and the login (default: "
+                 "$CONCLAVE_CLIENT_CONFIG, the credentials of the local cluster in ./.conclave, or "
+                 "~/.config/conclave/client.toml)")
+      ->ValueName("FILE")
+      ->Check(NotEmpty())
+      ->Suggest(Suggestion::kFiles);
   root.AddOption("--output", globals.output, "Output format")
       ->Check(OneOf({"table", "json"}))
       ->ShowDefault();
@@ -56,6 +65,9 @@ int main(int argc, char** argv) {
   AddGroupCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);
+  AddUserCommands(root, globals, run);
+  AddAclCommands(root, globals, run);
+  AddQuotaCommands(root, globals, run);
   AddStorageCommands(root, globals, run);
   AddDumpCommands(root, globals, run);
   AddBenchCommands(root, globals, run);

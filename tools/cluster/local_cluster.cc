@@ -148,17 +148,14 @@ std::string VotersText(const std::vector<LocalNode>& nodes, Random& random) {
 }
 
 absl::Status FormatNode(FileSystem& fs, const LocalNode& node, ClusterId cluster_id,
-                        const std::string& voters, const std::vector<std::string>& controllers,
-                        Random& random) {
+                        const std::string& voters, Random& random) {
   FormatRequest request;
   request.directory = node.data_dir;
   request.role = node.role;
   request.node_id = node.id;
   request.cluster_id = cluster_id;
   if (node.role == NodeRole::kController) request.initial_voters = voters;
-  const auto identity = FormatStorage(fs, request, random);
-  if (!identity.ok()) return identity.status();
-  return WriteNodeConfiguration(fs, node, controllers);
+  return FormatStorage(fs, request, random).status();
 }
 
 // Before a node starts, waits until its address is free. Returns INVALID_REQUEST if the address is
@@ -222,7 +219,8 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
 
 absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::string& dir,
                                                   const std::string& host, int controllers,
-                                                  int brokers, Random& random) {
+                                                  int brokers, Random& random,
+                                                  Protection protection) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(JoinPath(cluster.dir_, kClusterFileName)));
@@ -243,28 +241,31 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
     node.listener = Endpoint{host, port};
     ASSIGN_OR_RETURN(const auto http, ports.Choose(UsualPort(node) + kHttpPortDistance));
     node.http = Endpoint{host, http};
+    node.has_tls = protection == Protection::kSecure;
     if (!controller) {
       ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
       node.kafka = Endpoint{host, kafka};
     }
     cluster.nodes_.push_back(std::move(node));
   }
-  RETURN_IF_ERROR(cluster.Format(fs, random));
+  RETURN_IF_ERROR(cluster.Format(fs, random, protection));
   RETURN_IF_ERROR(cluster.Save(fs));
   if (lock.ok()) registry.Add(cluster.dir_).status().IgnoreError();
   return cluster;
 }
 
-absl::Status LocalCluster::Format(FileSystem& fs, Random& random) {
+absl::Status LocalCluster::Format(FileSystem& fs, Random& random, Protection protection) {
   const uint64_t high = random.Next();
   const ClusterId cluster_id = ClusterId::FromRandom(high, random.Next());
   cluster_id_ = cluster_id.ToString();
   const std::string voters = VotersText(nodes_, random);
   const std::vector<std::string> controllers = Endpoints(NodeRole::kController);
   for (const LocalNode& node : nodes_) {
-    RETURN_IF_ERROR(FormatNode(fs, node, cluster_id, voters, controllers, random));
+    RETURN_IF_ERROR(FormatNode(fs, node, cluster_id, voters, random));
+    RETURN_IF_ERROR(WriteNodeConfiguration(fs, node, controllers, protection));
   }
-  return absl::OkStatus();
+  return protection == Protection::kSecure ? security().Create(cluster_id, nodes_)
+                                           : absl::OkStatus();
 }
 
 absl::StatusOr<LocalCluster> LocalCluster::Read(FileSystem& fs, const std::string& dir) {

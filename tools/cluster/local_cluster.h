@@ -14,6 +14,7 @@
 #include "common/random/random.h"
 #include "tools/cluster/cluster_registry.h"
 #include "tools/cluster/local_node.h"
+#include "tools/cluster/local_security.h"
 
 namespace conclave::tools {
 
@@ -29,7 +30,7 @@ absl::StatusOr<ProgramPaths> FindPrograms(FileSystem& fs);
 
 // A cluster of real processes on this machine, for trials and for tests. One directory contains all
 // of it: `cluster.json` lists the nodes, and each node has a folder with its configuration, data
-// and log. No file in the directory contains the directory's own path, so it can be moved, even
+// and log. No file of a node contains the directory's own path, so it can be moved, even
 // while the nodes run.
 //
 // A copy of the directory has the same cluster id, node ids and ports as the original. Therefore at
@@ -49,7 +50,8 @@ class LocalCluster {
   // cluster.
   static absl::StatusOr<LocalCluster> Create(FileSystem& fs, const std::string& dir,
                                              const std::string& host, int controllers, int brokers,
-                                             Random& random);
+                                             Random& random,
+                                             Protection protection = Protection::kLoopback);
   // NotFound if there is no cluster in `dir`. INVALID_REQUEST, naming the other directory, if
   // another copy of this cluster is running.
   static absl::StatusOr<LocalCluster> Load(FileSystem& fs, const std::string& dir);
@@ -57,6 +59,7 @@ class LocalCluster {
   const std::string& dir() const { return dir_; }
   // Empty if no node's data directory can be read.
   const std::string& cluster_id() const { return cluster_id_; }
+  LocalSecurity security() const { return LocalSecurity(dir_); }
   std::vector<LocalNode>& nodes() { return nodes_; }
   const std::vector<LocalNode>& nodes() const { return nodes_; }
   LocalNode* Find(const std::string& name);
@@ -101,7 +104,7 @@ class LocalCluster {
   static std::set<uint16_t> PortsOfOtherClusters(FileSystem& fs, const ClusterRegistry& registry,
                                                  const std::string& host);
   // Gives the cluster its id, and each node its configuration and a formatted data directory.
-  absl::Status Format(FileSystem& fs, Random& random);
+  absl::Status Format(FileSystem& fs, Random& random, Protection protection);
   absl::Status CheckNoOtherCopyRuns(FileSystem& fs);
   absl::Status Save(FileSystem& fs) const;
 

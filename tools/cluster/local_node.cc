@@ -45,6 +45,7 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   node.listener = settings->EndpointOf("listener");
   if (settings->IsGiven("http.listener")) node.http = settings->EndpointOf("http.listener");
   node.advertised = settings->EndpointOf("advertised.listener");
+  node.has_tls = settings->IsGiven("tls.dir");
   if (node.role == NodeRole::kBroker) {
     node.kafka = settings->EndpointOf("kafka.listener");
     node.kafka_advertised = settings->EndpointOf("kafka.advertised.listener");
@@ -59,12 +60,15 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
 }
 
 absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
-                                    const std::vector<std::string>& controllers) {
+                                    const std::vector<std::string>& controllers,
+                                    Protection protection) {
   std::string text = absl::StrCat(
       "# Written by 'conclave cluster start'.\n",
       node.role == NodeRole::kController ? "node.id" : "broker.id", " = ", node.id,
       "\nlistener = \"", ToString(*node.listener), "\"\nhttp.listener = \"", ToString(*node.http),
       "\"\n# Relative to the directory of this file.\ndata.dir = \"", kDataFolder, "\"\n");
+  if (protection == Protection::kSecure) absl::StrAppend(&text, "tls.dir = \"", kTlsFolder, "\"\n");
+  if (protection == Protection::kInsecure) text += "security.insecure = true\n";
   if (node.role == NodeRole::kBroker) {
     absl::StrAppend(&text, "controllers = [\"", absl::StrJoin(controllers, "\", \""), "\"]\n");
   }

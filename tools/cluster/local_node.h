@@ -15,6 +15,18 @@
 
 namespace conclave::tools {
 
+// How the nodes of a new local cluster are protected.
+enum class Protection {
+  // They have no certificates, so they can listen only on loopback.
+  kLoopback,
+  // They have `security.insecure=true`.
+  kInsecure,
+  // They have certificates in kTlsFolder, and need a login.
+  kSecure,
+};
+
+inline constexpr char kTlsFolder[] = "tls";
+
 // A node of a local cluster. Its address and data directory are those in its configuration file at
 // the time it was read.
 struct LocalNode {
@@ -37,6 +49,8 @@ struct LocalNode {
   // The settings kafka.listener and kafka.advertised.listener of a broker, if it has them.
   std::optional<Endpoint> kafka;
   std::optional<Endpoint> kafka_advertised;
+  // True if the configuration file sets tls.dir.
+  bool has_tls = false;
   // The process that was started last; it may have ended.
   ProcessId process;
   // True if a command has asked this process to stop.
@@ -56,7 +70,8 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& node)
 
 // Writes the configuration file of a new node. Only brokers need `controllers`.
 absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
-                                    const std::vector<std::string>& controllers);
+                                    const std::vector<std::string>& controllers,
+                                    Protection protection = Protection::kLoopback);
 
 // Replaces the absolute path of the data directory, which earlier versions wrote to the
 // configuration file, by a relative one. Does nothing if the file has no such path.

@@ -8,6 +8,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/admin/security_requests.h"
+#include "client/base/denial.h"
+#include "client/config/credentials.h"
+#include "client/config/secret_file.h"
 #include "common/clock/system_clock.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
@@ -16,6 +20,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
+#include "common/rpc/security_methods.h"
 #include "common/transport/grpc_transport.h"
 #include "common/types/ids.h"
 
@@ -28,6 +33,8 @@ constexpr Duration kAttemptTimeout = Duration::Seconds(2);
 // Sends requests to nodes and waits for their answers.
 class Prober {
  public:
+  explicit Prober(const ClientSecurity& login)
+      : transport_(std::make_unique<GrpcTransport>(login)) {}
   ~Prober() {
     transport_.reset();
     executor_.Stop();
@@ -35,18 +42,19 @@ class Prober {
 
   template <class Request, class Response>
   std::future<absl::StatusOr<Response>> Begin(const std::string& endpoint,
-                                              const Method<Request, Response>& method) {
+                                              const Method<Request, Response>& method,
+                                              const Request& request = {}) {
     auto answer = std::make_shared<std::promise<absl::StatusOr<Response>>>();
     CallMethod<Request, Response>(
-        *transport_, endpoint, method, Request(), {.deadline = clock_.Now() + kAttemptTimeout},
+        *transport_, endpoint, method, request, {.deadline = clock_.Now() + kAttemptTimeout},
         executor_, [answer](absl::StatusOr<Response> r) { answer->set_value(std::move(r)); });
     return answer->get_future();
   }
 
   template <class Request, class Response>
-  absl::StatusOr<Response> Ask(const std::string& endpoint,
-                               const Method<Request, Response>& method) {
-    return Begin(endpoint, method).get();
+  absl::StatusOr<Response> Ask(const std::string& endpoint, const Method<Request, Response>& method,
+                               const Request& request = {}) {
+    return Begin(endpoint, method, request).get();
   }
 
   void Pause() {
@@ -60,7 +68,7 @@ class Prober {
  private:
   SystemClock clock_;
   ThreadExecutor executor_{clock_, {.name = "prober"}};
-  std::unique_ptr<GrpcTransport> transport_ = std::make_unique<GrpcTransport>();
+  std::unique_ptr<GrpcTransport> transport_;
 };
 
 // What a node still lacks to be ready.
@@ -81,9 +89,10 @@ absl::Status CheckProcesses(FileSystem& fs, const std::vector<const LocalNode*>&
   return absl::OkStatus();
 }
 
-absl::Status WaitFor(FileSystem& fs, const std::vector<const LocalNode*>& nodes, const Check& check,
+absl::Status WaitFor(FileSystem& fs, const ClientSecurity& login,
+                     const std::vector<const LocalNode*>& nodes, const Check& check,
                      Duration timeout) {
-  Prober prober;
+  Prober prober(login);
   const MonotonicTime deadline = prober.Now() + timeout;
   for (;;) {
     const std::optional<Missing> missing = check(prober);
@@ -118,6 +127,9 @@ std::optional<Missing> AskControllers(const LocalCluster& cluster, Prober& probe
     if (node.role != NodeRole::kController) continue;
     if (first == nullptr) first = &node;
     auto response = prober.Ask(node.endpoint(), admin_methods::kDescribeCluster);
+    if (client::IsDenial(response.status())) {
+      return Missing{&node, absl::StrCat("refuses this command: ", Describe(response.status()))};
+    }
     if (!response.ok()) continue;
     if (ClusterIdText(response->cluster_id()) != cluster.cluster_id()) {
       return Missing{&node, NotOurs(cluster, node, response->cluster_id()),
@@ -173,17 +185,77 @@ bool QuorumRuns(const LocalCluster& cluster) {
   return 2 * running > controllers;
 }
 
+// Returns the first error in the response of a controller.
+template <class Response>
+absl::Status FirstError(const absl::StatusOr<Response>& response) {
+  absl::Status status = response.status();
+  for (int i = 0; status.ok() && i < response->errors_size(); ++i) {
+    status = StatusFromError(response->errors(i));
+  }
+  return status;
+}
+
+// Sends a change to each controller, until the active one has made it.
+template <class Request, class Response>
+std::optional<Missing> Change(const LocalCluster& cluster, Prober& prober,
+                              const Method<Request, Response>& method, const Request& request) {
+  std::optional<Missing> missing;
+  for (const LocalNode& node : cluster.nodes()) {
+    if (node.role != NodeRole::kController) continue;
+    const absl::Status status = FirstError(prober.Ask(node.endpoint(), method, request));
+    if (status.ok()) return std::nullopt;
+    if (missing && ErrorCodeOf(status) == v1::NOT_CONTROLLER) continue;
+    missing = Missing{&node, absl::StrCat("did not create the user admin: ", Describe(status))};
+  }
+  return missing;
+}
+
+std::optional<Missing> RefusesLogin(const LocalCluster& cluster, Prober& prober) {
+  for (const LocalNode& node : cluster.nodes()) {
+    if (node.role != NodeRole::kBroker) continue;
+    const auto answer = prober.Ask(node.endpoint(), metadata_methods::kGetMetadata);
+    if (answer.ok()) continue;
+    return Missing{&node, absl::StrCat("does not accept the password of the user admin: ",
+                                       Describe(answer.status()))};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 absl::Status WaitUntilClusterIsReady(FileSystem& fs, const LocalCluster& cluster,
-                                     Duration timeout) {
+                                     const ClientSecurity& login, Duration timeout) {
   std::vector<const LocalNode*> nodes;
   for (const LocalNode& node : cluster.nodes()) nodes.push_back(&node);
   return WaitFor(
-      fs, nodes, [&](Prober& prober) { return WhatIsMissing(cluster, nodes, prober); }, timeout);
+      fs, login, nodes, [&](Prober& prober) { return WhatIsMissing(cluster, nodes, prober); },
+      timeout);
+}
+
+absl::Status CreateAdminUser(FileSystem& fs, const LocalCluster& cluster,
+                             const ClientSecurity& login, Duration timeout) {
+  const LocalSecurity security = cluster.security();
+  ASSIGN_OR_RETURN(const auto password, client::ReadSecret(security.password_file()));
+  ASSIGN_OR_RETURN(const auto password_login, client::LoadCredentials(security.PasswordLogin()));
+  v1::CreateAclsRequest acls;
+  for (v1::Acl& acl : client::AclsForEverything(absl::StrCat("User:", security.kAdminUser))) {
+    *acls.add_acls() = std::move(acl);
+  }
+  v1::AlterUsersRequest users;
+  *users.add_changes() = client::PasswordChange(security.kAdminUser, password);
+  // The ACLs come first, so a broker that knows the password also knows them.
+  const Check create = [&](Prober& prober) {
+    const auto missing = Change(cluster, prober, security_methods::kCreateAcls, acls);
+    return missing ? missing : Change(cluster, prober, security_methods::kAlterUsers, users);
+  };
+  const Check log_in = [&](Prober& prober) { return RefusesLogin(cluster, prober); };
+  RETURN_IF_ERROR(WaitFor(fs, login, cluster.Running(), create, timeout));
+  RETURN_IF_ERROR(WaitFor(fs, password_login, cluster.Running(), log_in, timeout));
+  return security.MarkAdminCreated();
 }
 
 absl::Status WaitUntilNodesTakePart(FileSystem& fs, const LocalCluster& cluster,
+                                    const ClientSecurity& login,
                                     const std::vector<LocalNode*>& nodes, Duration timeout) {
   std::vector<const LocalNode*> all(nodes.begin(), nodes.end());
   std::vector<const LocalNode*> brokers;
@@ -191,7 +263,7 @@ absl::Status WaitUntilNodesTakePart(FileSystem& fs, const LocalCluster& cluster,
     if (node->role == NodeRole::kBroker) brokers.push_back(node);
   }
   return WaitFor(
-      fs, all,
+      fs, login, all,
       [&](Prober& prober) -> std::optional<Missing> {
         // Waits for a leader and for the restarted brokers, but only if a majority of the
         // controllers runs. If only one controller is restarted, it is enough that it answers. With
@@ -207,9 +279,9 @@ absl::Status WaitUntilNodesTakePart(FileSystem& fs, const LocalCluster& cluster,
       timeout);
 }
 
-absl::Status CheckClusterId(const LocalCluster& cluster,
+absl::Status CheckClusterId(const LocalCluster& cluster, const ClientSecurity& login,
                             const std::vector<const LocalNode*>& nodes) {
-  Prober prober;
+  Prober prober(login);
   std::vector<std::pair<const LocalNode*, std::future<absl::StatusOr<v1::GetMetadataResponse>>>>
       brokers;
   std::vector<std::pair<const LocalNode*, std::future<absl::StatusOr<v1::DescribeQuorumResponse>>>>

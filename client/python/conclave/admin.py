@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import uuid
 from typing import Any, Awaitable, Callable, Iterable, Mapping, TypeVar
 
@@ -10,7 +11,9 @@ from conclave._admin.core import AdminCore
 from conclave._base import arguments, messages
 from conclave._base.call import Call, Step, blocking
 from conclave._base.client import Client
+from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
+from conclave.config import ClientConfig
 from conclave.descriptions import (ClusterDescription, GroupDescription, GroupListing,
                                    TopicDescription)
 from conclave.records import Start, TopicPartition
@@ -23,14 +26,20 @@ _TOPIC = messages.values("ConfigResource")["CONFIG_RESOURCE_TOPIC"]
 class Admin(Client):
     """Administers a cluster. All methods may be called from any thread, and raise ConclaveError."""
 
-    def __init__(self, bootstrap: str | Iterable[str], *, timeout: float = 30.0) -> None:
+    def __init__(self, bootstrap: str | Iterable[str] | None = None, *,
+                 config: ClientConfig | str | os.PathLike[str] | None = None,
+                 timeout: float = 30.0) -> None:
         """Creates a client, which connects at its first use.
 
         bootstrap: addresses of one or more brokers, as host:port.
+          None: the addresses in `config`.
+        config: the credentials, or the path of a credentials file. By default the client reads the
+          user's file, if there is one (see ClientConfig.load).
         timeout: the time limit of each method in seconds, including all retries."""
         self._timeout = arguments.seconds("timeout", timeout)
-        create = functools.partial(AdminCore, arguments.bootstrap(bootstrap), self._timeout)
-        super().__init__(EventLoopThread("admin", create), self._timeout)
+        addresses, credentials = connection_of(bootstrap, config)
+        create = functools.partial(AdminCore, addresses, self._timeout)
+        super().__init__(EventLoopThread("admin", create, credentials), self._timeout)
 
     # --- Topics
 

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import functools
+import os
 from typing import Callable, Iterable
 
 from conclave._base import arguments
 from conclave._base.call import Call, Step, blocking
+from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
 from conclave._group.coordinator import CoordinatorCaller
 from conclave._group.offsets import committed_offsets
 from conclave._read.core import ConsumerCore
 from conclave._read.record_source import RecordSource
+from conclave.config import ClientConfig
 from conclave.records import ConsumerEvent, ResetPolicy, Start, TopicPartition
 
 
@@ -25,23 +28,28 @@ class Consumer(RecordSource):
     All methods may be called from any thread or signal handler, but only one thread should read
     records."""
 
-    def __init__(self, bootstrap: str | Iterable[str],
-                 partitions: Iterable[str | TopicPartition] = (), *, start: Start = "latest",
-                 reset: ResetPolicy = "latest", timeout: float = 30.0,
+    def __init__(self, bootstrap: str | Iterable[str] | None = None,
+                 partitions: Iterable[str | TopicPartition] = (), *,
+                 config: ClientConfig | str | os.PathLike[str] | None = None,
+                 start: Start = "latest", reset: ResetPolicy = "latest", timeout: float = 30.0,
                  on_event: Callable[[ConsumerEvent], None] | None = None) -> None:
         """Creates a consumer, and assigns partitions as assign() does.
 
         bootstrap: addresses of one or more brokers, as host:port. The consumer finds the others.
+          None: the addresses in `config`.
+        config: the credentials, or the path of a credentials file. By default the client reads the
+          user's file, if there is one (see ClientConfig.load).
         reset: decides where to continue if the position is beyond the end of the log.
         timeout: the time limit in seconds of all methods except poll().
         on_event: receives changes of positions that the program did not ask for. It runs in a
           separate thread, before the program gets further records."""
         self._timeout = arguments.seconds("timeout", timeout)
+        addresses, credentials = connection_of(bootstrap, config)
         names, start = arguments.topics_and_partitions(partitions), arguments.start(start)
         create = functools.partial(ConsumerCore, names, start, self._timeout,
                                    arguments.reset(reset), arguments.callback("on_event", on_event),
-                                   arguments.bootstrap(bootstrap))
-        super().__init__(EventLoopThread("consumer", create), self._timeout)
+                                   addresses)
+        super().__init__(EventLoopThread("consumer", create, credentials), self._timeout)
         self._begin()
 
     def _first_assignment(self) -> Step[bool]:

@@ -26,6 +26,8 @@ class TopicDescription:
     id: bytes
     partitions: tuple[PartitionDescription, ...]
     configs: dict[str, str]
+    configs_error: str = ""
+    """Why `configs` is empty: the user lacks the permission DescribeConfigs."""
 
 
 @dataclass(frozen=True)

@@ -86,6 +86,14 @@ class ErrorCode(enum.IntEnum):
     FENCED_INSTANCE_ID = 108
     GROUP_SUBSCRIBED_TO_TOPIC = 109
     INVALID_REGULAR_EXPRESSION = 110
+    AUTHENTICATION_FAILED = 120
+    LOGIN_EXPIRED = 121
+    TOPIC_AUTHORIZATION_FAILED = 122
+    GROUP_AUTHORIZATION_FAILED = 123
+    CLUSTER_AUTHORIZATION_FAILED = 124
+    RESOURCE_NOT_FOUND = 125
+    DUPLICATE_RESOURCE = 126
+    UNACCEPTABLE_CREDENTIAL = 127
 
 
 _RETRIABLE = messages.values_with_option("ErrorCode", "retriable")
@@ -94,6 +102,12 @@ _NO_EFFECT = messages.values_with_option("ErrorCode", "no_effect")
 
 class ConclaveError(Exception):
     """An error of the cluster, or of the connection to it."""
+
+    def __new__(cls, *arguments: Any, **keywords: Any) -> ConclaveError:
+        # The code decides the class, so that a program can catch denials by their type.
+        if cls is ConclaveError and arguments:
+            return Exception.__new__(_CLASSES.get(arguments[0], cls), *arguments)
+        return super().__new__(cls, *arguments)
 
     def __init__(self, code: ErrorCode, message: str, *, leader_id: int = -1,
                  leader_endpoint: str = "", leader_epoch: int = 0, not_sent: bool = False) -> None:
@@ -128,6 +142,27 @@ class ConclaveError(Exception):
 
 def _restore(kind: type[ConclaveError], arguments: tuple[Any, ...]) -> ConclaveError:
     return kind.__new__(kind, *arguments)
+
+
+class AccessError(ConclaveError):
+    """The cluster has refused the login or a request. The client stays usable, and works again when
+    the credentials or the ACLs have been corrected."""
+
+
+class AuthenticationError(AccessError):
+    """The client has no login, or its certificate, password or token is not accepted."""
+
+
+class AuthorizationError(AccessError):
+    """The user lacks a permission for a topic, a group or the cluster."""
+
+
+_CLASSES: dict[ErrorCode, type[ConclaveError]] = {
+    ErrorCode.AUTHENTICATION_FAILED: AuthenticationError,
+    ErrorCode.TOPIC_AUTHORIZATION_FAILED: AuthorizationError,
+    ErrorCode.GROUP_AUTHORIZATION_FAILED: AuthorizationError,
+    ErrorCode.CLUSTER_AUTHORIZATION_FAILED: AuthorizationError,
+}
 
 
 class UnreadableRecordsError(ConclaveError):

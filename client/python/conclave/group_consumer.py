@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import os
 from typing import Any, Callable, Iterable, Literal, Mapping
 
 from conclave._base import arguments
 from conclave._base.call import Call, Step, blocking
+from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
 from conclave._group.member import LEAVE_TIMEOUT, GroupMember, MemberOptions
 from conclave._group.membership import MembershipOptions
 from conclave._group.offsets import committed_offsets
 from conclave._read.record_source import RecordSource
+from conclave.config import ClientConfig
 from conclave.records import ConsumerEvent, GroupEvent, ResetPolicy, Start, TopicPartition
 
 # The limits of the coordinator (broker/group/group_coordinator.h).
@@ -36,7 +39,8 @@ class GroupConsumer(RecordSource):
     its partitions at once. All methods may be called from any thread or signal handler, but only
     one thread should read records."""
 
-    def __init__(self, bootstrap: str | Iterable[str], group: str, topics: Iterable[str], *,
+    def __init__(self, bootstrap: str | Iterable[str] | None, group: str, topics: Iterable[str], *,
+                 config: ClientConfig | str | os.PathLike[str] | None = None,
                  reset: ResetPolicy = "latest", auto_commit: bool = True,
                  auto_commit_interval: float = 5.0, client_id: str = "", instance_id: str = "",
                  assignor: Literal["uniform", "range", "sticky"] = "uniform",
@@ -47,10 +51,13 @@ class GroupConsumer(RecordSource):
         """Creates a consumer and joins the group. All times are in seconds.
 
         bootstrap: addresses of one or more brokers, as host:port. The consumer finds the others.
+          None: the addresses in `config`.
+        config: the credentials, or the path of a credentials file. By default the client reads the
+          user's file, if there is one (see ClientConfig.load).
         reset: decides where the group starts in a partition without a committed offset.
         auto_commit: commits the offsets of consumed records every `auto_commit_interval`, before
           the member gives up partitions, and in close(). Otherwise only commit() does.
-        client_id: a name that 'conclave group describe' shows.
+        client_id: a name that 'conclave group describe' shows. Quotas use the one in `config`.
         instance_id: makes the member static. If it returns with the same instance id within its
           session timeout, it gets the same partitions without a rebalance.
         assignor: the assignment strategy that this member requests.
@@ -63,13 +70,15 @@ class GroupConsumer(RecordSource):
         commit_timeout: the time limit of commit(), committed() and seek().
         on_event, on_position: receive changes of partitions and positions. They run in a separate
           thread, before the program gets further records, so they can call seek() or pause()."""
-        addresses, names = arguments.bootstrap(bootstrap), arguments.topics(topics)
+        addresses, credentials = connection_of(bootstrap, config)
+        names = arguments.topics(topics)
         max_poll_interval = arguments.seconds("max_poll_interval", max_poll_interval)
         if rebalance_timeout is None:
             rebalance_timeout = min(max(2 * max_poll_interval, 60), _MAX_REBALANCE_TIMEOUT)
         self._timeout = arguments.seconds("commit_timeout", commit_timeout)
         membership = MembershipOptions(
-            arguments.text("client_id", client_id), arguments.text("instance_id", instance_id),
+            arguments.text("client_id", client_id) or credentials.config.client_id,
+            arguments.text("instance_id", instance_id),
             arguments.choice("assignor", assignor, ("uniform", "range", "sticky")),
             arguments.seconds("session_timeout", session_timeout, *_SESSION_TIMEOUTS),
             arguments.seconds("rebalance_timeout", rebalance_timeout,
@@ -86,7 +95,8 @@ class GroupConsumer(RecordSource):
             member.subscribe(names)
             return member
 
-        super().__init__(EventLoopThread("consumer", create), self._timeout + LEAVE_TIMEOUT + 1)
+        super().__init__(EventLoopThread("consumer", create, credentials),
+                         self._timeout + LEAVE_TIMEOUT + 1)
         self._loop.start()
 
     @blocking

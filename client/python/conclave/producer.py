@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import functools
+import os
 import time
 from concurrent.futures import Future
 from typing import Iterable, Literal
@@ -11,6 +12,7 @@ from typing import Iterable, Literal
 from conclave._base import arguments, messages
 from conclave._base.call import Call, Closing, Ending, Step, blocking
 from conclave._base.client import Client
+from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.process import EXIT_TIMEOUT, process
 from conclave._produce import compression as codecs
@@ -20,6 +22,7 @@ from conclave._produce.encoding import NO_HEADERS, encode_content, encode_header
 from conclave._produce.inbox import Inbox
 from conclave._produce.pending_record import PendingRecord
 from conclave._produce.sender import SenderOptions
+from conclave.config import ClientConfig
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import Headers, RecordMetadata
 
@@ -74,14 +77,18 @@ class Producer(Client):
     end, or use it in a `with` statement. Otherwise the exit of the program waits up to 10 seconds
     for the last records."""
 
-    def __init__(self, bootstrap: str | Iterable[str], *, acks: Literal["all", 1, 0] = "all",
-                 idempotent: bool = True,
+    def __init__(self, bootstrap: str | Iterable[str] | None = None, *,
+                 config: ClientConfig | str | os.PathLike[str] | None = None,
+                 acks: Literal["all", 1, 0] = "all", idempotent: bool = True,
                  compression: Literal["none", "gzip", "snappy", "lz4", "zstd"] = "none",
                  linger: float = 0.0, batch_bytes: int = 512 << 10, buffer_bytes: int = 32 << 20,
                  delivery_timeout: float = 120.0, request_timeout: float = 30.0) -> None:
         """Creates a producer, which connects at its first use. All times are in seconds.
 
         bootstrap: addresses of one or more brokers, as host:port. The producer finds the others.
+          None: the addresses in `config`.
+        config: the credentials, or the path of a credentials file. By default the client reads the
+          user's file, if there is one (see ClientConfig.load).
         acks: when a record counts as stored. "all": all in-sync replicas have it. 1: the leader has
           it. 0: it was sent.
         idempotent: retries never store a record twice. Has no effect with acks=0.
@@ -92,7 +99,7 @@ class Producer(Client):
         buffer_bytes: the maximum size of all records that have no result yet.
         delivery_timeout: the time limit from send() to the result of a record.
         request_timeout: how long a broker may take to replicate a batch."""
-        addresses = arguments.bootstrap(bootstrap)
+        addresses, credentials = connection_of(bootstrap, config)
         delivery_timeout = arguments.seconds("delivery_timeout", delivery_timeout)
         linger = arguments.seconds("linger", linger, 0)
         if linger >= delivery_timeout:
@@ -111,7 +118,8 @@ class Producer(Client):
         self._valid_topics: set[str] = set()
         self._inbox = Inbox(buffer_bytes, delivery_timeout)
         self._inbox.loop = EventLoopThread(
-            "producer", functools.partial(ProducerCore, self._inbox, batching, sending, addresses))
+            "producer", functools.partial(ProducerCore, self._inbox, batching, sending, addresses),
+            credentials)
         super().__init__(self._inbox.loop, delivery_timeout + _RESULT_DELAY)
 
     def send(self, topic: str, value: bytes | None, *, key: bytes | None = None,

@@ -24,6 +24,7 @@ enum ExitCode : int {
 // The options that all commands have. The parser sets them before a command runs.
 struct Globals {
   std::string bootstrap;
+  std::string client_config;
   std::string output = "table";
   int timeout_seconds = 30;
 

@@ -19,7 +19,7 @@ Arrivals::Arrivals(const DataSession& beside, BenchRecords records, const DueTim
       due_(due),
       warm_up_(warm_up),
       seen_(due.count()),
-      session_(beside.bootstrap(), beside.timeout()) {
+      session_(beside.access(), beside.timeout()) {
   session_.MakeConsumer(client::ResetPolicy::kNone);
 }
 

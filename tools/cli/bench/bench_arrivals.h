@@ -39,7 +39,7 @@ class DueTimes {
 // program than the producer.
 class Arrivals {
  public:
-  // `beside`: the session whose bootstrap addresses and timeout are used. The first `warm_up`
+  // `beside`: the session whose cluster, login and timeout are used. The first `warm_up`
   // records are not measured.
   Arrivals(const DataSession& beside, BenchRecords records, const DueTimes& due, uint64_t warm_up);
 

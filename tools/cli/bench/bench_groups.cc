@@ -80,7 +80,7 @@ class GroupsRun {
  public:
   GroupsRun(const DataSession& session, const GroupsArguments& arguments, size_t partitions)
       : arguments_(arguments),
-        bootstrap_(session.bootstrap()),
+        access_(session.access()),
         timeout_(session.timeout()),
         ownership_(partitions) {}
 
@@ -105,8 +105,7 @@ class GroupsRun {
 
  private:
   struct Member {
-    Member(const std::vector<std::string>& bootstrap, Duration timeout)
-        : session(bootstrap, timeout) {}
+    Member(const ClusterAccess& access, Duration timeout) : session(access, timeout) {}
     DataSession session;
     client::GroupConsumer* consumer = nullptr;
   };
@@ -129,7 +128,7 @@ class GroupsRun {
   }
 
   absl::Status Join(size_t i) {
-    members_.push_back(std::make_unique<Member>(bootstrap_, timeout_));
+    members_.push_back(std::make_unique<Member>(access_, timeout_));
     Member& member = *members_.back();
     client::GroupConsumerOptions options;
     options.group = arguments_.group;
@@ -198,7 +197,7 @@ class GroupsRun {
   }
 
   const GroupsArguments& arguments_;
-  const std::vector<std::string> bootstrap_;
+  const ClusterAccess access_;
   const Duration timeout_;
   SystemClock clock_;
   Ownership ownership_;

@@ -19,6 +19,7 @@
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/cluster/commands.h"
+#include "tools/cli/session/cluster_access.h"
 #include "tools/cluster/local_cluster.h"
 #include "tools/cluster/process.h"
 #include "tools/cluster/readiness.h"
@@ -31,6 +32,8 @@ struct ClusterArguments {
   int controllers = 3;
   int brokers = 3;
   std::string host = LocalCluster::kDefaultHost;
+  bool secure = false;
+  bool insecure = false;
   // True if the command line contains --controllers, --brokers or --host, respectively.
   bool controllers_given = false;
   bool brokers_given = false;
@@ -57,6 +60,22 @@ const char* StateName(ProcessState state) {
   return "unknown";
 }
 
+// Adds the credentials of a cluster to its description. They are null unless it is secure.
+void AddCredentials(const LocalSecurity& security, Json& json) {
+  const bool secure = security.Exists();
+  const auto add = [&](const char* name, const std::string& text) {
+    json.Set(name, secure ? Json(text) : Json(nullptr));
+  };
+  json.Set("secure", secure);
+  add("ca_file", security.ca_file());
+  add("authority_dir", security.authority_dir());
+  add("admin_user", security.kAdminUser);
+  add("admin_password_file", security.password_file());
+  add("client_config_file", security.client_config_file());
+  add("kafka_properties_file", security.kafka_properties_file());
+  add("kcat_config_file", security.kcat_config_file());
+}
+
 void Show(const Globals& globals, const LocalCluster& cluster) {
   Json nodes = Json::Array();
   std::vector<std::vector<std::string>> rows;
@@ -77,15 +96,27 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
                     node.listener ? node.endpoint() : "-", node.log_file});
   }
   const std::string kafka = cluster.KafkaBootstrap();
+  const LocalSecurity security = cluster.security();
   if (globals.json()) {
-    PrintJson({{"bootstrap", cluster.Bootstrap()},
-               {"kafka_bootstrap", kafka.empty() ? Json(nullptr) : Json(kafka)},
-               {"cluster_id", cluster.cluster_id()},
-               {"nodes", nodes}});
+    Json json = {{"bootstrap", cluster.Bootstrap()},
+                 {"kafka_bootstrap", kafka.empty() ? Json(nullptr) : Json(kafka)},
+                 {"cluster_id", cluster.cluster_id()},
+                 {"nodes", nodes}};
+    AddCredentials(security, json);
+    PrintJson(json);
     return;
   }
   PrintTable({"NODE", "STATE", "PID", "ENDPOINT", "LOG"}, rows);
   if (!kafka.empty()) std::cout << "\nKafka clients: bootstrap.servers=" << kafka << "\n";
+  if (security.Exists()) {
+    if (!kafka.empty()) {
+      std::cout << "  Kafka's tools: --command-config " << security.kafka_properties_file()
+                << "\n  kcat: -F " << security.kcat_config_file() << "\n";
+    }
+    std::cout << "\nThe user " << security.kAdminUser << " may do everything. Its password is in "
+              << security.password_file()
+              << "\n\nexport CONCLAVE_CLIENT_CONFIG=" << security.client_config_file();
+  }
   std::cout << "\nexport CONCLAVE_BOOTSTRAP=" << cluster.Bootstrap() << std::endl;
 }
 
@@ -249,16 +280,44 @@ absl::Status CheckHost(const LocalCluster& cluster, const ClusterArguments& argu
   return absl::OkStatus();
 }
 
-// Accepts an IPv4 loopback address, except for the network and broadcast addresses.
-ValueCheck LoopbackHost() {
+// Checks that --secure and --insecure match an existing cluster.
+absl::Status CheckProtection(const LocalCluster& cluster, const ClusterArguments& arguments) {
+  const bool secure = cluster.security().Exists();
+  if (secure ? !arguments.insecure : !arguments.secure) return absl::OkStatus();
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat("the cluster in ", arguments.dir, " was created ", secure ? "with" : "without",
+                   " --secure, which this command cannot change; use another --dir"));
+}
+
+Protection ProtectionOf(const ClusterArguments& arguments) {
+  if (arguments.secure) return Protection::kSecure;
+  return arguments.insecure ? Protection::kInsecure : Protection::kLoopback;
+}
+
+// Accepts an IPv4 address that can belong to one machine.
+ValueCheck HostAddress() {
   return {[](const std::string& text) -> std::string {
     in_addr address{};
-    if (inet_pton(AF_INET, text.c_str(), &address) == 1 && text.starts_with("127.") &&
-        text != "127.0.0.0" && text != "127.255.255.255") {
+    if (inet_pton(AF_INET, text.c_str(), &address) == 1 && !text.starts_with("0.") &&
+        ntohl(address.s_addr) < INADDR_UNSPEC_GROUP && text != "127.0.0.0" &&
+        text != "127.255.255.255") {
       return "";
     }
-    return "write a loopback address from 127.0.0.1 to 127.255.255.254, without a port";
+    return "write one IPv4 address of this machine, such as 127.0.0.2, without a port";
   }};
+}
+
+// Waits until the cluster is ready. A secure one also gets its first user and the files for
+// clients.
+absl::Status FinishStart(FileSystem& fs, const Globals& globals, const LocalCluster& cluster) {
+  const Duration timeout = Duration::Seconds(globals.timeout_seconds);
+  ASSIGN_OR_RETURN(const auto login, LoginForNodes(globals, cluster));
+  const LocalSecurity security = cluster.security();
+  RETURN_IF_ERROR(security.WriteClientFiles(cluster.Bootstrap(), cluster.KafkaBootstrap()));
+  RETURN_IF_ERROR(WaitUntilClusterIsReady(fs, cluster, login, timeout));
+  return security.MustCreateAdmin() ? CreateAdminUser(fs, cluster, login, timeout)
+                                    : absl::OkStatus();
 }
 
 int Start(const Globals& globals, const ClusterArguments& arguments) {
@@ -272,13 +331,13 @@ int Start(const Globals& globals, const ClusterArguments& arguments) {
   if (made) {
     Random random(EntropySeed());
     cluster = LocalCluster::Create(fs, arguments.dir, arguments.host, arguments.controllers,
-                                   arguments.brokers, random);
+                                   arguments.brokers, random, ProtectionOf(arguments));
   }
   if (!cluster.ok()) return Report(cluster.status());
   if (made) ReportUnusualPorts(*cluster);
-  const absl::Status numbers = CheckNumbers(*cluster, arguments);
-  if (!numbers.ok()) return Report(numbers);
-  if (const absl::Status host = CheckHost(*cluster, arguments); !host.ok()) return Report(host);
+  for (const auto check : {CheckNumbers, CheckHost, CheckProtection}) {
+    if (const absl::Status fits = check(*cluster, arguments); !fits.ok()) return Report(fits);
+  }
   const absl::Status stopped = WaitForEarlierStop(globals, AllNodes(*cluster));
   if (!stopped.ok()) return Report(stopped);
   std::vector<LocalNode*> to_start;
@@ -292,7 +351,7 @@ int Start(const Globals& globals, const ClusterArguments& arguments) {
     if (status.ok()) status = cluster->Start(fs, *programs, *node);
   }
   if (status.ok()) {
-    status = WaitUntilClusterIsReady(fs, *cluster, Duration::Seconds(globals.timeout_seconds));
+    status = FinishStart(fs, globals, *cluster);
     // Slow nodes may still become ready, so they keep running.
     if (ErrorCodeOf(status) == v1::REQUEST_TIMED_OUT) return Report(status);
   }
@@ -425,14 +484,16 @@ int Restart(const Globals& globals, const ClusterArguments& arguments) {
                        "); 'conclave cluster kill ", node->name, " --signal TERM' stops it")));
     }
   }
+  const auto login = LoginForNodes(globals, cluster);
+  if (!login.ok()) return Report(login.status());
   absl::Status status = cluster.CheckBeforeStart(fs, stopped);
   if (status.ok()) RegisterCluster(fs, cluster);
   for (LocalNode* node : stopped) {
     if (status.ok()) status = cluster.Start(fs, *programs, *node);
   }
   if (status.ok()) {
-    status =
-        WaitUntilNodesTakePart(fs, cluster, stopped, Duration::Seconds(globals.timeout_seconds));
+    status = WaitUntilNodesTakePart(fs, cluster, *login, stopped,
+                                    Duration::Seconds(globals.timeout_seconds));
   }
   if (!status.ok()) return ReportStart(status);
   Show(globals, cluster);
@@ -473,13 +534,24 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
       start->AddOption("--brokers", arguments->brokers, "Number of brokers in a new cluster")
           ->Check(Range(0, 99))
           ->ShowDefault();
-  Option* host =
-      start
-          ->AddOption("--host", arguments->host,
-                      "Loopback address (127.x.y.z) on which the nodes of a new cluster listen")
-          ->Check(LoopbackHost())
-          ->ShowDefault();
+  Option* host = start
+                     ->AddOption("--host", arguments->host,
+                                 "IPv4 address on which the nodes of a new cluster listen. An "
+                                 "address other than 127.x.y.z needs --secure or --insecure")
+                     ->Check(HostAddress())
+                     ->ShowDefault();
+  Option* secure = start->AddFlag(
+      "--secure", arguments->secure,
+      "Give a new cluster TLS, logins and ACLs, and the user admin with a random password");
+  start
+      ->AddFlag("--insecure", arguments->insecure,
+                "Let a new cluster serve everybody who can reach --host, without TLS or a login")
+      ->Excludes(secure);
   start->OnParsed([&globals, &run, arguments, controllers, brokers, host] {
+    if (!arguments->host.starts_with("127.") && !arguments->secure && !arguments->insecure) {
+      throw WrongUsage("other machines can reach --host " + arguments->host +
+                       ". Add --secure, or add --insecure to let them read and delete everything");
+    }
     arguments->host_given = host->count() > 0;
     arguments->controllers_given = controllers->count() > 0;
     arguments->brokers_given = brokers->count() > 0;

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "common/error/error.h"
 #include "common/identity/identity.h"
 #include "tools/cli/base/cli.h"
@@ -18,6 +19,13 @@ namespace conclave::tools {
 namespace {
 
 constexpr std::chrono::milliseconds kWaitInterval{500};
+
+// Returns the findings that are not warnings.
+std::vector<v1::HealthFinding> ProblemsOf(const v1::GetHealthResponse& health) {
+  std::vector<v1::HealthFinding> problems(health.findings().begin(), health.findings().end());
+  std::erase_if(problems, [](const v1::HealthFinding& finding) { return finding.is_warning(); });
+  return problems;
+}
 
 // Calls `ask` until it returns a response without findings, or until the time limit of the command
 // has passed. Without `wait`, calls it once. Does not wait for an error or a finding that lasts.
@@ -41,9 +49,9 @@ auto AskUntilHealthy(const Globals& globals, bool wait, Ask ask, Findings findin
 }
 
 // Asks the controller directly. Without a leader, no node knows which of the others are running.
-bool Answers(const v1::QuorumMember& voter) {
+bool Answers(const ClusterAccess& access, const v1::QuorumMember& voter) {
   if (voter.endpoint().empty()) return false;
-  AdminSession session({voter.endpoint()}, Duration::Seconds(2));
+  AdminSession session({{voter.endpoint()}, access.security}, Duration::Seconds(2));
   return session.Call(&client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest()).ok();
 }
 
@@ -51,6 +59,7 @@ bool Answers(const v1::QuorumMember& voter) {
 // not the fault of the node that refused the request.
 int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
   const int exit_code = Report(status);
+  if (client::IsDenial(status)) return exit_code;
   const auto quorum =
       session.Call(&client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
   if (!quorum.ok() && exit_code == kUnreachable) {
@@ -65,7 +74,7 @@ int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
                "for the others:\n";
   for (const v1::QuorumMember& voter : quorum->voters()) {
     std::cerr << "  controller " << voter.node_id() << " (" << voter.endpoint() << ") "
-              << (Answers(voter) ? "is running" : "does not answer") << "\n";
+              << (Answers(session.access(), voter) ? "is running" : "does not answer") << "\n";
   }
   std::cerr << "Start the missing ones, and read the logs of the others; see 'The quorum has lost "
                "its majority' in docs/emergencies.md\n";
@@ -81,9 +90,9 @@ int ShowHealth(const Globals& globals, bool wait) {
     const auto health = AskUntilHealthy(
         globals, wait,
         [&] { return session.Call(&client::AdminClient::GetHealth, v1::GetHealthRequest()); },
-        [](const v1::GetHealthResponse& response) { return response.findings(); });
+        &ProblemsOf);
     if (!health.ok()) return ReportNoAnswer(session, health.status());
-    const bool healthy = health->findings().empty();
+    const bool healthy = ProblemsOf(*health).empty();
     if (globals.json()) {
       Json findings = Json::Array();
       for (const v1::HealthFinding& finding : health->findings()) {
@@ -148,7 +157,8 @@ void AddHealthCommand(Command& cluster, const Globals& globals, Run& run) {
       "health",
       "Show every problem of brokers, controllers and partitions, with its cause and the next "
       "step. For consumer groups, use 'group list'. The exit "
-      "code is 0 if the cluster is healthy, 1 if not, and 3 if no controller answers");
+      "code is 0 if the cluster is healthy, 1 if not, and 3 if no controller answers. A cluster "
+      "that has only warnings is healthy");
   auto wait = std::make_shared<bool>(false);
   health->AddFlag("--wait", *wait, "Wait until the cluster is healthy, at most for --timeout");
   health->OnParsed(

@@ -62,7 +62,7 @@ std::string PartitionsText(const v1::HealthFinding& finding) {
 }
 
 std::string FindingText(const v1::HealthFinding& finding) {
-  std::string text = absl::StrCat(finding.what(), "\n");
+  std::string text = absl::StrCat(finding.is_warning() ? "Warning: " : "", finding.what(), "\n");
   const auto add = [&text](const char* label, const std::string& value) {
     if (!value.empty()) absl::StrAppend(&text, "  ", label, value, "\n");
   };
@@ -85,7 +85,8 @@ Json FindingJson(const v1::HealthFinding& finding) {
           {"next_step", finding.next_step()},
           {"broker_id", finding.has_broker_id() ? Json(finding.broker_id()) : Json()},
           {"controller_id", finding.has_controller_id() ? Json(finding.controller_id()) : Json()},
-          {"partitions", partitions}};
+          {"partitions", partitions},
+          {"warning", finding.is_warning()}};
 }
 
 }  // namespace conclave::tools

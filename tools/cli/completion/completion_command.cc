@@ -39,12 +39,12 @@ std::vector<std::string> FindNames(AdminSession& session, const std::string& kin
 // Prints one name per line. Prints nothing if the names are not known in time, because an error
 // message would disturb the command line that the user is typing.
 int ListNames(const Globals& globals, const std::string& kind) {
-  // FindBootstrap() and the end of a session have time limits of their own, which are longer.
+  // FindCluster() and the end of a session have time limits of their own, which are longer.
   std::signal(SIGALRM, [](int) { _exit(kDone); });
   alarm(kNamesTimeoutSeconds);
-  auto bootstrap = FindBootstrap(globals);
-  if (!bootstrap.ok()) return kDone;
-  AdminSession session(*std::move(bootstrap), Duration::Seconds(kNamesTimeoutSeconds));
+  auto access = FindCluster(globals);
+  if (!access.ok()) return kDone;
+  AdminSession session(*std::move(access), Duration::Seconds(kNamesTimeoutSeconds));
   for (const std::string& name : FindNames(session, kind)) {
     // The shell would print control characters as they are.
     if (Printable(name) == name) std::cout << name << '\n';

@@ -22,7 +22,8 @@ _conclave_lines() {
 
 # Prints the names of the cluster's topics or groups, or nothing if it does not answer in time.
 _conclave_names() {
-  "$program" ${bootstrap:+"--bootstrap=$bootstrap"} list-names "$1" 2>/dev/null
+  "$program" ${bootstrap:+"--bootstrap=$bootstrap"} ${config:+"--client-config=$config"} \
+    list-names "$1" 2>/dev/null
 }
 
 # Prints what can be at the place of the word "$current". The arguments are the words between the
@@ -33,9 +34,12 @@ _conclave_complete() {
   for word in "$@"; do
     if [[ -n $option ]]; then
       [[ $option == --bootstrap ]] && bootstrap=$word
+      [[ $option == --client-config ]] && config=${word/#\~/$HOME}
       option=""
     elif [[ $word == --bootstrap=* ]]; then
       bootstrap=${word#*=}
+    elif [[ $word == --client-config=* ]]; then
+      config=${word#*=}
     elif [[ $word == -* ]]; then
       [[ " $valued " == *" $word "* ]] && option=$word
     elif [[ " $subcommands " == *" $word "* ]]; then
@@ -63,7 +67,7 @@ _conclave_complete() {
 
 constexpr char kBashFunction[] = R"(
 _conclave() {
-  local program=${1/#\~/$HOME} bootstrap="" current line prefix="" value matches
+  local program=${1/#\~/$HOME} bootstrap="" config="" current line prefix="" value matches
   local -a words
   COMPREPLY=()
   # COMP_WORDS would split words at "=" and ":".
@@ -89,7 +93,7 @@ complete -F _conclave conclave
 
 constexpr char kZshFunction[] = R"(
 _conclave() {
-  local program=${(Q)words[1]/#\~/$HOME} bootstrap="" current=$PREFIX matches
+  local program=${(Q)words[1]/#\~/$HOME} bootstrap="" config="" current=$PREFIX matches
   local -a found
   matches=$(_conclave_complete "${(@Q)words[2,CURRENT-1]}")
   if [[ $? -eq 3 ]]; then

@@ -55,7 +55,7 @@ class MemberCommand {
         left_(arguments.count.value_or(INT64_MAX)) {
     // With --exit-at-end the group reads only what exists now.
     if (arguments.pattern && !arguments.exit_at_end) {
-      finder_.emplace(session.bootstrap(), kNewTopicsTimeout, *arguments.pattern);
+      finder_.emplace(session.access(), kNewTopicsTimeout, *arguments.pattern);
     }
   }
 
@@ -322,7 +322,7 @@ class MemberCommand {
 int ConsumeAsMember(const Globals& globals, const ConsumeArguments& arguments) {
   return WithDataSession(globals, [&](DataSession& session) -> int {
     auto topics =
-        FindTopics(session.bootstrap(), session.timeout(), arguments.topics, arguments.pattern);
+        FindTopics(session.access(), session.timeout(), arguments.topics, arguments.pattern);
     if (!topics.ok()) return Report(topics.status());
     const StopSignal stop;
     client::GroupConsumerOptions options;

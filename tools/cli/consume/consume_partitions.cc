@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "client/base/denial.h"
 #include "client/consumer/unreadable_records.h"
 #include "common/error/error.h"
 #include "tools/cli/base/stop_signal.h"
@@ -63,7 +64,7 @@ class ConsumeRun {
     for (const client::TopicPartition& partition : partitions_) ++topics_[partition.topic];
     // With --exit-at-end the command reads only what exists now.
     if (arguments.pattern && !arguments.exit_at_end) {
-      finder_.emplace(session.bootstrap(), kLookTimeout, *arguments.pattern);
+      finder_.emplace(session.access(), kLookTimeout, *arguments.pattern);
     }
   }
 
@@ -157,7 +158,7 @@ class ConsumeRun {
         output_.EndProgress();
         exit_code = std::max(exit_code, Report(records.status()));
         HandleFailure(records.status());
-        if (IsNothingLeft()) break;
+        if (client::IsDenial(records.status()) || IsNothingLeft()) break;
       }
       output_.Flush();
       if (output_.failed()) break;
@@ -375,7 +376,7 @@ client::ResetPolicy ResetOf(const ConsumeArguments& arguments) {
 int FindPartitions(const Globals& globals, DataSession& session, const ConsumeArguments& arguments,
                    Partitions& found) {
   const auto topics =
-      FindTopics(session.bootstrap(), session.timeout(), arguments.topics, arguments.pattern);
+      FindTopics(session.access(), session.timeout(), arguments.topics, arguments.pattern);
   if (!topics.ok()) return Report(topics.status());
   for (const auto& [topic, all] :
        session.PartitionsOf(session.consumer(), *topics, session.timeout())) {

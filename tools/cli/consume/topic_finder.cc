@@ -8,9 +8,8 @@
 
 namespace conclave::tools {
 
-TopicFinder::TopicFinder(const std::vector<std::string>& bootstrap, Duration timeout,
-                         TopicPattern pattern)
-    : pattern_(std::move(pattern)), session_(bootstrap, timeout) {}
+TopicFinder::TopicFinder(const ClusterAccess& access, Duration timeout, TopicPattern pattern)
+    : pattern_(std::move(pattern)), session_(access, timeout) {}
 
 absl::StatusOr<std::vector<std::string>> TopicFinder::Find() {
   ASSIGN_OR_RETURN(const auto response, session_.Call(&client::AdminClient::DescribeTopics,
@@ -22,12 +21,11 @@ absl::StatusOr<std::vector<std::string>> TopicFinder::Find() {
   return names;
 }
 
-absl::StatusOr<std::vector<std::string>> FindTopics(const std::vector<std::string>& bootstrap,
-                                                    Duration timeout,
+absl::StatusOr<std::vector<std::string>> FindTopics(const ClusterAccess& access, Duration timeout,
                                                     const std::vector<std::string>& named,
                                                     const std::optional<TopicPattern>& pattern) {
   if (!pattern) return named;
-  auto found = TopicFinder(bootstrap, timeout, *pattern).Find();
+  auto found = TopicFinder(access, timeout, *pattern).Find();
   if (found.ok() && found->empty()) {
     return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
                      absl::StrCat("no topic matches \"", pattern->text(),

@@ -16,7 +16,7 @@ namespace conclave::tools {
 class TopicFinder {
  public:
   // `timeout` limits each call of Find().
-  TopicFinder(const std::vector<std::string>& bootstrap, Duration timeout, TopicPattern pattern);
+  TopicFinder(const ClusterAccess& access, Duration timeout, TopicPattern pattern);
 
   // Returns the names of the topics that match now. Fails if no controller answers.
   absl::StatusOr<std::vector<std::string>> Find();
@@ -28,8 +28,7 @@ class TopicFinder {
 
 // Returns the topics that a command reads at its start: `named`, or the topics that match `pattern`
 // if there is one. Fails with UNKNOWN_TOPIC_OR_PARTITION if no topic matches.
-absl::StatusOr<std::vector<std::string>> FindTopics(const std::vector<std::string>& bootstrap,
-                                                    Duration timeout,
+absl::StatusOr<std::vector<std::string>> FindTopics(const ClusterAccess& access, Duration timeout,
                                                     const std::vector<std::string>& named,
                                                     const std::optional<TopicPattern>& pattern);
 

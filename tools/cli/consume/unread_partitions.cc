@@ -19,9 +19,9 @@ constexpr int kTimeoutSeconds = 5;
 std::map<client::TopicPartition, std::string> FindCauses(const Globals& globals,
                                                          const UnreadPartitions& partitions) {
   std::map<client::TopicPartition, std::string> causes;
-  auto bootstrap = FindBootstrap(globals);
-  if (!bootstrap.ok()) return causes;
-  AdminSession session(*std::move(bootstrap),
+  auto access = FindCluster(globals);
+  if (!access.ok()) return causes;
+  AdminSession session(*std::move(access),
                        Duration::Seconds(std::min(globals.timeout_seconds, kTimeoutSeconds)));
   std::set<std::string> topics;
   for (const auto& [partition, status] : partitions) topics.insert(partition.topic);

@@ -14,23 +14,17 @@
 #include "common/executor/thread_executor.h"
 #include "common/transport/grpc_transport.h"
 #include "tools/cli/base/cli.h"
+#include "tools/cli/session/cluster_access.h"
 
 namespace conclave::tools {
-
-// Returns the addresses from --bootstrap, else from CONCLAVE_BOOTSTRAP, else from the local cluster
-// in ./.conclave. For a local cluster these are the running brokers, or the controllers if no
-// broker runs. Errors: INVALID_REQUEST if none of them is set; INVALID_CONFIG if an address is
-// malformed; NETWORK_EXCEPTION if the local cluster is stopped; INCONSISTENT_CLUSTER_ID if another
-// cluster uses its addresses.
-absl::StatusOr<std::vector<std::string>> FindBootstrap(const Globals& globals);
-// Reports an error of FindBootstrap() and returns the exit code for it.
-int ReportNoBootstrap(const absl::Status& status);
 
 // Admin clients and the objects that they need. Every method waits for the answer.
 class AdminSession {
  public:
-  AdminSession(std::vector<std::string> bootstrap, Duration timeout);
+  AdminSession(ClusterAccess access, Duration timeout);
   ~AdminSession();
+
+  const ClusterAccess& access() const { return access_; }
 
   template <class Request, class Response>
   absl::StatusOr<Response> Call(
@@ -52,6 +46,7 @@ class AdminSession {
                                                        std::vector<v1::OffsetCommit> offsets);
 
  private:
+  const ClusterAccess access_;
   SystemClock clock_;
   ThreadExecutor executor_;
   std::unique_ptr<GrpcTransport> transport_;
@@ -59,13 +54,13 @@ class AdminSession {
   std::unique_ptr<client::GroupAdmin> groups_;
 };
 
-// Calls `use` with a session and returns its exit code. If FindBootstrap() fails, reports that
+// Calls `use` with a session and returns its exit code. If FindCluster() fails, reports that
 // error instead.
 template <class Use>
 int WithSession(const Globals& globals, Use use) {
-  auto bootstrap = FindBootstrap(globals);
-  if (!bootstrap.ok()) return ReportNoBootstrap(bootstrap.status());
-  AdminSession session(*std::move(bootstrap), Duration::Seconds(globals.timeout_seconds));
+  auto access = FindCluster(globals);
+  if (!access.ok()) return ReportNoCluster(access.status());
+  AdminSession session(*std::move(access), Duration::Seconds(globals.timeout_seconds));
   return use(session);
 }
 

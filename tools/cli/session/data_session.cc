@@ -33,11 +33,11 @@ bool DataSession::WaitUnless(std::future<void> future, const GivesUp& gives_up) 
   return true;
 }
 
-DataSession::DataSession(std::vector<std::string> bootstrap, Duration timeout)
-    : bootstrap_(std::move(bootstrap)),
+DataSession::DataSession(ClusterAccess access, Duration timeout)
+    : access_(std::move(access)),
       timeout_(timeout),
       executor_(clock_, {.name = "data", .takes_lent_threads = true}),
-      transport_(std::make_unique<GrpcTransport>()) {}
+      transport_(std::make_unique<GrpcTransport>(access_.security)) {}
 
 DataSession::~DataSession() {
   Run([this] {
@@ -51,7 +51,7 @@ DataSession::~DataSession() {
 }
 
 client::Producer& DataSession::MakeProducer(client::ProducerOptions options) {
-  options.bootstrap = bootstrap_;
+  options.bootstrap = access_.bootstrap;
   producer_buffer_ = options.buffer_bytes;
   producer_ = std::make_unique<client::Producer>(std::move(options), *transport_, executor_,
                                                  Random(EntropySeed()));
@@ -64,14 +64,14 @@ client::Consumer& DataSession::MakeConsumer(client::ResetPolicy reset, Duration 
   options.metadata_max_age = metadata_max_age;
   // Some brokers may not know a new topic yet.
   options.unknown_topic_timeout = Duration::Seconds(2);
-  options.bootstrap = bootstrap_;
+  options.bootstrap = access_.bootstrap;
   consumer_ = std::make_unique<client::Consumer>(std::move(options), *transport_, executor_,
                                                  Random(EntropySeed()));
   return *consumer_;
 }
 
 client::GroupConsumer& DataSession::MakeGroupConsumer(client::GroupConsumerOptions options) {
-  options.consumer.bootstrap = bootstrap_;
+  options.consumer.bootstrap = access_.bootstrap;
   options.consumer.unknown_topic_timeout = Duration::Seconds(2);
   Run([&] {
     group_consumer_ = std::make_unique<client::GroupConsumer>(std::move(options), *transport_,

@@ -43,10 +43,10 @@ class DataSession {
   static bool WaitUnless(std::future<void> future, const GivesUp& gives_up);
 
   // `timeout` limits Partitions(), Chosen() and ListOffsets().
-  DataSession(std::vector<std::string> bootstrap, Duration timeout);
+  DataSession(ClusterAccess access, Duration timeout);
   ~DataSession();
 
-  const std::vector<std::string>& bootstrap() const { return bootstrap_; }
+  const ClusterAccess& access() const { return access_; }
   const Clock& clock() const { return clock_; }
   Duration timeout() const { return timeout_; }
   // The executor on which the callbacks of the producer and the consumer run.
@@ -132,7 +132,7 @@ class DataSession {
   client::Consumer::PollResult Poll(size_t max_records, Duration wait);
 
  private:
-  const std::vector<std::string> bootstrap_;
+  const ClusterAccess access_;
   const Duration timeout_;
   SystemClock clock_;
   ThreadExecutor executor_;
@@ -146,9 +146,9 @@ class DataSession {
 // Calls `use` with a session, or reports an error if the cluster is unknown.
 template <class Use>
 int WithDataSession(const Globals& globals, Use use) {
-  auto bootstrap = FindBootstrap(globals);
-  if (!bootstrap.ok()) return ReportNoBootstrap(bootstrap.status());
-  DataSession session(*std::move(bootstrap), Duration::Seconds(globals.timeout_seconds));
+  auto access = FindCluster(globals);
+  if (!access.ok()) return ReportNoCluster(access.status());
+  DataSession session(*std::move(access), Duration::Seconds(globals.timeout_seconds));
   return use(session);
 }
 

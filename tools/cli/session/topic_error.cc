@@ -14,9 +14,9 @@ namespace {
 // the cluster does not answer. The latter is not reported, because the caller has reported an
 // error.
 std::string SimilarTopic(const Globals& globals, const std::string& topic) {
-  auto bootstrap = FindBootstrap(globals);
-  if (!bootstrap.ok()) return "";
-  AdminSession session(*std::move(bootstrap), Duration::Seconds(globals.timeout_seconds));
+  auto access = FindCluster(globals);
+  if (!access.ok()) return "";
+  AdminSession session(*std::move(access), Duration::Seconds(globals.timeout_seconds));
   const auto response =
       session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
   if (!response.ok()) return "";

@@ -14,6 +14,7 @@
 #include "common/error/status_macros.h"
 #include "common/fs/posix_file_system.h"
 #include "common/metadata/image.h"
+#include "common/metadata/secrets.h"
 #include "common/snapshot/snapshot_file.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "conclave/v1/raft.pb.h"
@@ -61,7 +62,10 @@ Document ToJson(const google::protobuf::Message& message) {
   google::protobuf::util::JsonPrintOptions options;
   options.preserve_proto_field_names = true;
   std::string text;
-  const auto printed = google::protobuf::util::MessageToJsonString(message, &text, options);
+  const std::unique_ptr<google::protobuf::Message> shown(message.New());
+  shown->CopyFrom(message);
+  ClearSecrets(*shown);
+  const auto printed = google::protobuf::util::MessageToJsonString(*shown, &text, options);
   if (!printed.ok()) return {{"unprintable", std::string(printed.message())}};
   Document json = Document::parse(text);
   WriteIdsAsText(json);

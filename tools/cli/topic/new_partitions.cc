@@ -47,6 +47,8 @@ int WaitForNewPartitions(AdminSession& session, const Globals& globals,
   for (;;) {
     const auto response = session.Call(&client::AdminClient::DescribeTopicsWithOffsets, request);
     if (response.ok() && AllAreServed(*response)) return kDone;
+    // The user may create the topics, but may not look at them.
+    if (absl::IsPermissionDenied(response.status())) return kDone;
     if (clock.Now() >= deadline) {
       if (response.ok()) {
         ReportUnserved(*response);

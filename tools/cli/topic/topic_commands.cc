@@ -63,6 +63,7 @@ std::vector<std::string> DifferencesOf(const v1::TopicDescription& topic,
   }
   for (const auto& [key, value] :
        std::map<std::string, std::string>(wanted.configs().begin(), wanted.configs().end())) {
+    if (topic.configs_error().code() != v1::NONE) break;
     const std::string actual = SettingOf(topic, key);
     if (TopicSettings().Check(key, value).value_or(value) == actual) continue;
     differences.push_back(absl::StrCat("--config ", key, "=", actual));
@@ -80,8 +81,10 @@ int ReportExisting(AdminSession& session, const Globals& globals, const std::str
   const auto response = session.Call(&client::AdminClient::DescribeTopics, std::move(request));
   if (!response.ok()) return Report(response.status());
   const v1::TopicDescription& topic = response->topics(0);
-  if (topic.error().code() != v1::NONE) return Report(StatusFromError(topic.error()));
+  const bool is_hidden = topic.error().code() == v1::TOPIC_AUTHORIZATION_FAILED;
+  if (topic.error().code() != v1::NONE && !is_hidden) return Report(StatusFromError(topic.error()));
   if (!globals.json()) std::cout << "topic " << name << " exists already" << std::endl;
+  if (is_hidden) return kDone;
   if (const auto differences = DifferencesOf(topic, wanted); !differences.empty()) {
     std::cerr << "conclave: topic " << name
               << " was not changed; it currently has: " << absl::StrJoin(differences, " ")

@@ -77,10 +77,14 @@ Json ToJson(const v1::TopicDescription& topic) {
   for (const v1::PartitionDescription& partition : topic.partitions()) {
     partitions.Add(ToJson(partition));
   }
-  return {{"name", topic.name()},
-          {"topic_id", IdText(topic.topic_id())},
-          {"partitions", partitions},
-          {"config", SettingsToJson(topic)}};
+  Json json = {{"name", topic.name()},
+               {"topic_id", IdText(topic.topic_id())},
+               {"partitions", partitions},
+               {"config", SettingsToJson(topic)}};
+  if (topic.configs_error().code() != v1::NONE) {
+    json.Set("config_error", topic.configs_error().message());
+  }
+  return json;
 }
 
 // Returns the text of the NOTE column: the progress of a reassignment, and the controller's note.

@@ -25,6 +25,12 @@ client::BrokerAnswers DescribeLogs(AdminSession& session) {
     return {};
   }
   for (const auto& [id, answer] : *answers) {
+    if (absl::IsPermissionDenied(answer.status())) {
+      std::cerr << "conclave: SIZE and RECORDS are left out, because they need the permission "
+                   "Describe on the cluster"
+                << std::endl;
+      return {};
+    }
     if (answer.ok()) continue;
     std::cerr << "conclave: broker " << id.value()
               << " does not answer, so SIZE and RECORDS lack the partitions that it leads: "
@@ -43,6 +49,8 @@ int ListTopics(const Globals& globals) {
     Json topics = Json::Array();
     std::vector<std::vector<std::string>> rows;
     for (const v1::TopicDescription& topic : response->topics()) {
+      // The user may see only the settings of this topic.
+      if (topic.error().code() != v1::NONE) continue;
       const int replicas = topic.partitions_size() == 0 ? 0 : topic.partitions(0).replicas_size();
       const TopicSummary summary(topic, logs);
       Json json = {{"name", topic.name()},

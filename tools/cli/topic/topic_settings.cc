@@ -5,6 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "common/bytes/printable.h"
 #include "common/config/units.h"
 #include "tools/cli/base/cli.h"
 
@@ -121,6 +122,11 @@ Json SettingsToJson(const v1::TopicDescription& topic) {
 }
 
 void PrintSettings(const v1::TopicDescription& topic) {
+  if (topic.configs_error().code() != v1::NONE) {
+    std::cout << "The settings are not shown: " << Printable(topic.configs_error().message())
+              << std::endl;
+    return;
+  }
   std::vector<std::vector<std::string>> rows;
   for (const v1::ConfigEntry& entry : topic.configs()) {
     rows.push_back({entry.key(), entry.value(), OriginName(entry.origin())});

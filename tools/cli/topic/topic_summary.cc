@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "tools/cli/base/size_text.h"
 #include "tools/cli/cluster/health_text.h"
-#include "tools/cli/topic/size_text.h"
 #include "tools/cli/topic/topic_settings.h"
 
 namespace conclave::tools {

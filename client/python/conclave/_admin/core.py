@@ -18,7 +18,7 @@ from conclave._read.offsets import OffsetLookup
 from conclave.descriptions import (BrokerDescription, ClusterDescription, GroupDescription,
                                    GroupListing, MemberDescription, PartitionDescription,
                                    TopicDescription)
-from conclave.errors import ConclaveError
+from conclave.errors import AuthorizationError, ConclaveError
 from conclave.records import Start, TopicPartition
 
 _BROKER_STATES = {number: name.removeprefix("BROKER_LIFECYCLE_").lower()
@@ -36,6 +36,7 @@ class AdminCore:
         self._metadata = MetadataCache(bootstrap, loop)
         self._caller = FailoverCaller(bootstrap, loop.channels, self._metadata.known_endpoints)
         self._lookup = OffsetLookup(self._metadata, loop.channels)
+        self._may_describe_cluster = True
 
     async def close(self) -> None:
         pass
@@ -62,7 +63,7 @@ class AdminCore:
 
     async def describe_topics(self) -> list[TopicDescription]:
         response = await self._ask("DescribeTopics", messages.DescribeTopicsRequest())
-        return [_topic(topic) for topic in response.topics]
+        return [_topic(topic) for topic in response.topics if not topic.error.code]
 
     async def describe_topic(self, name: str) -> TopicDescription:
         response = await self._ask("DescribeTopics", messages.DescribeTopicsRequest(names=[name]))
@@ -115,11 +116,7 @@ class AdminCore:
         deadline = time.monotonic() + self._timeout
         pause = Backoff(0.05, 0.5)
         while True:
-            cluster = await self._caller.call(_admin_method("DescribeCluster"),
-                                              messages.DescribeClusterRequest(),
-                                              deadline - time.monotonic())
-            # A fenced broker leads no partitions, and so it coordinates no groups.
-            brokers = [b for b in cluster.brokers if _BROKER_STATES[b.state] != "fenced"]
+            brokers = await self._active_brokers(deadline)
             answers = await asyncio.gather(*(
                 self._channels.call(broker.endpoint, _group_method("ListGroups"),
                                     messages.ListGroupsRequest(),
@@ -146,6 +143,22 @@ class AdminCore:
             await asyncio.sleep(wait)
 
     # --- Cluster
+
+    async def _active_brokers(self, deadline: float) -> list[Any]:
+        """Asks the controller if the user may, because a broker that is cut off may not know all
+        others. A fenced broker leads no partitions, and so it coordinates no groups."""
+        if self._may_describe_cluster:
+            try:
+                cluster = await self._caller.call(_admin_method("DescribeCluster"),
+                                                  messages.DescribeClusterRequest(),
+                                                  deadline - time.monotonic())
+                return [b for b in cluster.brokers if _BROKER_STATES[b.state] != "fenced"]
+            except AuthorizationError:
+                self._may_describe_cluster = False
+        metadata = await self._caller.call(messages.method("MetadataService", "GetMetadata"),
+                                           messages.GetMetadataRequest(),
+                                           deadline - time.monotonic())
+        return list(metadata.brokers)
 
     async def describe_cluster(self) -> ClusterDescription:
         response = await self._ask("DescribeCluster", messages.DescribeClusterRequest())
@@ -180,7 +193,7 @@ def _topic(topic: Any) -> TopicDescription:
             partition.partition, partition.leader, partition.leader_epoch,
             tuple(replica.broker_id for replica in partition.replicas), tuple(partition.isr),
             partition.note) for partition in topic.partitions),
-        {config.key: config.value for config in topic.configs})
+        {config.key: config.value for config in topic.configs}, topic.configs_error.message)
 
 
 def _group(group: Any) -> GroupDescription:

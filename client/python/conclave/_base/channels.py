@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import ctypes
+import functools
 import queue
 import threading
+import time
 from typing import Any
 
 import grpc
 
 from conclave._base import messages
+from conclave._base.credentials import Credentials
 from conclave._base.latch import post_to
 from conclave._base.messages import Method
 from conclave.errors import ConclaveError, ErrorCode
@@ -39,6 +42,9 @@ NO_RESPONSE = (ErrorCode.NETWORK_EXCEPTION, ErrorCode.REQUEST_TIMED_OUT)
 
 # The longest request that may block the client's thread while the interpreter exits.
 _BLOCKING_TIMEOUT = 2.0
+
+# How long a connection with old certificates stays open at least, so that its requests can end.
+_RETIREMENT = 60.0
 
 _DETAILS = "grpc-status-details-bin"
 
@@ -83,12 +89,17 @@ def error_from_call(call: Any, endpoint: str) -> ConclaveError:
     # gRPC has no other mark for a request that failed before there was a connection.
     not_sent = (call.code() is grpc.StatusCode.UNAVAILABLE
                 and text.startswith("failed to connect to all addresses"))
+    if not_sent and "handshake" in text.lower():
+        text += (". Check that the server uses TLS, that ca.file has its authority, and that its "
+                 "certificate names this address")
+    elif not_sent and "Socket closed" in text:
+        text += ". If the cluster is secured, the client needs a valid credentials file"
     return ConclaveError(code, f"{endpoint}: {text}", not_sent=not_sent)
 
 
-def _call_blocking(method: Any, endpoint: str, request: Any, timeout: float) -> Any:
+def _call_blocking(method: Any, endpoint: str, request: Any, timeout: float, headers: Any) -> Any:
     try:
-        return method(request, timeout=min(timeout, _BLOCKING_TIMEOUT))
+        return method(request, timeout=min(timeout, _BLOCKING_TIMEOUT), metadata=headers)
     except grpc.RpcError as error:
         raise error_from_call(error, endpoint) from None
 
@@ -96,27 +107,48 @@ def _call_blocking(method: Any, endpoint: str, request: Any, timeout: float) -> 
 class Channels:
     """The connections of one client, by address. Belongs to the thread of the client's loop."""
 
-    def __init__(self) -> None:
+    def __init__(self, credentials: Credentials) -> None:
+        self._credentials = credentials
+        self._certificates = credentials.certificates()
         self._channels: dict[str, grpc.Channel] = {}
         self._callables: dict[tuple[str, str], Any] = {}
+        # The connections with old certificates, and the times at which they were replaced.
+        self._retired: list[tuple[float, grpc.Channel]] = []
         self._without_threads = False
 
     def _channel(self, endpoint: str) -> grpc.Channel:
         if endpoint not in self._channels:
-            self._channels[endpoint] = grpc.insecure_channel(endpoint, options=_OPTIONS)
+            self._channels[endpoint] = (
+                grpc.insecure_channel(endpoint, options=_OPTIONS) if self._certificates is None else
+                grpc.secure_channel(endpoint, grpc.ssl_channel_credentials(*self._certificates),
+                                    options=_OPTIONS))
         return self._channels[endpoint]
+
+    def _follow_certificates(self) -> None:
+        """Lets new calls use new connections if the certificate files have changed."""
+        certificates = self._credentials.certificates()
+        if certificates is self._certificates or self._without_threads:
+            return
+        self._certificates = certificates
+        now = time.monotonic()
+        while self._retired and now >= self._retired[0][0] + _RETIREMENT:
+            self._retired.pop(0)[1].close()
+        self._retired += [(now, channel) for channel in self._channels.values()]
+        self._channels.clear()
+        self._callables.clear()
 
     async def call(self, endpoint: str, method: Method, request: Any, timeout: float) -> Any:
         """Sends a request and returns the response. Raises ConclaveError."""
+        self._follow_certificates()
         key = (endpoint, method.path)
         if key not in self._callables:
             self._callables[key] = self._channel(endpoint).unary_unary(
                 method.path, method.request.SerializeToString, method.response.FromString)
-        timeout = max(timeout, 0.001)
+        timeout, headers = max(timeout, 0.001), self._credentials.headers()
         if self._without_threads:
-            return _call_blocking(self._callables[key], endpoint, request, timeout)
+            return _call_blocking(self._callables[key], endpoint, request, timeout, headers)
         try:
-            call = self._callables[key].future(request, timeout=timeout)
+            call = self._callables[key].future(request, timeout=timeout, metadata=headers)
         except RuntimeError as error:
             # gRPC needs a new thread, and Python 3.12 starts none while the interpreter exits.
             if "interpreter shutdown" not in str(error):
@@ -138,8 +170,10 @@ class Channels:
 
     def open_stream(self, endpoint: str, method: Method) -> Stream:
         """Opens a stream in both directions."""
-        return Stream(self._channel(endpoint).stream_stream(
-            method.path, method.request.SerializeToString, method.response.FromString), endpoint)
+        self._follow_certificates()
+        start = self._channel(endpoint).stream_stream(
+            method.path, method.request.SerializeToString, method.response.FromString)
+        return Stream(functools.partial(start, metadata=self._credentials.headers()), endpoint)
 
     def never_destroy(self) -> None:
         """Keeps the connections until the process ends. Call this if gRPC lacks its threads: the
@@ -149,8 +183,9 @@ class Channels:
     def close(self) -> None:
         if self._without_threads:
             return  # gRPC would wait for the thread that it could not start.
-        for channel in self._channels.values():
+        for channel in [*self._channels.values(), *(old for _, old in self._retired)]:
             channel.close()
+        self._retired.clear()
         self._channels.clear()
         self._callables.clear()
 

@@ -11,6 +11,7 @@ from typing import Any, Callable, Coroutine, Generic, Protocol, TypeVar
 
 from conclave._base.callbacks import CallbackThread
 from conclave._base.channels import Channels
+from conclave._base.credentials import Credentials
 from conclave._base.latch import Latch, post_to, run_all
 from conclave._base.log import log
 from conclave._base.process import FORK_ADVICE, process
@@ -45,8 +46,9 @@ class EventLoopThread(Generic[C]):
     core: C
     """The state of the client, which `create` returns in the thread of the loop."""
 
-    def __init__(self, kind: str, create: Callable[[EventLoopThread[C]], C]) -> None:
-        self.channels = Channels()
+    def __init__(self, kind: str, create: Callable[[EventLoopThread[C]], C],
+                 credentials: Credentials) -> None:
+        self.channels = Channels(credentials)
         self.callbacks = CallbackThread(f"conclave-{kind}-callbacks")
         self.running = False
         """True if start() has nothing to do and nothing to raise."""

@@ -14,12 +14,14 @@ from conclave._base.channels import NO_RESPONSE, error_from_message
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.signal import Signal
-from conclave.errors import ConclaveError, ErrorCode
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
 _GET_METADATA = messages.method("MetadataService", "GetMetadata")
 _ATTEMPT_TIMEOUT = 5.0
 _MAX_AGE = 300.0
+DENIAL_PAUSE = 1.0
+"""How long a consumer waits before it repeats a request that was denied."""
 
 
 @dataclass
@@ -66,6 +68,7 @@ class MetadataCache:
         self.refreshed_at = float("-inf")
         """When the last successful refresh began."""
         self.cluster_id = b""
+        self._last_began = float("-inf")
         self._bootstrap = bootstrap
         self._channels = loop.channels
         self._on_change = on_change
@@ -112,6 +115,16 @@ class MetadataCache:
         endpoint = self._brokers.get(known.leader)
         return None if endpoint is None else Leader(known.leader, known.leader_epoch, endpoint)
 
+    def denial_of(self, topic: str, since: float) -> AccessError | None:
+        """Returns the error of the last refresh if it refused the login or this topic. A refresh
+        that began before `since` does not count: the credentials or the ACLs may have changed."""
+        if isinstance(self.last_error, AccessError):
+            return self.last_error if self._last_began >= since else None
+        found = self.find(topic)
+        if found is None or not isinstance(found.error, AccessError) or self.refreshed_at < since:
+            return None
+        return found.error
+
     @property
     def endpoint(self) -> str:
         """The broker for requests that any broker can answer."""
@@ -133,6 +146,8 @@ class MetadataCache:
         if self.cluster_id or len(self._failed) < len(set(self._bootstrap)):
             return None
         errors = list(self._failed.values())
+        if isinstance(self.last_error, AccessError):
+            return self.last_error
         return ConclaveError(errors[0].code, "no broker can be reached. Check the bootstrap "
                              "addresses. " + "; ".join(e.message for e in errors))
 
@@ -197,6 +212,7 @@ class MetadataCache:
             self._check(response)
         except ConclaveError as error:
             self.last_error = self._failed[endpoint] = _explain(error)
+            self._last_began = began
             log.debug("no metadata from %s: %s", endpoint, error)
             unreachable = self.unreachable()
             if unreachable is not None and not self._warned:

@@ -11,6 +11,7 @@ from typing import Any, Callable, Iterator
 
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
+from conclave._base.metadata import DENIAL_PAUSE
 from conclave._group.commits import Committer, HeldPartition
 from conclave._group.coordinator import CoordinatorCaller
 from conclave._group.membership import (LOSS_OF_MEMBERSHIP, GroupPartitions, Membership,
@@ -19,7 +20,7 @@ from conclave._group.missing_topics import MissingTopics
 from conclave._group.rebalance import RebalanceOptions, Rebalancer
 from conclave._read.offer import Offer
 from conclave._read.reader import Reader
-from conclave.errors import ConclaveError, ErrorCode
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import ConsumerEvent, GroupEvent, Record, ResetPolicy, Start, TopicPartition
 
 LEAVE_TIMEOUT = 5.0
@@ -74,6 +75,8 @@ class GroupMember:
         self._leaving = False
         self._closed_cleanly = False
         self._refusal: ConclaveError | None = None
+        # When the member tries to join again, after poll() has raised a denial.
+        self._rejoin_at = float("inf")
         # The partitions of the last loss, until the program asks for more records or gets an error.
         self._lost: dict[TopicPartition, HeldPartition] = {}
         loop.spawn(self._watch_time())
@@ -92,7 +95,7 @@ class GroupMember:
         if self._state is _State.CLOSED:
             return
         self._topics = topics
-        self._refusal = None
+        self._refusal, self._rejoin_at = None, float("inf")
         self._state = _State.MEMBER
         self._polled_at = time.monotonic()
         if not self._leaving:
@@ -100,7 +103,10 @@ class GroupMember:
 
     async def poll(self, max_records: int, timeout: float, one_by_one: bool) -> Offer:
         deadline = time.monotonic() + timeout
+        if time.monotonic() >= self._rejoin_at:
+            self.subscribe(self._topics)
         if self._refusal is not None:
+            self._plan_rejoin()
             raise self._refusal
         self.reader.withdraw()
         self._count_as_consumed()
@@ -296,7 +302,13 @@ class GroupMember:
         if self._held:
             self._drop(why)
         if self._polls:
+            self._plan_rejoin()
             self.reader.interrupt(why)
+
+    def _plan_rejoin(self) -> None:
+        """A denial ends when somebody corrects the credentials or the ACLs."""
+        if isinstance(self._refusal, AccessError):
+            self._rejoin_at = min(self._rejoin_at, time.monotonic() + DENIAL_PAUSE)
 
     def _drop(self, why: ConclaveError) -> None:
         """Forgets all partitions. Their offsets cannot be committed any more."""

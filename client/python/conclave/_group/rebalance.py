@@ -16,7 +16,7 @@ from conclave._group.coordinator import CoordinatorCaller
 from conclave._group.membership import GroupPartitions, Membership, topics_of
 from conclave._group.offsets import FETCH_OFFSETS
 from conclave._read.reader import Reader
-from conclave.errors import ConclaveError, ErrorCode
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import GroupEvent, TopicPartition
 
 _FETCH_OFFSETS_TIMEOUT = 30.0
@@ -173,6 +173,8 @@ class Rebalancer:
         self._report(GroupEvent("trouble", missing, error=error or ConclaveError(
             ErrorCode.UNKNOWN_SERVER_ERROR,
             "the coordinator's answer lacks the committed offsets of these partitions")))
+        if isinstance(error, AccessError):
+            self._reader.report_denial(missing[0].topic, error)
         await asyncio.sleep(self._start_pause.next())
         self._starting = {name: start for name, start in self._starting.items()
                           if start[1] != number}

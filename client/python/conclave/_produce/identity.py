@@ -12,9 +12,9 @@ from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.metadata import MetadataCache
 from conclave._base.signal import Signal
-from conclave._produce.batch import ProducerIdentity
+from conclave._produce.batch import Batch, ProducerIdentity
 from conclave._produce.numbering import PartitionNumbering
-from conclave.errors import ConclaveError
+from conclave.errors import AccessError, ConclaveError
 
 _INIT_PRODUCER_ID = messages.method("ProduceService", "InitProducerId")
 _ATTEMPT_TIMEOUT = 10.0
@@ -30,13 +30,18 @@ class IdentitySource:
         self._channels = loop.channels
         self._loop = loop
         self._current: ProducerIdentity | None = None
+        # When the request of `last_error` began.
+        self._failed_at = float("-inf")
         self._asking = False
         self._answered = Signal()
 
-    async def get(self, numbering: PartitionNumbering, deadline: float) -> ProducerIdentity | None:
-        """Returns an identity with which the partition can continue; None after the deadline."""
+    async def get(self, numbering: PartitionNumbering, batch: Batch) -> ProducerIdentity | None:
+        """Returns an identity with which the partition can continue; None after the deadline of the
+        batch. Raises AccessError if a request that is newer than the batch was denied."""
         while self._current is None or numbering.needs_new(self._current):
-            left = deadline - time.monotonic()
+            if isinstance(self.last_error, AccessError) and self._failed_at >= batch.created:
+                raise self.last_error
+            left = batch.deadline - time.monotonic()
             if left <= 0:
                 return None
             if not self._asking:
@@ -52,13 +57,16 @@ class IdentitySource:
             request.producer_id = self._current.id
             request.producer_epoch = self._current.epoch
         while True:
-            endpoint = self._metadata.endpoint
+            endpoint, began = self._metadata.endpoint, time.monotonic()
             try:
                 response = await self._channels.call(endpoint, _INIT_PRODUCER_ID, request,
                                                      _ATTEMPT_TIMEOUT)
                 break
             except ConclaveError as error:
-                self.last_error = error
+                self.last_error, self._failed_at = error, began
+                if isinstance(error, AccessError):
+                    self._asking = False
+                    return self._answered.notify()
                 self._metadata.failed(endpoint)
                 await asyncio.sleep(pause.next())
         if self._current is not None:

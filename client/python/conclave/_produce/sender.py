@@ -18,7 +18,7 @@ from conclave._produce.compression import Codec
 from conclave._produce.identity import IdentitySource
 from conclave._produce.pending_record import PendingRecord, Stored
 from conclave._produce.refusal import MAY_CONCERN_ONE_RECORD, sort_out
-from conclave.errors import ConclaveError, ErrorCode
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
 _PRODUCE = messages.method("ProduceService", "Produce")
@@ -99,7 +99,10 @@ class Sender:
         while (oldest := self._accumulator.oldest_waiting(name)) is not None:
             now = time.monotonic()
             topic = self._metadata.find(name)
-            if topic is not None and topic.error is not None:
+            if denial := self._metadata.denial_of(name, oldest):
+                self._complete(self._accumulator.take_waiting(name, now), denial)
+                continue
+            if topic is not None and topic.error and not isinstance(topic.error, AccessError):
                 # Answers from before the oldest record do not show whether the topic exists now.
                 since = max(oldest, topic.unknown_since or now)
                 if not topic.error.retriable or now >= since + _UNKNOWN_TOPIC_TIMEOUT:
@@ -167,11 +170,11 @@ class Sender:
     async def _attempt(self, lane: Lane, batch: Batch) -> Any:
         """Sends a batch once, after the leader and the producer's identity are known. Returns the
         broker's result for the partition. Raises ConclaveError."""
-        leader = await self._find_leader(lane.partition, batch.deadline)
+        leader = await self._find_leader(lane.partition, batch)
         batch.leader_epoch = leader.epoch
         batch.refused_records = ()
         if self._options.idempotent:
-            identity = await self._identities.get(lane.numbering, batch.deadline)
+            identity = await self._identities.get(lane.numbering, batch)
             if identity is None:
                 last = self._identities.last_error
                 raise ConclaveError(ErrorCode.NOT_READY,
@@ -201,12 +204,14 @@ class Sender:
             batch.uncertain = True
             raise
 
-    async def _find_leader(self, partition: TopicPartition, deadline: float) -> Leader:
+    async def _find_leader(self, partition: TopicPartition, batch: Batch) -> Leader:
         while True:
             leader = self._metadata.leader_of(partition)
             if leader is not None:
                 return leader
-            left = deadline - time.monotonic()
+            if denial := self._metadata.denial_of(partition.topic, batch.created):
+                raise denial
+            left = batch.deadline - time.monotonic()
             if left <= 0:
                 topic = self._metadata.find(partition.topic)
                 raise ((topic.error if topic else None) or self._metadata.last_error
@@ -302,9 +307,10 @@ class Sender:
         if batch.uncertain:
             cause = batch.last_error or error
             code = cause.code if not cause.no_effect else ErrorCode.REQUEST_TIMED_OUT
+            denial = f"; the next attempt failed: {error}" if isinstance(error, AccessError) else ""
             return ConclaveError(
                 code, f"whether these records are stored in {lane.partition} is unknown: "
-                f"{cause.message}; read the partition before you send them again")
+                f"{cause.message}{denial}; read the partition before you send them again")
         if not self._may_retry(batch, error):
             return error
         # These records are certainly not stored, so `no_effect` of the error must be true.

@@ -14,14 +14,16 @@ from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.metadata import MetadataCache
 from conclave._read.partition import ReadPartition
-from conclave.errors import ConclaveError
+from conclave.errors import AccessError, ConclaveError
 from conclave.records import TopicPartition
 
 _FETCH = messages.method("FetchService", "Fetch")
 # How long a broker waits for new records before it answers.
 _LONGEST_FETCH = 2.0
-# How much longer the consumer waits for the answer.
+# If the answer takes this much longer, the consumer checks whether the leaders have changed.
 _GRACE = 3.0
+# The deadline of a request. A broker delays the answer if the client is over its quota.
+_FETCH_TIMEOUT = 60.0
 # A request that has run for this long probably waits for new records.
 _PROMPT_FETCH = 0.05
 _RESPONSE_BYTES = 4 << 20
@@ -50,15 +52,19 @@ class Fetcher:
     """Keeps one fetch request at each broker that leads wanted partitions. Belongs to the thread of
     the client's loop.
 
-    `handle` is called with each result, and returns true if the result is an error. `answered` is
-    called after each request."""
+    `handle` is called with each result, and returns true if the result is an error. `denied` is
+    called for each partition of a request that the broker denies as a whole. `answered` is called
+    after each request."""
 
     def __init__(self, metadata: MetadataCache, loop: EventLoopThread[Any],
-                 handle: Callable[[Wanted, Any], bool], answered: Callable[[], None]) -> None:
+                 handle: Callable[[Wanted, Any], bool],
+                 denied: Callable[[ReadPartition, AccessError], None],
+                 answered: Callable[[], None]) -> None:
         self._channels = loop.channels
         self._metadata = metadata
         self._loop = loop
         self._handle = handle
+        self._denied = denied
         self._answered = answered
         self._running: dict[str, _Request] = {}
         self._pauses: dict[str, Backoff] = defaultdict(lambda: Backoff(0.02, 1.0))
@@ -88,8 +94,7 @@ class Fetcher:
     async def _fetch(self, endpoint: str, request: _Request, message: Any) -> None:
         failed = False
         try:
-            response = await self._channels.call(endpoint, _FETCH, message,
-                                                 _LONGEST_FETCH + _GRACE)
+            response = await self._call(endpoint, request, message)
             for result in response.partitions:
                 wanted = request.partitions.get(TopicPartition(result.topic, result.partition))
                 # The position may have changed since the request.
@@ -97,6 +102,10 @@ class Fetcher:
                     failed = self._handle(wanted, result) or failed
             if failed:
                 self._metadata.ask_another(endpoint)
+        except AccessError as denial:
+            for wanted in request.partitions.values():
+                if wanted.partition.generation == wanted.generation:
+                    self._denied(wanted.partition, denial)
         except ConclaveError as error:
             log.debug("fetch from %s: %s", endpoint, error)
             failed = True
@@ -110,6 +119,26 @@ class Fetcher:
         if self._running.get(endpoint) is request:
             del self._running[endpoint]
         self._answered()
+
+    async def _call(self, endpoint: str, request: _Request, message: Any) -> Any:
+        """Waits for the answer as long as the broker leads the partitions. A broker that hangs
+        loses them; one that enforces a quota keeps them."""
+        call = asyncio.ensure_future(self._channels.call(endpoint, _FETCH, message, _FETCH_TIMEOUT))
+        try:
+            patience = _LONGEST_FETCH + _GRACE
+            while not (await asyncio.wait((call,), timeout=patience))[0]:
+                patience = 1.0
+                self._metadata.failed(endpoint)
+                self._metadata.refresh()
+                leaders = map(self._metadata.leader_of, request.partitions)
+                if any(leader is None or leader.endpoint != endpoint for leader in leaders):
+                    raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, f"{endpoint} does not answer, "
+                                        "and no longer leads all of its partitions")
+            return call.result()
+        finally:
+            # If the call has failed meanwhile, asyncio would log that nobody has seen its error.
+            if not call.cancel() and not call.cancelled():
+                call.exception()
 
 
 def _message(wanted: Mapping[TopicPartition, Wanted]) -> Any:

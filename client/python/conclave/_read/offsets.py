@@ -12,7 +12,7 @@ from conclave._base import arguments, messages
 from conclave._base.backoff import Backoff
 from conclave._base.channels import Channels, raise_if_error
 from conclave._base.metadata import MetadataCache
-from conclave.errors import ConclaveError, ErrorCode
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import Start, TopicPartition
 
 _LIST_OFFSETS = messages.method("FetchService", "ListOffsets")
@@ -48,14 +48,14 @@ class OffsetLookup:
                   deadline: float = float("inf")) -> OffsetAnswer:
         """Returns the offset of `start`, and the bounds of the log. Retries until the deadline,
         unless an error is not retriable or a storage error lasts for 30 seconds."""
-        pause = Backoff(0.05, 1.0)
+        pause, began = Backoff(0.05, 1.0), time.monotonic()
         damaged_since: float | None = None
         # A lookup with a deadline does not wait long for a partition to be created.
         exists_by = time.monotonic() + _UNKNOWN_PATIENCE if deadline < float("inf") else deadline
         while True:
             self._metadata.watch(partition.topic)
             try:
-                return await self._ask_once(partition, start, deadline)
+                return await self._ask_once(partition, start, began, deadline)
             except ConclaveError as error:
                 now = time.monotonic()
                 if error.code is not ErrorCode.STORAGE_ERROR:
@@ -92,11 +92,13 @@ class OffsetLookup:
                     f"offset {offsets[name]} is beyond the end of {name}, which is "
                     f"{answer.log_end}; nothing was changed")
 
-    async def _ask_once(self, partition: TopicPartition, start: Start,
+    async def _ask_once(self, partition: TopicPartition, start: Start, began: float,
                         deadline: float) -> OffsetAnswer:
         leader = self._metadata.leader_of(partition)
         topic = self._metadata.find(partition.topic)
         if leader is None or topic is None:
+            if denial := self._metadata.denial_of(partition.topic, began):
+                raise denial
             last = self._metadata.last_error
             if last is not None and self._metadata.no_endpoint_serves_metadata():
                 raise last
@@ -105,7 +107,9 @@ class OffsetLookup:
                     ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
                     f'topic "{partition.topic}" has {len(topic.partitions)} partitions, numbered '
                     f"from 0; there is no partition {partition.partition}")
-            raise (topic.error if topic else None) or ConclaveError(
+            if topic is not None and topic.error and not isinstance(topic.error, AccessError):
+                raise topic.error
+            raise ConclaveError(
                 ErrorCode.LEADER_NOT_AVAILABLE, f"the leader of {partition} is not known"
                 + (f": {last.message}" if last else ""))
         wanted = messages.ListOffsetsPartition(

@@ -8,7 +8,7 @@ from typing import Callable
 
 from conclave._read.offsets import OffsetAnswer, OffsetLookup
 from conclave._read.partition import ReadPartition
-from conclave.errors import ConclaveError, ErrorCode
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import ConsumerEvent, ResetPolicy, Start
 
 # If the leader takes longer than this to answer where the log ends, new records may have arrived,
@@ -28,7 +28,7 @@ class PositionFinder:
 
     async def find(self, partition: ReadPartition, generation: int) -> None:
         """Sets the position of a partition, or fails the partition. Does nothing if the partition
-        has another generation meanwhile."""
+        has another generation meanwhile. Raises AccessError."""
         if partition.generation != generation:
             return
         if isinstance(partition.start, int) and not partition.resetting:
@@ -43,6 +43,8 @@ class PositionFinder:
             if start == "latest" and time.monotonic() >= began + PROMPT_ANSWER:
                 # Records may have arrived since the lookup began. The consumer must not skip them.
                 answer = await self._lookup.ask(partition.name, wall)
+        except AccessError:
+            raise
         except ConclaveError as error:
             if partition.generation == generation:
                 partition.fail(error)

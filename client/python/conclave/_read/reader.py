@@ -9,7 +9,7 @@ from typing import Any, Callable, Iterable, Mapping
 from conclave._base.channels import error_from_message
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
-from conclave._base.metadata import Leader, MetadataCache, Topic
+from conclave._base.metadata import DENIAL_PAUSE, Leader, MetadataCache, Topic
 from conclave._base.signal import Signal
 from conclave._read.fetcher import PARTITION_BYTES, Fetcher, Wanted
 from conclave._read.offer import Offer
@@ -17,7 +17,7 @@ from conclave._read.offsets import OffsetLookup
 from conclave._read.partition import ReadPartition, State
 from conclave._read.positions import PROMPT_ANSWER, PositionFinder
 from conclave._read.truncation import TruncationCheck
-from conclave.errors import ConclaveError, ErrorCode, UnreadableRecordsError
+from conclave.errors import AccessError, ConclaveError, ErrorCode, UnreadableRecordsError
 from conclave.records import ConsumerEvent, Record, ResetPolicy, Start, TopicPartition
 
 _UNKNOWN_TOPIC_TIMEOUT = 5.0
@@ -46,7 +46,8 @@ class Reader:
         self._loop = loop
         self.metadata = MetadataCache(bootstrap, loop, self._wake)
         self.lookup = OffsetLookup(self.metadata, loop.channels)
-        self._fetcher = Fetcher(self.metadata, loop, self._handle_result, self._wake)
+        self._fetcher = Fetcher(self.metadata, loop, self._handle_result, self._handle_error,
+                                self._wake)
         self._finder = PositionFinder(reset, self.lookup, self._report)
         self._truncation = TruncationCheck(reset, loop.channels, self._report)
         self._partitions: dict[TopicPartition, ReadPartition] = {}
@@ -57,6 +58,8 @@ class Reader:
         self._first_to_offer = 0
         self._interruption: ConclaveError | None = None
         self._followed: dict[str, int] = {}
+        # The denials that poll() has not raised yet, by topic.
+        self._denials: dict[str, ConclaveError] = {}
         loop.spawn(self._run())
 
     # --- For the owner
@@ -75,6 +78,7 @@ class Reader:
             before[name].generation += 1  # Running requests must not change it any more.
         for topic in {name.topic for name in before} - {name.topic for name in partitions}:
             self.metadata.unwatch(topic)
+            self._denials.pop(topic, None)
         self._wake()
 
     def follow(self, topics: Mapping[str, int]) -> None:
@@ -165,8 +169,16 @@ class Reader:
         self._interruption = why
         self._readable.notify()
 
+    def report_denial(self, topic: str, denial: AccessError) -> None:
+        """Lets the running or the next poll() raise an error once."""
+        self._denials[topic] = denial
+        self._readable.notify()
+
     def _next_offer(self, max_records: int, one_by_one: bool) -> Offer:
         offer = Offer(one_by_one)
+        if self._denials:
+            offer.error = next(iter(self._denials.values()))
+            return offer
         partitions = list(self._partitions.values())
         for partition in partitions:
             if partition.failure is not None and not partition.records:
@@ -184,6 +196,8 @@ class Reader:
     def settle(self) -> None:
         """Moves the positions behind the records that the program has received."""
         if self._offer.error_received:
+            self._denials = {topic: denial for topic, denial in self._denials.items()
+                             if denial is not self._offer.error}
             for partition in self._partitions.values():
                 if partition.failure is self._offer.error:
                     partition.failure = None
@@ -208,7 +222,9 @@ class Reader:
             found = self.metadata.find(topic)
             if found is not None and found.partitions:
                 return [TopicPartition(topic, index) for index in range(len(found.partitions))]
-            if found is not None and found.error is not None and (
+            if denial := self.metadata.denial_of(topic, began):
+                raise denial
+            if found is not None and found.error and not isinstance(found.error, AccessError) and (
                     not found.error.retriable or now >= began + _UNKNOWN_TOPIC_TIMEOUT):
                 raise found.error
             last = self.metadata.last_error
@@ -229,6 +245,8 @@ class Reader:
         exists_by = min(time.monotonic() + 2 * PROMPT_ANSWER, deadline)
         for name in names:
             while self._looks_up_latest(name):
+                if name.topic in self._denials:
+                    raise self._denials.pop(name.topic)
                 now = time.monotonic()
                 topic = self.metadata.find(name.topic)
                 if now >= exists_by and topic and name.partition >= len(topic.partitions):
@@ -274,7 +292,12 @@ class Reader:
         return wake
 
     async def _find_position(self, partition: ReadPartition, generation: int) -> None:
-        await self._finder.find(partition, generation)
+        try:
+            await self._finder.find(partition, generation)
+        except AccessError as denial:
+            if partition.generation == generation:
+                partition.state = State.NEEDS_POSITION
+                self._deny(partition, denial)
         self._wake()
 
     async def _check_log(self, partition: ReadPartition, generation: int, leader: Leader) -> None:
@@ -291,6 +314,12 @@ class Reader:
                 self._handle_error(partition, failure)
         self._wake()
 
+    def _deny(self, partition: ReadPartition, denial: AccessError) -> None:
+        """Reports a denial. The partition keeps its position, and tries again after a pause."""
+        partition.answered_at = time.monotonic()
+        partition.not_before = partition.answered_at + DENIAL_PAUSE
+        self.report_denial(partition.name.topic, denial)
+
     def _report(self, event: ConsumerEvent) -> None:
         if event.kind == "reset" and event.from_offset < 0:
             log.info("%s starts at offset %d", event.partition, event.to_offset)
@@ -305,7 +334,11 @@ class Reader:
         """A position belongs to a topic id. If a topic was deleted and created again, its id has
         changed and the old position is invalid."""
         topic = self.metadata.find(partition.name.topic)
-        if topic is None or partition.state is State.FAILED:
+        denial = self.metadata.denial_of(partition.name.topic, partition.not_before)
+        is_read = partition.state is not State.FAILED and not partition.paused
+        if denial and is_read and self.metadata.leader_of(partition.name) is None:
+            self._deny(partition, denial)
+        if topic is None or partition.state is State.FAILED or isinstance(topic.error, AccessError):
             return
         self._check_silence(partition, topic, now)
         if topic.error is not None:
@@ -332,7 +365,8 @@ class Reader:
         else:
             error = ConclaveError(ErrorCode.LEADER_NOT_AVAILABLE,
                                   f"no leader of {partition.name} has answered for {_SILENCE:g} s; "
-                                  "the consumer tries again; see 'conclave cluster health'")
+                                  "the consumer tries again; see 'conclave cluster health' and "
+                                  "'conclave quota list'")
         self._report(ConsumerEvent("trouble", partition.name, partition.fetch_offset, error=error))
 
     def _check_deleted(self, partition: ReadPartition, topic: Topic, now: float) -> None:
@@ -358,6 +392,8 @@ class Reader:
                 continue
             leader = self.metadata.leader_of(name)
             topic = self.metadata.find(name.topic)
+            if partition.not_before > now and self.metadata.denial_of(name.topic, 0):
+                continue
             if leader is None or topic is None or topic.id != partition.topic_id:
                 self.metadata.refresh()
             elif partition.not_before > now:
@@ -407,6 +443,8 @@ class Reader:
         log.debug("%s at offset %d: %s", partition.name, partition.fetch_offset, error)
         now = time.monotonic()
         partition.generation += 1
+        if isinstance(error, AccessError):
+            return self._deny(partition, error)
         partition.not_before = now + partition.pause.next()
         if error.code is ErrorCode.OFFSET_OUT_OF_RANGE:
             # Records that were fetched before the error are valid, and are returned first.

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_TOOLS_CLI_TOPIC_SIZE_TEXT_H_
-#define CONCLAVE_TOOLS_CLI_TOPIC_SIZE_TEXT_H_
+#ifndef CONCLAVE_TOOLS_CLI_BASE_SIZE_TEXT_H_
+#define CONCLAVE_TOOLS_CLI_BASE_SIZE_TEXT_H_
 
 #include <cstdint>
 #include <string>
@@ -12,4 +12,4 @@ std::string SizeText(uint64_t bytes);
 
 }  // namespace conclave::tools
 
-#endif  // CONCLAVE_TOOLS_CLI_TOPIC_SIZE_TEXT_H_
+#endif  // CONCLAVE_TOOLS_CLI_BASE_SIZE_TEXT_H_

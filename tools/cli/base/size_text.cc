@@ -1,4 +1,4 @@
-#include "tools/cli/topic/size_text.h"
+#include "tools/cli/base/size_text.h"
 
 #include <array>
 #include <cstddef>

@@ -1,0 +1,32 @@
+#include "client/admin/security_requests.h"
+
+#include "common/metadata/acl.h"
+#include "common/security/scram/scram_keys.h"
+
+namespace conclave::client {
+
+v1::UserChange PasswordChange(const std::string& user, std::string_view password) {
+  v1::UserChange change;
+  change.set_name(user);
+  // Logins without SCRAM use the last mechanism, and SHA-256 costs a node less time.
+  for (const auto mechanism : {v1::SCRAM_MECHANISM_SHA_512, v1::SCRAM_MECHANISM_SHA_256}) {
+    *change.add_set() = security::HashPassword(mechanism, password);
+  }
+  return change;
+}
+
+std::vector<v1::Acl> AclsForEverything(const std::string& principal) {
+  std::vector<v1::Acl> acls;
+  for (const auto type : {v1::RESOURCE_TYPE_TOPIC, v1::RESOURCE_TYPE_GROUP,
+                          v1::RESOURCE_TYPE_CLUSTER, v1::RESOURCE_TYPE_TRANSACTIONAL_ID}) {
+    v1::Acl& acl = acls.emplace_back();
+    acl.set_resource_type(type);
+    acl.set_name(type == v1::RESOURCE_TYPE_CLUSTER ? std::string(kClusterResource) : "*");
+    acl.set_principal(principal);
+    acl.set_host("*");
+    acl.set_operation(v1::ACL_OPERATION_ALL);
+  }
+  return acls;
+}
+
+}  // namespace conclave::client

@@ -1,0 +1,21 @@
+#ifndef CONCLAVE_CLIENT_ADMIN_SECURITY_REQUESTS_H_
+#define CONCLAVE_CLIENT_ADMIN_SECURITY_REQUESTS_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "conclave/v1/security.pb.h"
+
+namespace conclave::client {
+
+// Returns the change for AdminClient::AlterUsers() that gives a user this password, for
+// SCRAM-SHA-256, SCRAM-SHA-512 and gRPC. It contains only hashes, which take a few milliseconds.
+v1::UserChange PasswordChange(const std::string& user, std::string_view password);
+
+// Returns the ACLs that allow a principal, such as "User:admin", everything from all hosts.
+std::vector<v1::Acl> AclsForEverything(const std::string& principal);
+
+}  // namespace conclave::client
+
+#endif  // CONCLAVE_CLIENT_ADMIN_SECURITY_REQUESTS_H_

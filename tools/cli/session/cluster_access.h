@@ -1,0 +1,45 @@
+#ifndef CONCLAVE_TOOLS_CLI_SESSION_CLUSTER_ACCESS_H_
+#define CONCLAVE_TOOLS_CLI_SESSION_CLUSTER_ACCESS_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/transport/client_security.h"
+#include "tools/cli/base/cli.h"
+
+namespace conclave::tools {
+
+class LocalCluster;
+
+// The cluster that a command uses, and its login there.
+struct ClusterAccess {
+  std::vector<std::string> bootstrap;
+  ClientSecurity security;
+};
+
+// Finds the cluster of a command.
+//
+// The addresses are the first of: --bootstrap, those in the file of --client-config,
+// $CONCLAVE_BOOTSTRAP, those in the file of $CONCLAVE_CLIENT_CONFIG, those of the local cluster in
+// ./.conclave, and those in ~/.config/conclave/client.toml. For a local cluster these are the
+// running brokers, or the controllers if no broker runs.
+//
+// The credentials are the first of: --client-config, none for a local cluster without TLS,
+// $CONCLAVE_CLIENT_CONFIG, those of ./.conclave for its own addresses, and the file in ~/.config.
+//
+// Errors: INVALID_REQUEST if there are no addresses; INVALID_CONFIG if an address or the
+// credentials are malformed; NETWORK_EXCEPTION if the local cluster is stopped;
+// INCONSISTENT_CLUSTER_ID if another cluster uses its addresses.
+absl::StatusOr<ClusterAccess> FindCluster(const Globals& globals);
+// Reports an error of FindCluster() and returns the exit code for it.
+int ReportNoCluster(const absl::Status& status);
+
+// Returns the login with which 'conclave cluster' checks the nodes of a local cluster: the
+// administrator's certificate if the cluster has one, otherwise as for FindCluster().
+absl::StatusOr<ClientSecurity> LoginForNodes(const Globals& globals, const LocalCluster& cluster);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_SESSION_CLUSTER_ACCESS_H_

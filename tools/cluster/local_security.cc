@@ -1,0 +1,104 @@
+#include "tools/cluster/local_security.h"
+
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <filesystem>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "client/config/secret_file.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/tls/authority.h"
+#include "common/tls/tls_paths.h"
+#include "tools/cluster/private_file.h"
+
+namespace conclave::tools {
+namespace {
+
+bool PathExists(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::exists(path, ignored);
+}
+
+absl::Status CannotChange(const std::string& path) {
+  return MakeError(v1::STORAGE_ERROR,
+                   absl::StrCat("cannot change ", path, ": ", std::strerror(errno)));
+}
+
+absl::Status ReplacePrivateFile(const std::string& path, const std::string& text) {
+  const std::string temporary = path + kTemporarySuffix;
+  std::remove(temporary.c_str());
+  RETURN_IF_ERROR(CreatePrivateFile(
+      temporary, "# Each 'conclave cluster start' writes this file again.\n" + text));
+  return std::rename(temporary.c_str(), path.c_str()) == 0 ? absl::OkStatus() : CannotChange(path);
+}
+
+// Returns the entry for the password in sasl.jaas.config. The parser of the properties and the
+// parser of JAAS each remove one level of backslashes.
+std::string JaasPassword(const std::string& password) {
+  return absl::StrCat("password=\"",
+                      absl::StrReplaceAll(password, {{R"(\)", R"(\\\\)"}, {"\"", R"(\\")"}}), "\"");
+}
+
+}  // namespace
+
+bool LocalSecurity::Exists() const { return PathExists(folder_); }
+
+absl::Status LocalSecurity::Create(ClusterId cluster_id,
+                                   const std::vector<LocalNode>& nodes) const {
+  if (mkdir(folder_.c_str(), 0700) != 0) return CannotChange(folder_);
+  ASSIGN_OR_RETURN(const Authority authority, Authority::Create(authority_dir(), cluster_id));
+  for (const LocalNode& node : nodes) {
+    std::vector<std::string> hosts = {node.listener->host};
+    if (hosts.front() == "127.0.0.1") hosts.push_back("localhost");
+    RETURN_IF_ERROR(
+        authority.IssueNode(JoinPath(node.folder, kTlsFolder), node.role, node.id, hosts));
+  }
+  RETURN_IF_ERROR(authority.IssueAdmin(admin_dir(), kAdminUser));
+  RETURN_IF_ERROR(CreatePasswordFile(password_file()).status());
+  return CreatePrivateFile(pending_file(), "The next start creates the user admin.\n");
+}
+
+bool LocalSecurity::MustCreateAdmin() const { return PathExists(pending_file()); }
+
+absl::Status LocalSecurity::MarkAdminCreated() const {
+  return std::remove(pending_file().c_str()) == 0 ? absl::OkStatus() : CannotChange(pending_file());
+}
+
+absl::Status LocalSecurity::WriteClientFiles(const std::string& bootstrap,
+                                             const std::string& kafka_bootstrap) const {
+  // The owner may have deleted the user and its password file.
+  if (!PathExists(password_file())) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::string password, client::ReadSecret(password_file()));
+  RETURN_IF_ERROR(ReplacePrivateFile(
+      client_config_file(),
+      absl::StrCat("bootstrap = \"", bootstrap, "\"\nca.file = \"admin/ca.crt\"\nuser = \"",
+                   kAdminUser, "\"\npassword.file = \"admin.password\"\n")));
+  const std::string both =
+      absl::StrCat("bootstrap.servers=", kafka_bootstrap,
+                   "\nsecurity.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\n");
+  RETURN_IF_ERROR(ReplacePrivateFile(
+      kafka_properties_file(),
+      absl::StrCat(both, "ssl.truststore.type=PEM\nssl.truststore.location=", ca_file(),
+                   "\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule "
+                   "required username=\"",
+                   kAdminUser, "\" ", JaasPassword(password), ";\n")));
+  return ReplacePrivateFile(kcat_config_file(), absl::StrCat(both, "ssl.ca.location=", ca_file(),
+                                                             "\nsasl.username=", kAdminUser,
+                                                             "\nsasl.password=", password, "\n"));
+}
+
+client::ClientConfig LocalSecurity::CertificateLogin() const {
+  const TlsPaths paths = TlsPaths::InDirectory(admin_dir());
+  return {.ca_file = paths.ca_file, .cert_file = paths.cert_file, .key_file = paths.key_file};
+}
+
+client::ClientConfig LocalSecurity::PasswordLogin() const {
+  return {.ca_file = ca_file(), .user = kAdminUser, .password_file = password_file()};
+}
+
+}  // namespace conclave::tools
