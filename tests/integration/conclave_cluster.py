@@ -99,7 +99,8 @@ class Cluster:
             self.must("acl", "add", "--user", name, *acl)
         path = os.path.join(self.dir, f"{name}.toml")
         with open(path, "w", encoding="utf-8") as file:
-            file.write(f'bootstrap = "{self.bootstrap}"\nca.file = "{self.description["ca_file"]}"\n'
+            file.write(f'bootstrap = "{self.bootstrap}"\n'
+                       f'ca.file = "{self.description["ca_file"]}"\n'
                        f'user = "{name}"\npassword.file = "{name}.password"\n')
         return path
 

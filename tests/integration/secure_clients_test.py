@@ -117,7 +117,8 @@ class SecureClientsTest(unittest.TestCase):
         self.assert_denied(shop, "TOPIC_AUTHORIZATION_FAILED", "produce", "payroll", stdin="x\n")
         self.assert_denied(shop, "TOPIC_AUTHORIZATION_FAILED", "consume", "orders")
         self.assert_denied(billing, "AUTHORIZATION_FAILED", "produce", "orders", stdin="x\n")
-        self.assert_denied(billing, "GROUP_AUTHORIZATION_FAILED", "consume", "orders", "--group", "g")
+        self.assert_denied(billing, "GROUP_AUTHORIZATION_FAILED", "consume", "orders",
+                           "--group", "g")
         self.assert_denied(billing, "CLUSTER_AUTHORIZATION_FAILED", "cluster", "health", "--wait")
         self.assert_denied(billing, "CLUSTER_AUTHORIZATION_FAILED", "acl", "list")
         self.cluster.must("acl", "add", "--user", "shop", "--producer", "--topic-prefix", "shop-")
@@ -138,16 +139,18 @@ class SecureClientsTest(unittest.TestCase):
         follow_advice()
 
     def test_remove_takes_only_what_was_named(self):
-        self.cluster.must("acl", "add", "--user", "bob", "--operation", "read,write", "--topic", "a",
-                          "--topic-prefix", "b")
+        self.cluster.must("acl", "add", "--user", "bob", "--operation", "read,write",
+                          "--topic", "a", "--topic-prefix", "b")
         for slip, code in {("--user", "bob"): 2, ("--user", "bob", "--topic", "a"): 2,
                            ("--all", "--yes"): 2, ("--user", "", "--all", "--yes"): 2,
                            ("--user", "bob", "--all"): 1,
                            ("--user", "bob", "--operation", "all", "--topic", "*"): 1}.items():
             self.assertEqual(self.cluster.cli("acl", "remove", *slip).returncode, code, slip)
         self.cluster.must("acl", "remove", "--user", "bob", "--operation", "read", "--topic", "a")
-        self.assertEqual(self.acls("--user", "bob"), {("write", "a"), ("read", "b"), ("write", "b")})
-        self.assertEqual(self.acls("--user", "bob", "--topic", "bx"), {("read", "b"), ("write", "b")})
+        self.assertEqual(self.acls("--user", "bob"),
+                         {("write", "a"), ("read", "b"), ("write", "b")})
+        self.assertEqual(self.acls("--user", "bob", "--topic", "bx"),
+                         {("read", "b"), ("write", "b")})
         self.cluster.must("acl", "remove", "--user", "bob", "--all", "--yes")
         self.assertEqual(self.acls("--user", "bob"), set())
         self.assertEqual(len(self.acls("--user", "admin")), 4)
@@ -225,7 +228,8 @@ class SecureClientsTest(unittest.TestCase):
         self.create("slow")
         config = self.add_user("slow", "--operation", "read,write", "--topic", "slow")
         self.cluster.must("quota", "set", "--default-client-id", "--fetch", "1GiB")
-        self.cluster.must("quota", "set", "--user", "slow", "--produce", "200KiB", "--fetch", "400KiB")
+        self.cluster.must("quota", "set", "--user", "slow", "--produce", "200KiB",
+                          "--fetch", "400KiB")
         self.assertEqual(self.cluster.json("quota", "remove", "--default-client-id")["quotas"], [])
         self.assertEqual(self.cluster.json("quota", "list")["quotas"], [{
             "user": "slow", "client_id": None, "produce_bytes_per_second": 204800,
@@ -271,7 +275,8 @@ class SecureClientsTest(unittest.TestCase):
 
     def test_python_survives_a_new_password(self):
         self.create("events")
-        config = self.add_user("app", "--producer", "--consumer", "--topic", "events", "--group", "app")
+        config = self.add_user("app", "--producer", "--consumer", "--topic", "events",
+                               "--group", "app")
         with Producer(config=config) as producer, GroupConsumer(
                 None, "app", ["events"], config=config, reset="earliest",
                 session_timeout=2) as consumer:
@@ -303,7 +308,8 @@ class SecureClientsTest(unittest.TestCase):
             self.cluster.must("produce", "revoked", stdin="2\n")
             self.poll_until_denied(consumer, AuthorizationError)
             for _ in range(2):
-                self.assertIsInstance(producer.send("revoked", b"").exception(30), AuthorizationError)
+                self.assertIsInstance(producer.send("revoked", b"").exception(30),
+                                      AuthorizationError)
             producer.send("kept", b"k").result()
             self.assertEqual(self.read(consumer, 1), [b"k"])
             self.cluster.must("acl", "add", "--user", "both", *revoked)
