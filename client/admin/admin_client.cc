@@ -167,7 +167,8 @@ void AdminClient::CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResp
 }
 
 void AdminClient::AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done) {
-  Call(security_methods::kAlterUsers, std::move(request), Repeatable::kYes, std::move(done));
+  // A repeated removal would report that there was nothing to remove.
+  Call(security_methods::kAlterUsers, std::move(request), Repeatable::kNo, std::move(done));
 }
 
 void AdminClient::DescribeUsers(v1::DescribeUsersRequest request,
@@ -180,7 +181,8 @@ void AdminClient::CreateAcls(v1::CreateAclsRequest request, Done<v1::CreateAclsR
 }
 
 void AdminClient::DeleteAcls(v1::DeleteAclsRequest request, Done<v1::DeleteAclsResponse> done) {
-  Call(security_methods::kDeleteAcls, std::move(request), Repeatable::kYes, std::move(done));
+  // A repeated removal would report that there was nothing to remove.
+  Call(security_methods::kDeleteAcls, std::move(request), Repeatable::kNo, std::move(done));
 }
 
 void AdminClient::DescribeAcls(v1::DescribeAclsRequest request,

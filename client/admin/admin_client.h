@@ -89,8 +89,7 @@ class AdminClient {
   void GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResponse> done);
   void CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResponse> done);
 
-  // Users, ACLs and quotas; see security.proto and security_requests.h. If the
-  // client must repeat a removal, the response may say that there was nothing to remove.
+  // Users, ACLs and quotas; see security.proto and security_requests.h.
   void AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done);
   void DescribeUsers(v1::DescribeUsersRequest request, Done<v1::DescribeUsersResponse> done);
   void CreateAcls(v1::CreateAclsRequest request, Done<v1::CreateAclsResponse> done);

@@ -322,7 +322,8 @@ class SecureClientsTest(unittest.TestCase):
         self.cluster.must("acl", "add", "--user", "after", "--producer", "--topic", "signed")
         self.wait_for_brokers()
         for user in ("before", "after"):
-            result = run(CONCLAVE, "cert", "CERTCOMMAND")
+            result = run(CONCLAVE, "cert", "client", self.path(user), "--user", user,
+                         "--authority", self.cluster.description["authority_dir"])
             self.assertEqual(result.returncode, 0, result.stderr)
         config = ClientConfig(ca_file=self.ca_file, cert_file=self.path("before/tls.crt"),
                               key_file=self.path("before/tls.key"))
