@@ -5,7 +5,6 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <filesystem>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
@@ -13,16 +12,12 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/tls/authority.h"
+#include "common/tls/pem_file.h"
 #include "common/tls/tls_paths.h"
-#include "tools/cluster/private_file.h"
+#include "tools/cluster/password_file.h"
 
 namespace conclave::tools {
 namespace {
-
-bool PathExists(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::exists(path, ignored);
-}
 
 absl::Status CannotChange(const std::string& path) {
   return MakeError(v1::STORAGE_ERROR,
@@ -30,11 +25,9 @@ absl::Status CannotChange(const std::string& path) {
 }
 
 absl::Status ReplacePrivateFile(const std::string& path, const std::string& text) {
-  const std::string temporary = path + kTemporarySuffix;
-  std::remove(temporary.c_str());
-  RETURN_IF_ERROR(CreatePrivateFile(
-      temporary, "# Each 'conclave cluster start' writes this file again.\n" + text));
-  return std::rename(temporary.c_str(), path.c_str()) == 0 ? absl::OkStatus() : CannotChange(path);
+  return WritePemFiles({{path, "# Each 'conclave cluster start' writes this file again.\n" + text,
+                         /*is_secret=*/true}},
+                       ExistingFile::kReplace);
 }
 
 // Returns the entry for the password in sasl.jaas.config. The parser of the properties and the
@@ -46,7 +39,7 @@ std::string JaasPassword(const std::string& password) {
 
 }  // namespace
 
-bool LocalSecurity::Exists() const { return PathExists(folder_); }
+bool LocalSecurity::Exists() const { return FileExists(folder_); }
 
 absl::Status LocalSecurity::Create(ClusterId cluster_id,
                                    const std::vector<LocalNode>& nodes) const {
@@ -60,10 +53,11 @@ absl::Status LocalSecurity::Create(ClusterId cluster_id,
   }
   RETURN_IF_ERROR(authority.IssueAdmin(admin_dir(), kAdminUser));
   RETURN_IF_ERROR(CreatePasswordFile(password_file()).status());
-  return CreatePrivateFile(pending_file(), "The next start creates the user admin.\n");
+  return WritePemFiles({{pending_file(), "The next start creates the user admin.\n"}},
+                       ExistingFile::kRefuse);
 }
 
-bool LocalSecurity::MustCreateAdmin() const { return PathExists(pending_file()); }
+bool LocalSecurity::MustCreateAdmin() const { return FileExists(pending_file()); }
 
 absl::Status LocalSecurity::MarkAdminCreated() const {
   return std::remove(pending_file().c_str()) == 0 ? absl::OkStatus() : CannotChange(pending_file());
@@ -72,7 +66,7 @@ absl::Status LocalSecurity::MarkAdminCreated() const {
 absl::Status LocalSecurity::WriteClientFiles(const std::string& bootstrap,
                                              const std::string& kafka_bootstrap) const {
   // The owner may have deleted the user and its password file.
-  if (!PathExists(password_file())) return absl::OkStatus();
+  if (!FileExists(password_file())) return absl::OkStatus();
   ASSIGN_OR_RETURN(const std::string password, client::ReadSecret(password_file()));
   RETURN_IF_ERROR(ReplacePrivateFile(
       client_config_file(),

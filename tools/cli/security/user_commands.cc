@@ -22,7 +22,7 @@
 #include "tools/cli/security/password_input.h"
 #include "tools/cli/security/user_name.h"
 #include "tools/cli/session/admin_session.h"
-#include "tools/cluster/private_file.h"
+#include "tools/cluster/password_file.h"
 
 namespace conclave::tools {
 namespace {

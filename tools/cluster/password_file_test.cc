@@ -1,4 +1,4 @@
-#include "tools/cluster/private_file.h"
+#include "tools/cluster/password_file.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 namespace conclave::tools {
 namespace {
 
-TEST(PrivateFileTest, APasswordFileIsPrivateAndIsNeverReplaced) {
+TEST(PasswordFileTest, APasswordFileIsPrivateAndIsNeverReplaced) {
   const std::string path = testing::TempDir() + "generated";
   const auto password = CreatePasswordFile(path);
   ASSERT_TRUE(password.ok()) << password.status();
