@@ -92,8 +92,6 @@ def error_from_call(call: Any, endpoint: str) -> ConclaveError:
     if not_sent and "handshake" in text.lower():
         text += (". Check that the server uses TLS, that ca.file has its authority, and that its "
                  "certificate names this address")
-    elif not_sent and "Socket closed" in text:
-        text += ". If the cluster is secured, the client needs a valid credentials file"
     return ConclaveError(code, f"{endpoint}: {text}", not_sent=not_sent)
 
 
