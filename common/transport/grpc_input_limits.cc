@@ -49,7 +49,10 @@ class HPackParser {
   absl::Status Parse(const grpc_slice& slice, bool is_last);
 
   void* metadata_buffer;
-  void* unparsed_bytes[3];
+  // These three are a std::vector with the bytes of an incomplete header.
+  void* unparsed_begin;
+  void* unparsed_end;
+  void* unparsed_capacity;
   // 0 if a CONTINUATION frame follows.
   uint8_t boundary;
   uint8_t priority;
@@ -108,19 +111,29 @@ class UnfinishedHeaders {
     return *headers;
   }
 
-  // Counts a piece of a block. Returns false if the block exceeds a limit.
-  bool Add(const HPackParser* parser, size_t bytes, bool ends_block) {
-    if (ends_block && count_ == 0) return bytes <= kMaxHeaderBytes;
+  // Returns false if a further piece would exceed a limit of the block.
+  bool HasRoom(const HPackParser* parser, size_t bytes) {
+    if (count_ == 0) return bytes <= kMaxHeaderBytes;
+    const MutexLock lock(mutex_);
+    const auto found = blocks_.find(parser);
+    const Block block = found == blocks_.end() ? Block() : found->second;
+    return block.bytes + bytes <= kMaxHeaderBytes && block.pieces < kMaxHeaderPieces;
+  }
+
+  void AddPiece(const HPackParser* parser, size_t bytes) {
     const MutexLock lock(mutex_);
     Block& block = blocks_[parser];
     block.bytes += bytes;
-    const bool fits = block.bytes <= kMaxHeaderBytes && ++block.pieces <= kMaxHeaderPieces;
-    if (ends_block) blocks_.erase(parser);
+    ++block.pieces;
     count_ = blocks_.size();
-    return fits;
   }
 
-  void Forget(const HPackParser* parser) { Add(parser, 0, true); }
+  void Forget(const HPackParser* parser) {
+    if (count_ == 0) return;
+    const MutexLock lock(mutex_);
+    blocks_.erase(parser);
+    count_ = blocks_.size();
+  }
 
  private:
   struct Block {
@@ -219,7 +232,8 @@ absl::Status grpc_core::HPackParser::Parse(const grpc_slice& slice, bool is_last
   using namespace conclave;
   static auto* const original =
       LibraryFunction<absl::Status(HPackParser*, const grpc_slice&, bool)>(kParse);
-  if (!UnfinishedHeaders::Get().Add(this, GRPC_SLICE_LENGTH(slice), is_last && boundary != 0)) {
+  UnfinishedHeaders& unfinished = UnfinishedHeaders::Get();
+  if (!unfinished.HasRoom(this, GRPC_SLICE_LENGTH(slice))) {
     return is_checking_limits
                ? absl::ResourceExhaustedError("")
                : EndConnection(
@@ -233,7 +247,16 @@ absl::Status grpc_core::HPackParser::Parse(const grpc_slice& slice, bool is_last
       return EndConnection("has opened too many streams without acknowledging the settings");
     }
   }
-  return original(this, slice, is_last);
+  absl::Status result = original(this, slice, is_last);
+  // gRPC drops the headers of a closed stream. It sets `boundary` wrongly for them, but it keeps
+  // nothing except an incomplete header.
+  const bool keeps_headers = metadata_buffer != nullptr && boundary == 0;
+  if (is_last && !keeps_headers && unparsed_begin == unparsed_end) {
+    unfinished.Forget(this);
+  } else {
+    unfinished.AddPiece(this, GRPC_SLICE_LENGTH(slice));
+  }
+  return result;
 }
 
 // gRPC calls this only for streams that are still open.

@@ -133,6 +133,13 @@ class StrangersTest(unittest.TestCase):
                 self.assert_is_cut_off(self.http2(acknowledges), first,
                                        repeated(frame(CONTINUATION, 0, 1, b"x" * 16384), 10**8))
 
+    def test_a_header_of_100_mb_on_a_stream_that_grpc_ignores(self):
+        # A client must not use even ids. gRPC joins such frames, although each ends its headers.
+        first = frame(HEADERS, END_HEADERS, 2, b"\x00\x01x" + hpack.hpack.encode_integer(10**8, 7))
+        with self.attack("an ignored header of 100 MB"):
+            self.assert_is_cut_off(self.http2(), first,
+                                   repeated(frame(HEADERS, END_HEADERS, 2, b"x" * 16384), 10**8))
+
     def test_endless_continuation_frames(self):
         for payload in (b"", encoded([("a", "b")]), encoded([("a", "b" * 4000)])):
             with self.attack("endless CONTINUATION frames"):
