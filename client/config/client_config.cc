@@ -16,8 +16,9 @@ namespace conclave::client {
 namespace {
 
 const SettingsSchema& ClientSettings() {
-  static const auto* const secrets = new SettingsSchema(
-      "secret", {OptionalText("password", "none", ""), OptionalText("token", "none", "")});
+  static const auto* const secrets =
+      new SettingsSchema("secret", {OptionalText("password", "none", "A password."),
+                                    OptionalText("token", "none", "An OIDC token.")});
   static const SettingsSchema* const schema = [] {
     auto* client = new SettingsSchema(
         "client",
