@@ -106,8 +106,8 @@ class SecureClientsTest(unittest.TestCase):
         [topic] = shown("topic", "describe", "orders")["topics"]
         self.assertEqual((topic["partitions"][0]["high_watermark"], topic["config"]), (2, {}))
         self.assertIn("describe-configs", topic["config_error"])
-        for command in ("list", "describe"):
-            self.assertEqual([(g["group"], g["lag"]) for g in shown("group", command)["groups"]],
+        for command in (("list",), ("describe", "--all")):
+            self.assertEqual([(g["group"], g["lag"]) for g in shown("group", *command)["groups"]],
                              [("billing", 0)])
         with Admin(config=billing) as admin:
             self.assertEqual([group.group for group in admin.list_groups()], ["billing"])
@@ -153,7 +153,7 @@ class SecureClientsTest(unittest.TestCase):
                          {("read", "b"), ("write", "b")})
         self.cluster.must("acl", "remove", "--user", "bob", "--all", "--yes")
         self.assertEqual(self.acls("--user", "bob"), set())
-        self.assertEqual(len(self.acls("--user", "admin")), 4)
+        self.assertEqual(self.acls("--user", "admin"), {("all", "*"), ("all", "kafka-cluster")})
 
     def test_passwords_work_and_appear_nowhere(self):
         first, second = "first secret \u00e4", "second-secret"
@@ -175,9 +175,10 @@ class SecureClientsTest(unittest.TestCase):
         write_private(self.path("carol.password"), second)
         self.must(config, "topic", "list")
 
-        dump = self.cluster.must("dump", "metadata", self.cluster.node("controller-1")["data_dir"])
-        self.assertIn("carol", dump)
-        self.assertNotRegex(dump, '"(salt|stored_key|server_key)"')
+        for kind in ("metadata", "raft"):
+            dump = self.cluster.must("dump", kind, "--data-dir", self.path("controller-1/data"))
+            self.assertIn("carol", dump)
+            self.assertNotRegex(dump, '"(salt|stored_key|server_key)"')
         self.cluster.must("user", "remove", "carol")
         outputs.append(self.cluster.must("cluster", "status", "--dir", self.cluster.dir))
         everything = "".join(outputs).encode() + b"".join(
