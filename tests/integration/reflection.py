@@ -30,8 +30,10 @@ def _classes(pool, *names):
 class Reflected:
     """A server, described by its reflection service."""
 
-    def __init__(self, endpoint):
-        self._channel = grpc.insecure_channel(endpoint, options=[("grpc.enable_http_proxy", 0)])
+    def __init__(self, endpoint, tls=None):
+        options = [("grpc.enable_http_proxy", 0)]
+        self._channel = (grpc.secure_channel(endpoint, tls, options) if tls
+                         else grpc.insecure_channel(endpoint, options))
         pool = descriptor_pool.DescriptorPool()
         string, message, bytes_ = _TYPES.TYPE_STRING, _TYPES.TYPE_MESSAGE, _TYPES.TYPE_BYTES
         prefix = "grpc.reflection.v1alpha"
@@ -88,6 +90,16 @@ class Reflected:
                     self._pool.Add(file)
                     self._known.add(name)
                     del waiting[name]
+
+    def methods(self):
+        """Returns the descriptors of all of Conclave's methods that the server's services have."""
+        services = [name for name in self.services() if name.startswith("conclave.")]
+        for service in services:
+            self._learn(service)
+        return [method for name in services for method in self._pool.FindServiceByName(name).methods]
+
+    def message_class(self, name):
+        return _classes(self._pool, name)[0]
 
     def _method(self, kind, service, method):
         """Returns a callable for the method, and a new request."""

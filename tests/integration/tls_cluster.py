@@ -1,5 +1,6 @@
 """A cluster of single processes whose certificates come from 'conclave cert'."""
 
+import json
 import os
 import shutil
 import ssl
@@ -8,22 +9,26 @@ import urllib.request
 
 from loopback import new_addresses
 from manual_cluster import Node, must, random_id
+from waiting import wait_until
 
 
 class TlsCluster:
-    """One controller and some brokers, formatted but not started. Each has a certificate."""
+    """Controllers and brokers, formatted but not started. Each has a certificate."""
 
-    def __init__(self, brokers):
+    def __init__(self, brokers, controllers=1):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.authority = os.path.join(self.dir, "ca")
         created = must("cert", "authority", self.authority, "--new-cluster")
         self.id = created["certificates"][0]["cluster_id"]
         self.addresses = new_addresses()
         self.nodes = []
-        self.controller = Node(self, "controller", 1, {})
-        self.controller.format(f"1@{self.controller.address}#{random_id()}")
+        self.controllers = [Node(self, "controller", i + 1, {}) for i in range(controllers)]
+        voters = ",".join(f"{node.id}@{node.address}#{random_id()}" for node in self.controllers)
+        for node in self.controllers:
+            node.format(voters)
+        self.controller = self.controllers[0]
         self.brokers = [
-            Node(self, "broker", i + 1, {"controllers": self.controller.address,
+            Node(self, "broker", i + 1, {"controllers": ",".join(c.address for c in self.controllers),
                                          "kafka.listener": next(self.addresses)}).format()
             for i in range(brokers)]
         for node in self.nodes:
@@ -38,6 +43,26 @@ class TlsCluster:
         for node in self.nodes:
             node.kill()
         shutil.rmtree(self.dir, ignore_errors=True)
+
+    def must(self, *arguments):
+        """Runs a command as the administrator, and returns its JSON output."""
+        return must("--bootstrap", ",".join(node.address for node in self.brokers),
+                    "--client-config", os.path.join(self.admin, "client.toml"), *arguments)
+
+    def start(self):
+        for node in self.nodes:
+            node.start()
+        self.wait_until_healthy()
+
+    def wait_until_healthy(self):
+        wait_until(lambda: len(self.must("broker", "list")["brokers"]) == len(self.brokers),
+                   "all brokers are registered")
+        return self.must("--timeout", 100, "cluster", "health", "--wait")
+
+    def audited(self, node):
+        """Returns the events in the node's audit log."""
+        with open(os.path.join(node.dir, "audit/audit.jsonl"), encoding="utf-8") as file:
+            return [json.loads(line) for line in file if line.endswith("\n")]
 
     def context(self, as_admin=False):
         """Returns the TLS settings of the administrator, or of a client without a certificate."""

@@ -1,0 +1,140 @@
+"""Logs in with every mechanism, through librdkafka, kcat, gRPC and HTTP."""
+
+import base64
+import json
+import os
+import subprocess
+import time
+import unittest
+import urllib.error
+import urllib.request
+
+import confluent_kafka
+
+import test_main
+from conclave_cluster import CONCLAVE, files_of, run
+from tls_cluster import TlsCluster
+from waiting import wait_until
+
+PASSWORD = "correct horse, battery=staple"
+
+
+def encode(data):
+    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
+
+
+class Provider:
+    """Signs tokens with RS256, like an OpenID Connect provider."""
+
+    def __init__(self, key_file):
+        self.key_file = key_file
+        subprocess.run(["openssl", "genrsa", "-out", key_file, "2048"], check=True, capture_output=True)
+
+    def key_set(self):
+        text = subprocess.check_output(["openssl", "rsa", "-in", self.key_file, "-noout", "-modulus"], text=True)
+        return json.dumps({"keys": [{"kty": "RSA", "e": "AQAB", "n": encode(bytes.fromhex(text.split("=")[1]))}]})
+
+    def token(self, seconds):
+        claims = {"iss": "https://id.example", "aud": "conclave", "sub": "ada", "exp": time.time() + seconds}
+        signed = ".".join(encode(json.dumps(part).encode()) for part in ({"alg": "RS256"}, claims))
+        return signed + "." + encode(subprocess.check_output(
+            ["openssl", "dgst", "-sha256", "-sign", self.key_file], input=signed.encode()))
+
+
+class LoginsTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cluster = TlsCluster(brokers=1)
+        cls.addClassCleanup(cluster.close)
+        cls.broker = cluster.brokers[0]
+        cls.provider = Provider(os.path.join(cluster.dir, "provider.key"))
+        cls.broker.settings.update({"oidc.issuer": "https://id.example", "oidc.audience": "conclave",
+                                    "oidc.keys.file": cls.write("keys.json", cls.provider.key_set())})
+        cluster.start()
+        cls.kafka = {"bootstrap.servers": cls.broker.settings["kafka.listener"], "security.protocol": "SASL_SSL",
+                     "ssl.ca.location": os.path.join(cluster.authority, "ca.crt")}
+        cluster.must("topic", "create", "t")
+        cluster.must("acl", "add", "--user", "ada", "--producer", "--consumer", "--topic", "t", "--group", "g")
+        cluster.must("user", "add", "ada", "--password-file", cls.write("password", PASSWORD))
+        wait_until(lambda: cls.status_of("/metrics", f"ada:{PASSWORD}") == 403, "the broker knows the user")
+
+    @classmethod
+    def write(cls, name, text):
+        path = os.path.join(cls.cluster.dir, name)
+        with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w", encoding="utf-8") as file:
+            file.write(text)
+        return path
+
+    @classmethod
+    def status_of(cls, path, login=None):
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}),
+                                             urllib.request.HTTPSHandler(context=cls.cluster.context()))
+        headers = {"Authorization": b"Basic " + base64.b64encode(login.encode())} if login else {}
+        try:
+            with opener.open(urllib.request.Request(
+                    f"https://{cls.broker.settings['http.listener']}{path}", headers=headers), timeout=30) as page:
+                return page.status
+        except urllib.error.HTTPError as error:
+            with error:
+                return error.code
+
+    def kcat(self, mechanism, password, *arguments, stdin=""):
+        settings = {**self.kafka, "sasl.mechanism": mechanism, "sasl.username": "ada", "sasl.password": password}
+        path = self.write("kcat.conf", "".join(f"{key}={value}\n" for key, value in settings.items()))
+        return run("kcat", "-F", path, *arguments, stdin=stdin)
+
+    def produce_with_token(self, token):
+        config = self.write("token.toml", f'ca.file = "ca/ca.crt"\ntoken.file = "{self.write("token", token)}"\n')
+        return run(CONCLAVE, "--bootstrap", self.broker.address, "--client-config", config, "produce", "t", stdin="x\n")
+
+    def test_one_password_works_with_every_mechanism_and_is_written_nowhere(self):
+        for mechanism in ("SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"):
+            produced = self.kcat(mechanism, PASSWORD, "-P", "-t", "t", "-X", "enable.idempotence=true", stdin=mechanism)
+            self.assertEqual(produced.returncode, 0, produced.stderr)
+            self.assertIn("the user name or the password is wrong", self.kcat(mechanism, "wrong", "-L", "-m", 1).stderr)
+        read = self.kcat("SCRAM-SHA-512", PASSWORD, "-G", "g", "-e", "-X", "auto.offset.reset=earliest", "t")
+        self.assertIn("SCRAM-SHA-256\nSCRAM-SHA-512\nPLAIN\n", read.stdout, read.stderr)
+        wait_until(lambda: {("PLAIN", "ok"), ("SCRAM-SHA-256", "failed")} <= {
+            (event.get("method"), event["outcome"]) for event in self.cluster.audited(self.broker)}, "the audit log")
+        changes = [event for event in self.cluster.audited(self.cluster.controller) if event["event"] == "change"]
+        self.assertEqual([(event["principal"], event["method"]) for event in changes],
+                         [("User:root", method) for method in ("CreateTopics", "CreateAcls", "AlterUsers")])
+        self.assertNotIn("salt", json.dumps(changes))
+        for node in self.cluster.nodes:
+            self.assertNotIn(PASSWORD.encode(), b"".join(files_of(node.dir).values()) + node.log().encode())
+
+    def test_a_kafka_client_outlives_its_tokens(self):
+        tokens = []
+
+        def next_token(_):
+            tokens.append(self.provider.token(2))
+            return tokens[-1], time.time() + 2, "ada"
+        producer = confluent_kafka.Producer({**self.kafka, "sasl.mechanism": "OAUTHBEARER", "oauth_cb": next_token,
+                                             "enable.idempotence": True, "log_level": 0})
+        errors = []
+        while len(tokens) < 3:
+            producer.poll(0.1)
+            producer.produce("t", b"token", on_delivery=lambda error, _: errors.append(error))
+            self.assertEqual(producer.flush(30), 0)
+        self.assertEqual(set(errors), {None})
+
+    def test_tokens_follow_the_file_with_the_keys(self):
+        self.assertEqual(self.produce_with_token(self.provider.token(60)).returncode, 0)
+        self.assertIn("has expired", self.produce_with_token(self.provider.token(-1)).stderr)
+        other = Provider(os.path.join(self.cluster.dir, "other.key"))
+        self.assertIn("none of the keys", self.produce_with_token(other.token(60)).stderr)
+        self.write("keys.json", "{")
+        wait_until(lambda: self.cluster.metric(self.broker, "conclave_oidc_keys_failing"), "the metric")
+        self.assertEqual(self.produce_with_token(self.provider.token(60)).returncode, 0)
+        both = [json.loads(provider.key_set())["keys"][0] for provider in (self.provider, other)]
+        self.write("keys.json", json.dumps({"keys": both}))
+        wait_until(lambda: self.produce_with_token(other.token(60)).returncode == 0, "the new key works")
+
+    def test_only_the_probes_need_no_login(self):
+        self.assertEqual([self.status_of(path) for path in ("/livez", "/readyz", "/metrics", "/metrics/partitions?topic=t")],
+                         [200, 200, 401, 401])
+        self.assertEqual(self.status_of("/metrics", "ada:wrong"), 401)
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)
