@@ -9,7 +9,7 @@ import sys
 
 from conclave_cluster import runfile
 
-sys.path.insert(0, runfile("common/kafka/generator"))
+sys.path.append(runfile("common/kafka/generator"))
 from definitions import read_definition, read_table  # noqa: E402
 
 _FOLDER = runfile("common/kafka/definitions")
@@ -107,7 +107,7 @@ class KafkaConnection:
     def __exit__(self, *exception):
         self._socket.close()
 
-    def ask(self, name, version=None, **values):
+    def ask(self, name, /, version=None, **values):
         """Sends the oldest version by default. Returns the fields of the response as pairs."""
         api = APIS[name]
         version = api.versions[0] if version is None else version

@@ -108,7 +108,7 @@ class LoginsTest(unittest.TestCase):
 
         def next_token(_):
             tokens.append(self.provider.token(2))
-            return tokens[-1], time.time() + 2, "ada"
+            return tokens[-1], time.time() + 2
         producer = confluent_kafka.Producer({**self.kafka, "sasl.mechanism": "OAUTHBEARER", "oauth_cb": next_token,
                                              "enable.idempotence": True, "log_level": 0})
         errors = []

@@ -101,6 +101,9 @@ Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
                                    Exchange& exchange) {
   if (DeletesOnlyUnknown(resource)) co_return absl::OkStatus();
   absl::Status status = CheckAlterable(resource.resource_type);
+  if (status.ok())
+    status = exchange.connection().access.permissions().Check(
+        v1::ACL_OPERATION_ALTER_CONFIGS, v1::RESOURCE_TYPE_TOPIC, resource.resource_name);
   status.Update(CheckDistinctKeys(resource.configs));
   if (!status.ok()) co_return status;
   v1::DescribeTopicsRequest describe;

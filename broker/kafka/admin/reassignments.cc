@@ -109,8 +109,10 @@ Future<AlterPartitionReassignmentsResponse> HandleAlterPartitionReassignments(
     AlterPartitionReassignmentsRequest request, Exchange& exchange) {
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
-  exchange.SetError(response,
-                    CheckPartitionCount(request.topics, &Reassignments::Topic::partitions));
+  absl::Status valid = exchange.connection().access.permissions().Check(
+      v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, "");
+  valid.Update(CheckPartitionCount(request.topics, &Reassignments::Topic::partitions));
+  exchange.SetError(response, valid);
   if (response.error_code != ErrorCode::kNone) co_return response;
   for (const Reassignments::Topic& asked : request.topics) {
     v1::DescribeTopicsRequest describe;

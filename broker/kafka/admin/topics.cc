@@ -139,6 +139,9 @@ Future<absl::Status> ResolveTopicIds(Exchange& exchange, DeleteTopicsResponse& r
 Future<absl::Status> AddPartitions(const CreatePartitionsRequest& request,
                                    const CreatePartitionsRequest::Topic& asked,
                                    Exchange& exchange) {
+  const absl::Status allowed = exchange.connection().access.permissions().Check(
+      v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_TOPIC, asked.name);
+  if (!allowed.ok()) co_return allowed;
   v1::DescribeTopicsRequest describe;
   describe.add_names(NativeTopicName(asked.name));
   const Duration timeout = TimeoutOf(request.timeout_ms);
