@@ -179,15 +179,17 @@ class StrangersTest(unittest.TestCase):
 
     def test_5000_silent_connections(self):
         evicted = 'conclave_connections_refused_total{reason="evicted"}'
-        for name, address, tls in (("gRPC", self.grpc, False), ("gRPC", self.grpc, True),
-                                   ("Kafka", self.kafka, False), ("Kafka", self.kafka, True),
-                                   ("HTTP", self.http, False)):
-            with self.attack(f"5,000 silent connections to {name}, handshake: {tls}"):
-                before = self.cluster.metric(self.broker, evicted)
-                for i in range(5000):
+        # Handshakes take long, and the memory stops growing with the first eviction.
+        for name, address, tls, count in (
+                ("gRPC", self.grpc, False, 5000), ("gRPC", self.grpc, True, 5000),
+                ("Kafka", self.kafka, False, 5000), ("Kafka", self.kafka, True, 1000),
+                ("HTTP", self.http, False, 5000)):
+            with self.attack(f"{count} silent connections to {name}, handshake: {tls}"):
+                least = self.cluster.metric(self.broker, evicted) + count // 5
+                for i in range(count):
                     self.connect(address, f"127.0.9.{1 + i % 100}", tls)
-                wait_until(lambda least=before + 1000:
-                           self.cluster.metric(self.broker, evicted) > least, "evictions")
+                wait_until(lambda n=least: self.cluster.metric(self.broker, evicted) > n,
+                           "evictions")
             self.doCleanups()
 
     def test_one_address_cannot_connect_too_often(self):
