@@ -25,7 +25,8 @@ void ForwardGrpcMessage(gpr_log_func_args* entry) {
   if (message.starts_with("Handshake failed")) {
     // A node that moves to TLS tries it with every peer.
     if (message.find("wrong version number") != message.npos) return;
-    return ReportHandshakeFailure("", message.substr(message.rfind(':') + 1));
+    const size_t reason = message.rfind(':') + 1;
+    return ReportHandshakeFailure("", message.substr(reason, message.find('.', reason) - reason));
   }
   LOG_EVERY_T(WARNING, 1) << "gRPC: " << Printable(message.substr(0, 200));
 }

@@ -181,7 +181,7 @@ class StrangersTest(unittest.TestCase):
         evicted = 'conclave_connections_refused_total{reason="evicted"}'
         # Handshakes take long, and the memory stops growing with the first eviction.
         for name, address, tls, count in (
-                ("gRPC", self.grpc, False, 5000), ("gRPC", self.grpc, True, 5000),
+                ("gRPC", self.grpc, False, 5000), ("gRPC", self.grpc, True, 1000),
                 ("Kafka", self.kafka, False, 5000), ("Kafka", self.kafka, True, 1000),
                 ("HTTP", self.http, False, 5000)):
             with self.attack(f"{count} silent connections to {name}, handshake: {tls}"):

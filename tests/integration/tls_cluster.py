@@ -33,8 +33,9 @@ class TlsCluster:
             for i in range(brokers)]
         for node in self.nodes:
             node.settings["tls.dir"] = node.dir + ".tls"
-            must("cert", "node", node.settings["tls.dir"], "--authority", self.authority, "--role",
-                 node.role, "--node-id", node.id, "--host", node.address.split(":")[0])
+            must("cert", "node", node.settings["tls.dir"], "--authority", self.authority,
+                 "--role", node.role, "--node-id", node.id,
+                 "--host", node.address.split(":")[0])
         self.admin = os.path.join(self.dir, "admin")
         must("cert", "client", self.admin, "--authority", self.authority, "--user", "root",
              "--admin")
