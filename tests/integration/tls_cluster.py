@@ -27,8 +27,9 @@ class TlsCluster:
         for node in self.controllers:
             node.format(voters)
         self.controller = self.controllers[0]
+        controllers = ",".join(node.address for node in self.controllers)
         self.brokers = [
-            Node(self, "broker", i + 1, {"controllers": ",".join(c.address for c in self.controllers),
+            Node(self, "broker", i + 1, {"controllers": controllers,
                                          "kafka.listener": next(self.addresses)}).format()
             for i in range(brokers)]
         for node in self.nodes:
