@@ -27,14 +27,16 @@ class TlsCluster:
         for node in self.controllers:
             node.format(voters)
         self.controller = self.controllers[0]
+        controllers = ",".join(node.address for node in self.controllers)
         self.brokers = [
-            Node(self, "broker", i + 1, {"controllers": ",".join(c.address for c in self.controllers),
+            Node(self, "broker", i + 1, {"controllers": controllers,
                                          "kafka.listener": next(self.addresses)}).format()
             for i in range(brokers)]
         for node in self.nodes:
             node.settings["tls.dir"] = node.dir + ".tls"
-            must("cert", "node", node.settings["tls.dir"], "--authority", self.authority, "--role",
-                 node.role, "--node-id", node.id, "--host", node.address.split(":")[0])
+            must("cert", "node", node.settings["tls.dir"], "--authority", self.authority,
+                 "--role", node.role, "--node-id", node.id,
+                 "--host", node.address.split(":")[0])
         self.admin = os.path.join(self.dir, "admin")
         must("cert", "client", self.admin, "--authority", self.authority, "--user", "root",
              "--admin")
