@@ -12,6 +12,7 @@
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/produce/failed_lines.h"
 #include "tools/cli/produce/line_input.h"
+#include "tools/cli/produce/send_window.h"
 #include "tools/cli/records/record_text.h"
 #include "tools/cli/session/data_options.h"
 #include "tools/cli/session/data_session.h"
@@ -139,7 +140,8 @@ class ProduceRun {
       : session_(session),
         arguments_(arguments),
         input_(input),
-        tally_(session.clock(), arguments.acks != "0", !IsRaw()) {
+        tally_(session.clock(), arguments.acks != "0", !IsRaw()),
+        window_(session.timeout(), client::ProducerOptions().buffer_bytes) {
     if (arguments.key_separator_given) separator_ = arguments.key_separator;
     for (const std::string& header : arguments.headers) {
       const size_t equals = header.find('=');
@@ -204,10 +206,17 @@ class ProduceRun {
     const size_t bytes = ContentBytes(*record);
     const absl::Status taken = session_.Send(
         *record,
-        [this, number, bytes](const client::Delivery& delivery) {
+        [this, number, bytes, size = client::BufferBytes(*record),
+         sent_at = session_.clock().Now()](const client::Delivery& delivery) {
+          const Duration latency = session_.clock().Now() - sent_at;
+          if (delivery.status.ok()) {
+            window_.Acknowledged(size, latency);
+          } else if (latency >= session_.timeout() / 2) {
+            window_.TimedOut();
+          }
           tally_.Delivered(number, delivery.status, bytes);
         },
-        [this] { return IsOutOfTime(); });
+        [this] { return IsOutOfTime(); }, window_.bytes());
     if (!taken.ok()) tally_.Delivered(number, taken, 0);
   }
 
@@ -231,6 +240,7 @@ class ProduceRun {
   // The headers that are added to every record.
   std::vector<std::pair<std::string, std::optional<std::string>>> headers_;
   Tally tally_;
+  SendWindow window_;
   const StopSignal stop_;
   std::optional<MonotonicTime> give_up_at_;
   bool warned_of_seconds_ = false;

@@ -1,5 +1,6 @@
 #include "tools/cli/session/data_session.h"
 
+#include <algorithm>
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
@@ -81,10 +82,11 @@ client::GroupConsumer& DataSession::MakeGroupConsumer(client::GroupConsumerOptio
 }
 
 absl::Status DataSession::Send(const client::ProducerRecord& record, client::DeliveryDone done,
-                               const GivesUp& gives_up) {
+                               const GivesUp& gives_up, size_t window) {
   // Only this thread adds records to the producer's buffer, so nothing else can fill the free space
   // before Send().
-  const size_t bytes = client::BufferBytes(record);
+  const size_t bytes =
+      client::BufferBytes(record) + producer_buffer_ - std::min(window, producer_buffer_);
   if (producer_->buffered_bytes() + bytes > producer_buffer_) {
     const auto room = std::make_shared<std::promise<void>>();
     producer_->WhenRoom(bytes, [room] { room->set_value(); });

@@ -91,9 +91,10 @@ class DataSession {
   // MakeProducer() must have been called.
   client::Producer& producer() { return *producer_; }
   // Sends a record. If the producer's buffer is full, waits for free space first. Returns NOT_READY
-  // if `gives_up` ended this wait; the record was not sent then.
+  // if `gives_up` ended this wait; the record was not sent then. The buffer counts as full at
+  // `window` bytes, unless it is empty.
   absl::Status Send(const client::ProducerRecord& record, client::DeliveryDone done,
-                    const GivesUp& gives_up = &DataSession::Never);
+                    const GivesUp& gives_up = &DataSession::Never, size_t window = SIZE_MAX);
   // Waits until the outcome of every sent record is known, or until `gives_up` returns true.
   void FlushProducer(const GivesUp& gives_up = &DataSession::Never);
   // Flushes and closes the producer. Records that are not completed after `timeout` fail.

@@ -14,7 +14,7 @@ from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.metadata import MetadataCache
 from conclave._read.partition import ReadPartition
-from conclave.errors import AccessError, ConclaveError
+from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
 _FETCH = messages.method("FetchService", "Fetch")
