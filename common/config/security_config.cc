@@ -63,8 +63,8 @@ std::vector<SettingDefinition> WithSecuritySettings(std::vector<SettingDefinitio
                       "beyond loopback. Together with tls.dir, it also accepts TLS and logins, and "
                       "writes to the audit log what it would deny."),
        IntegerSetting("security.connections.per.second", 200, 1, 1000000,
-                      "How many new connections a node with tls.dir accepts from one address in "
-                      "a second."),
+                      "How many new connections each listener accepts from one address in a "
+                      "second, if it accepts only TLS."),
        OptionalText("oidc.issuer", "none", "The value that the claim iss of a token must have."),
        OptionalText("oidc.audience", "none", "A value that the claim aud of a token must contain."),
        OptionalPath("oidc.keys.file", "none",

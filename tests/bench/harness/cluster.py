@@ -30,6 +30,7 @@ class Running:
         self.context = context
         self._cluster = cluster
         self.bootstrap = cluster.bootstrap
+        self.description = cluster.description
 
     def must(self, *arguments):
         return self._cluster.must(*arguments)
@@ -60,7 +61,9 @@ class Running:
         return self.context.keep(what, output)
 
     def bench_command(self, *arguments):
+        login = self.description["secure"] and self.description["client_config_file"]
         return [self.context.program("tools/conclave"), "--bootstrap", self.bootstrap,
+                *(["--client-config", login] if login else []),
                 "--timeout", "120", "--output", "json", "bench", *map(str, arguments)]
 
     # --- Nodes
@@ -80,7 +83,7 @@ class Running:
 
 
 @contextlib.contextmanager
-def started(context, controllers=3, brokers=3):
-    with load(context).Cluster(controllers=controllers, brokers=brokers) as cluster:
+def started(context, controllers=3, brokers=3, secure=False):
+    with load(context).Cluster(controllers=controllers, brokers=brokers, secure=secure) as cluster:
         cluster.wait_until_active(brokers)
         yield Running(context, cluster)

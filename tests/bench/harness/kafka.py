@@ -71,24 +71,31 @@ class Kafka:
         return result.stdout
 
 
-def _settings(node, role, address, directory, voters):
-    listener = "CONTROLLER" if role == "controller" else "PLAINTEXT"
+def _settings(node, role, address, directory, voters, tls_dir):
+    listener = "CONTROLLER" if role == "controller" else "BROKER"
+    protocol = "SSL" if tls_dir else "PLAINTEXT"
     lines = [
         f"process.roles={role}", f"node.id={node}", f"log.dirs={directory}/{node}",
         f"listeners={listener}://{address}", f"controller.quorum.voters={voters}",
         "controller.listener.names=CONTROLLER",
-        "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+        f"listener.security.protocol.map=CONTROLLER:{protocol},BROKER:{protocol}",
+        "inter.broker.listener.name=BROKER",
         "offsets.topic.replication.factor=3", "min.insync.replicas=2",
     ]
     if role == "broker":
         lines.append(f"advertised.listeners={listener}://{address}")
+    if tls_dir:
+        lines += ["ssl.keystore.type=PEM", f"ssl.keystore.location={tls_dir}/keystore.pem",
+                  "ssl.truststore.type=PEM", f"ssl.truststore.location={tls_dir}/ca.crt"]
     return "\n".join(lines) + "\n"
 
 
 @contextlib.contextmanager
-def started(context, kafka):
-    """Yields the addresses of the brokers, and their process ids."""
+def started(context, kafka, certify=None):
+    """Yields the addresses of the brokers, and their process ids. With `certify`, all connections
+    use TLS. It takes a host, and returns a directory with ca.crt and keystore.pem."""
     addresses = list(itertools.islice(new_addresses(), 6))
+    tls_dir = certify and certify(addresses[0].rpartition(":")[0])
     voters = ",".join(f"{i + 1}@{addresses[i]}" for i in range(3))
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(context.scratch("kafka"))
@@ -96,7 +103,7 @@ def started(context, kafka):
             config = f"{directory}/{i + 1}.properties"
             with open(config, "w", encoding="ascii") as file:
                 file.write(_settings(i + 1, "controller" if i < 3 else "broker", address, directory,
-                                     voters))
+                                     voters, tls_dir))
             kafka.run("storage", "format", "-t", CLUSTER_ID, "-c", config)
         servers = []
         for i in range(6):
@@ -110,11 +117,11 @@ def started(context, kafka):
         yield ",".join(addresses[3:]), [server.pid for server, _, _ in servers[3:]]
 
 
-def create_topic(kafka, bootstrap, topic):
+def create_topic(kafka, bootstrap, topic, *options):
     def create():
         try:
             return kafka.run("topics", "--bootstrap-server", bootstrap, "--create", "--topic",
-                             topic, "--partitions", 6, "--replication-factor", 3)
+                             topic, "--partitions", 6, "--replication-factor", 3, *options)
         except ProgramFailed as failure:
             # Some brokers have not registered yet.
             if "INVALID_REPLICATION_FACTOR" in str(failure) or "larger than" in str(failure):
