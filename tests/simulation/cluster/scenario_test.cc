@@ -406,7 +406,8 @@ TEST_P(Scenario, AForgedReplicationStreamReplacesNoFollower) {
           replication_methods::kReplicate, CallOptions{}, cluster_.executor(), &forger);
   stream->Send(message);
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return forger.ended.has_value(); }));
-  EXPECT_EQ(ErrorCodeOf(*forger.ended), v1::METADATA_BEHIND);
+  EXPECT_EQ(ErrorCodeOf(*forger.ended),
+            plane().options().is_secured ? v1::CLUSTER_AUTHORIZATION_FAILED : v1::METADATA_BEHIND);
   EXPECT_FALSE(forger.received_message);
   for (int i = 0; i < 10; ++i) SendAndWait(leader, "v" + std::to_string(i));
   ExpectWholeAndNothingLost();
