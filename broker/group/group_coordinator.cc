@@ -42,17 +42,6 @@ bool Subscribes(const Group& group, const std::set<std::string>& topics) {
                              [&](const auto& pattern) { return MatchesAnyTopic(pattern, topics); });
 }
 
-// Returns at most three of the names, because the text is for operators.
-std::string Names(const std::set<std::string>& names) {
-  std::string text;
-  int count = 0;
-  for (const std::string& name : names) {
-    if (++count > 3) return absl::StrCat(text, " and ", names.size() - 3, " more");
-    absl::StrAppend(&text, count == 1 ? "" : ", ", name);
-  }
-  return text;
-}
-
 }  // namespace
 
 GroupCoordinator::GroupCoordinator(CoordinatorConfig config, Random random)
@@ -357,8 +346,8 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
     if (Subscribes(*speculative_.Find(group), changed)) {
       RecordWriter writer(speculative_, now.wall);
       StartNewPartitionsAtZero(writer, group, topics_);
-      Rebalance(writer, group, topics_,
-                absl::StrCat("the partitions of ", Names(changed), " have changed"));
+      // The reason names no topic, because a member may lack the permission to see it.
+      Rebalance(writer, group, topics_, "the partitions of its topics have changed");
       Finish(writer, {}, now);
     }
     if (any_deleted) UpdateGroup(group, now);

@@ -93,7 +93,7 @@ class TopicCreation {
     if (holder != nullptr && holder->name != topic.name()) {
       return MakeError(v1::INVALID_REQUEST,
                        absl::StrCat("the requested id of topic ", topic.name(),
-                                    " belongs to topic ", holder->name, "; generate another one"));
+                                    " belongs to another topic; generate another one"));
     }
     if (image_.deleted_topics().Contains(*id)) {
       return MakeError(

@@ -80,9 +80,11 @@ void KafkaConnection::OnMessage(Buffer frame) {
   request.bytes = frame.size();
   request.reader = std::make_unique<Reader>(std::move(frame));
   const absl::Status readable = ReadHeader(request);
-  if (const auto& id = request.header.client_id; id && *id != state_.access.client().client_id) {
+  const auto& id = request.header.client_id;
+  if (id && !has_fetched_ && *id != state_.access.client().client_id) {
     state_.access.SetClientId(ToValidUtf8(id->substr(0, kMaxClientIdBytes)));
   }
+  has_fetched_ = has_fetched_ || static_cast<ApiKey>(request.header.api_key) == ApiKey::kFetch;
   if (!readable.ok()) return End(CloseReason::kInvalidRequest, readable);
   if (const absl::Status proved = ReadProof(); !proved.ok()) return End(ReasonOf(proved), proved);
   arrived_bytes_ += request.bytes;

@@ -120,6 +120,8 @@ class KafkaConnection : private StreamHandler {
   MonotonicTime last_request_ended_;
   bool is_reading_ = true;
   bool has_read_proof_ = false;
+  // The client id cannot change after the first fetch, because all fetches count for its quota.
+  bool has_fetched_ = false;
   std::optional<TimerId> throttle_timer_;
   bool has_client_closed_ = false;
   // False after a request was abandoned, because later responses would be out of order.

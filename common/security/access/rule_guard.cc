@@ -1,6 +1,6 @@
 #include "common/security/access/rule_guard.h"
 
-#include <google/protobuf/util/json_util.h>
+#include <google/protobuf/message.h>
 
 #include <algorithm>
 #include <memory>
@@ -11,7 +11,8 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/metadata/acl.h"
-#include "common/metadata/secrets.h"
+#include "common/security/access/audited_json.h"
+#include "common/security/access/request_size.h"
 #include "common/security/scram/scram_keys.h"
 
 namespace conclave::security {
@@ -21,8 +22,12 @@ using Mode = SecurityConfig::Mode;
 
 // A client that has been quiet may use the quota of this time at once.
 constexpr double kQuotaBurstSeconds = 0.25;
-// Larger requests and responses are described by their size.
-constexpr size_t kMaxAuditedBytes = 1 << 20;
+// A user who may not alter the cluster needs hours to push the older lines out of the audit log.
+constexpr size_t kMaxAuditedRequestBytes = 1 << 20;
+constexpr double kAuditBurstBytes = 8 << 20;
+constexpr double kAuditBytesPerSecond = 16 << 10;
+// The further denials of one request get a short text.
+constexpr int kMaxExplainedDenials = 100;
 
 std::string UserOf(const Login& login) {
   return login.principal.substr(login.principal.find(':') + 1);
@@ -44,18 +49,11 @@ std::string AsArgument(std::string_view name) {
   return is_safe ? std::string(name) : "NAME";
 }
 
-std::string AuditedJson(const google::protobuf::Message& message) {
-  if (const size_t bytes = message.ByteSizeLong(); bytes > kMaxAuditedBytes) {
-    return absl::StrCat("{\"omitted_bytes\":", bytes, "}");
-  }
-  const std::unique_ptr<google::protobuf::Message> copy(message.New());
-  copy->CopyFrom(message);
-  ClearSecrets(*copy);
-  google::protobuf::util::JsonPrintOptions options;
-  options.preserve_proto_field_names = true;
-  std::string json;
-  const auto printed = google::protobuf::util::MessageToJsonString(*copy, &json, options);
-  return printed.ok() ? json : printed.ToString();
+// Counts the bytes that the changes of a user add to the audit log, and returns the user's debt.
+Duration ChargeAudit(SecurityContext& shared, const Login& login, size_t bytes) {
+  return shared.quotas.Take({v1::QUOTA_KIND_NONE, {login.principal, std::nullopt}},
+                            {kAuditBytesPerSecond, kAuditBurstBytes}, static_cast<double>(bytes),
+                            shared.clock.Now());
 }
 
 }  // namespace
@@ -132,6 +130,11 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   if (absl::Status outdated = shared_.policy.outdated(); !outdated.ok()) {
     return shared_.mode == Mode::kEnforced ? outdated : absl::OkStatus();
   }
+  if (explained_denials_ == kMaxExplainedDenials) {
+    return Deny(MakeError(DenialCodeOf(request.type), "the user lacks the permission"),
+                {.kind = AuditEvent::Kind::kDenial, .reason = "further items of one request"});
+  }
+  ++explained_denials_;
   const std::optional<v1::Acl> acl = security_->acls->Decide(request);
   const std::string operation = OperationName(request.operation);
   const std::string resource = DescribeResource(request.type, request.name);
@@ -215,9 +218,28 @@ absl::Status RuleGuard::CheckCall() {
                                                                                : absl::OkStatus();
 }
 
+absl::Status RuleGuard::CheckSize(const google::protobuf::Message& message) {
+  const absl::Status count = CheckItemCount(message);
+  if (!count.ok() && !Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, ""))
+    return count;
+  if (!rule_.access().audited() || Allows(v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, ""))
+    return absl::OkStatus();
+  if (message.ByteSizeLong() > kMaxAuditedRequestBytes) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the request has more than 1 MiB; send several smaller requests");
+  }
+  if (ChargeAudit(shared_, client_.login, 0) <= Duration()) return absl::OkStatus();
+  return Deny(MakeError(v1::OVERLOADED,
+                        absl::StrCat(client_.login.principal,
+                                     " has asked for so many changes that they would fill the "
+                                     "audit log; try again later")));
+}
+
 absl::Status RuleGuard::CheckMessage(const google::protobuf::Message& message) {
   if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  explained_denials_ = 0;
   RETURN_IF_ERROR(CheckCall());
+  RETURN_IF_ERROR(CheckSize(message));
   if (const auto name = rule_.ResourceNameIn(message)) return CheckItem(*name);
   const std::optional<int32_t> id = rule_.NodeIdIn(message);
   const std::optional<NodeName>& node = client_.login.node;
@@ -260,6 +282,9 @@ CallGuard::AuditOutcome RuleGuard::BeginAudit(const google::protobuf::Message& r
           const absl::Status& status, const google::protobuf::Message* response) {
         // The client repeats such a request, usually at another node.
         if (IsRetriable(status) && HasNoEffect(ErrorCodeOf(status))) return;
+        std::string answer = response == nullptr ? "" : AuditedJson(*response);
+        constexpr size_t kOtherBytesOfLine = 512;
+        ChargeAudit(shared, client.login, request.size() + answer.size() + kOtherBytesOfLine);
         shared.Audit({.kind = AuditEvent::Kind::kChange,
                       .outcome = status.ok()                        ? "answered"
                                  : HasNoEffect(ErrorCodeOf(status)) ? "failed"
@@ -267,7 +292,7 @@ CallGuard::AuditOutcome RuleGuard::BeginAudit(const google::protobuf::Message& r
                       .method = method,
                       .reason = status.ok() ? "" : Describe(status),
                       .request = request,
-                      .response = response == nullptr ? "" : AuditedJson(*response)},
+                      .response = std::move(answer)},
                      client);
       };
 }

@@ -48,6 +48,8 @@ class RuleGuard : public CallGuard {
   // Returns why the client is not logged in now; OK if it is.
   absl::Status LoginState();
   absl::Status CheckRole();
+  // Limits the work and the lines of the audit log that an ordinary user can cause.
+  absl::Status CheckSize(const google::protobuf::Message& message);
   AclSet::Request RequestFor(v1::AclOperation operation, v1::ResourceType type,
                              std::string_view name) const;
   absl::Status DenyByAcls(const AclSet::Request& request);
@@ -69,6 +71,8 @@ class RuleGuard : public CallGuard {
   uint64_t reported_version_;
   // The time before which CheckCall() does not log the same caller again.
   MonotonicTime next_log_;
+  // The number of denials with a full text since the last message of the client.
+  int explained_denials_ = 0;
 };
 
 }  // namespace conclave::security

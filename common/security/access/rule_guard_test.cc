@@ -83,6 +83,40 @@ TEST_F(RuleGuardTest, AChangeIsAuditedWithoutItsSecrets) {
       HasSubstr(R"("method":"AlterUsers","request":{"changes":[{"name":"bob","set":[{}]}]})"));
 }
 
+TEST_F(RuleGuardTest, PaddingHidesNoChange) {
+  const MethodRule remove(admin_methods::kDeleteTopics.name);
+  v1::DeleteTopicsRequest request;
+  request.add_names("victim");
+  request.add_names(std::string(2 << 20, 'x'));
+  Guard(remove)->BeginAudit(request)(absl::OkStatus(), nullptr);
+  EXPECT_THAT(audited_, HasSubstr(R"("names":["victim","xxx)"));
+  EXPECT_LT(audited_.size(), 4000u);
+  EXPECT_EQ(ErrorCodeOf(Guard(remove)->CheckMessage(request)), v1::INVALID_REQUEST);
+}
+
+TEST_F(RuleGuardTest, AnOrdinaryUserCannotFillTheAuditLog) {
+  const MethodRule remove(admin_methods::kDeleteTopics.name);
+  v1::DeleteTopicsRequest request;
+  for (int i = 0; i < 900; ++i) request.add_names(std::string(1000, '\x01'));
+  for (int i = 0; i < 2; ++i) {
+    ASSERT_TRUE(Guard(remove)->CheckMessage(request).ok());
+    Guard(remove)->BeginAudit(request)(absl::OkStatus(), nullptr);
+  }
+  EXPECT_EQ(ErrorCodeOf(Guard(remove)->CheckMessage(request)), v1::OVERLOADED);
+  SetAcl(AclFor("ada", v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, "kafka-cluster"));
+  EXPECT_TRUE(Guard(remove)->CheckMessage(request).ok());
+}
+
+TEST_F(RuleGuardTest, ManyDeniedItemsCostLittle) {
+  const MethodRule create(admin_methods::kCreateTopics.name);
+  v1::CreateTopicsRequest request;
+  for (int i = 0; i <= 10'000; ++i) request.add_topics();
+  const auto guard = Guard(create);
+  EXPECT_THAT(guard->CheckMessage(request).ToString(), HasSubstr("has 10001 topics"));
+  for (int i = 0; i < 100; ++i) ASSERT_THAT(guard->CheckItem("t").ToString(), HasSubstr("acl add"));
+  EXPECT_EQ(guard->CheckItem("t").message(), "the user lacks the permission");
+}
+
 TEST_F(RuleGuardTest, TheStreamsOfAUserShareItsQuota) {
   v1::Quota quota;
   quota.mutable_entity()->set_user("");

@@ -25,6 +25,7 @@ struct SecurityContext {
   // Is nullptr if the node has no audit log.
   AuditLog* const audit;
   PolicyStore policy = {};
+  // QUOTA_KIND_NONE counts the bytes that the changes of a user add to the audit log.
   RateBuckets<std::pair<v1::QuotaKind, QuotaSet::Key>> quotas = {};
 
   // Counters for the metrics. A denial counts in every mode that checks requests.

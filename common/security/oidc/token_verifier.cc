@@ -146,6 +146,8 @@ absl::StatusOr<VerifiedToken> TokenVerifier::Verify(const std::string& token, Wa
   const std::optional<double> expiry = NumberOf(claims, "exp");
   if (!expiry) return BadToken("it has no time of expiry");
   if (*expiry <= seconds) return BadToken("it has expired; get a new one");
+  if (claims.contains("nbf") && !NumberOf(claims, "nbf"))
+    return BadToken("its claim nbf is not a number");
   if (NumberOf(claims, "nbf").value_or(0) > seconds + kClockSkewSeconds) {
     return BadToken("it is not valid yet; compare the clocks of the provider and the node");
   }

@@ -13,6 +13,7 @@
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/cert/certificate_listing.h"
 #include "tools/cli/cert/commands.h"
+#include "tools/cli/security/user_name.h"
 
 namespace conclave::tools {
 namespace {
@@ -171,7 +172,7 @@ class CertCommands {
     AddSigningAuthority();
     command_->AddOption("--user", arguments_->user, "Name of the user; the principal is User:NAME")
         ->Required()
-        ->Check(NotEmpty());
+        ->Check(UserName());
     command_->AddFlag("--admin", arguments_->is_admin, "Allow the user everything, without ACLs");
     AddLifetime(kCertificateLifetime);
   }

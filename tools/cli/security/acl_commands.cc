@@ -202,7 +202,7 @@ ValueCheck NoPartialWildcard(bool is_prefix) {
 
 void AddResourceOptions(Command& command, AclOptions& options, bool with_prefixes) {
   AddNames(command, "--user", options.users, "Name of the user; '*' for all users")
-      ->Check(UserName());
+      ->Check(UserName(/*is_for_acls=*/true));
   AddNames(command, "--principal", options.principals, "The user in Kafka's form, User:NAME");
   Option* topic =
       AddNames(command, "--topic", options.topics, "Name of a topic; '*' for all topics")

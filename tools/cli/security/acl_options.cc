@@ -129,6 +129,19 @@ absl::StatusOr<std::vector<v1::Acl>> PermissionsOf(const AclOptions& options) {
   return permissions;
 }
 
+// A list with commas would become one name that matches nothing, which is dangerous with --deny.
+absl::Status CheckSingleNames(const AclOptions& options) {
+  for (const Words* names : {&options.users, &options.topics, &options.topic_prefixes}) {
+    for (const std::string& name : *names) {
+      if (name.find(',') == std::string::npos) continue;
+      return WrongOptions(absl::StrCat(
+          "\"", name, "\" has a comma; repeat the option for each name",
+          names == &options.users ? ". If the comma is part of the name, use --principal" : ""));
+    }
+  }
+  return absl::OkStatus();
+}
+
 std::string ShellWord(const std::string& text) {
   const auto is_plain = [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
@@ -142,6 +155,7 @@ std::string ShellWord(const std::string& text) {
 
 absl::StatusOr<std::vector<v1::Acl>> AclOptions::ToAcls() const {
   if (PrincipalsOf(*this).empty()) return WrongOptions("name a user with --user");
+  RETURN_IF_ERROR(CheckSingleNames(*this));
   ASSIGN_OR_RETURN(const auto permissions, PermissionsOf(*this));
   std::vector<v1::Acl> acls;
   std::set<std::string> seen;

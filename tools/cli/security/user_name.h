@@ -8,10 +8,13 @@
 
 namespace conclave::tools {
 
-// Accepts the name of a user, without "User:".
-inline ValueCheck UserName() {
-  return {[](const std::string& text) -> std::string {
+// Accepts the name of a user, without "User:". ACLs also know the names "*" and "ANONYMOUS".
+inline ValueCheck UserName(bool is_for_acls = false) {
+  return {[is_for_acls](const std::string& text) -> std::string {
     if (text.starts_with(kUserPrefix)) return "write the name without \"User:\"";
+    if (!is_for_acls && (text == "*" || text == "ANONYMOUS"))
+      return "no user can have this name. For a quota of all users, use --default-user";
+    if (text.starts_with(' ') || text.ends_with(' ')) return "the name begins or ends with a space";
     return std::string(CheckUserName(text).message());
   }};
 }

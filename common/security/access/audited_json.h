@@ -1,0 +1,18 @@
+#ifndef CONCLAVE_COMMON_SECURITY_ACCESS_AUDITED_JSON_H_
+#define CONCLAVE_COMMON_SECURITY_ACCESS_AUDITED_JSON_H_
+
+#include <string>
+
+namespace google::protobuf {
+class Message;
+}
+
+namespace conclave::security {
+
+// Returns a request or a response as JSON for the audit log: without secrets and unknown fields,
+// and with long texts shortened. Every item stays, so that padding cannot hide a change.
+std::string AuditedJson(const google::protobuf::Message& message);
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_ACCESS_AUDITED_JSON_H_
