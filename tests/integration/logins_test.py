@@ -3,7 +3,6 @@
 import base64
 import json
 import os
-import subprocess
 import time
 import unittest
 import urllib.error
@@ -13,32 +12,11 @@ import confluent_kafka
 
 import test_main
 from conclave_cluster import CONCLAVE, files_of, run
+from oidc_provider import Provider
 from tls_cluster import TlsCluster
 from waiting import wait_until
 
 PASSWORD = "correct horse, battery=staple"
-
-
-def encode(data):
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
-class Provider:
-    """Signs tokens with RS256, like an OpenID Connect provider."""
-
-    def __init__(self, key_file):
-        self.key_file = key_file
-        subprocess.run(["openssl", "genrsa", "-out", key_file, "2048"], check=True, capture_output=True)
-
-    def key_set(self):
-        text = subprocess.check_output(["openssl", "rsa", "-in", self.key_file, "-noout", "-modulus"], text=True)
-        return json.dumps({"keys": [{"kty": "RSA", "e": "AQAB", "n": encode(bytes.fromhex(text.split("=")[1]))}]})
-
-    def token(self, seconds):
-        claims = {"iss": "https://id.example", "aud": "conclave", "sub": "ada", "exp": time.time() + seconds}
-        signed = ".".join(encode(json.dumps(part).encode()) for part in ({"alg": "RS256"}, claims))
-        return signed + "." + encode(subprocess.check_output(
-            ["openssl", "dgst", "-sha256", "-sign", self.key_file], input=signed.encode()))
 
 
 class LoginsTest(unittest.TestCase):

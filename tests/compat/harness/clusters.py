@@ -21,6 +21,8 @@ class _Cluster:
         self._programs = programs
         self._directory = directory
         self.brokers = {}
+        # The SSLContext with which the harness itself connects, or None for plain text.
+        self.tls = None
 
     @property
     def bootstrap(self):
@@ -30,7 +32,7 @@ class _Cluster:
         def knows_all_brokers(address):
             if not listens(address):
                 return False
-            with Connection(address) as connection:
+            with Connection(address, self.tls) as connection:
                 return len(connection.call("metadata", 12).get("brokers", [])) == len(self.brokers)
 
         for address in self.brokers.values():
@@ -53,9 +55,13 @@ class ConclaveCluster(_Cluster):
     def _run(self, *arguments):
         return self._programs.output(self._command(*arguments))
 
+    def _create(self, *options):
+        """Starts a new cluster and returns its description."""
+        return json.loads(self._run("start", *options))
+
     def start(self, brokers, settings):
-        nodes = json.loads(self._run("start", "--host", new_host(), "--brokers", brokers,
-                                     "--controllers", min(brokers, 3)))["nodes"]
+        nodes = self._create("--host", new_host(), "--brokers", brokers,
+                             "--controllers", min(brokers, 3))["nodes"]
         self.brokers = {node["id"]: node["kafka"] for node in nodes if node["role"] == "broker"}
         if settings:
             self._run("stop")

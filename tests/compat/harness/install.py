@@ -16,8 +16,12 @@ from processes import PROGRAM_TIMEOUT_S, ProgramFailed, print_message
 KAFKA = "4.4.0"
 KAFKA_PYTHON = "3.0.12"
 FRANZ_GO = "v1.22.3"
+GRPCURL = "v1.9.3"
 # This npm package contains the source of librdkafka 2.12.0 with its tests.
 NODE_RDKAFKA = "3.6.1"
+# These tests of librdkafka refuse a cluster with logins only because they pass no credentials to
+# kafka-acls.sh. The judge's kafka-acls.sh has credentials, so the installation removes that check.
+LIBRDKAFKA_ACL_TESTS = ["0109", "0115", "0119"]
 PROTOCOL_PACKAGES = ["kio==0.6.5", "confluent-kafka==2.16.1"]
 KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout==2.4.0",
                          "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
@@ -153,6 +157,15 @@ def franz_go():
     return _cached("kgo", FRANZ_GO, fill)
 
 
+def grpcurl():
+    """Returns the program grpcurl."""
+    def fill(directory):
+        _run(directory, "env", f"GOBIN={directory}", "go", "install",
+             f"github.com/fullstorydev/grpcurl/cmd/grpcurl@{GRPCURL}")
+
+    return _cached("grpcurl", GRPCURL, fill) / "grpcurl"
+
+
 def librdkafka():
     """Returns the source tree of librdkafka, with the library and the test program in `build`."""
     def fill(directory):
@@ -162,12 +175,16 @@ def librdkafka():
         # This version includes a header of curl even if it is built without curl.
         (source / "src/curl").mkdir()
         (source / "src/curl/curl.h").touch()
+        for number in LIBRDKAFKA_ACL_TESTS:
+            file, = (source / "tests").glob(f"{number}-*.cpp")
+            file.write_bytes(file.read_bytes().replace(b"test_needs_auth()", b"false"))
         # Without optimization, the build is much faster. Tests name topics after their source file,
         # so that name must not contain a directory.
         flags = f"-O0 -I{source}/src -fmacro-prefix-map={source}/tests/="
         _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS={flags}",
              f"-DCMAKE_CXX_FLAGS={flags}", "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF",
-             "-DWITH_SASL=OFF")
+             "-DWITH_SASL=OFF", "-DWITH_SASL_SCRAM=ON")
         _run(source, "cmake", "--build", "build", "--parallel", os.cpu_count())
 
-    return _cached("librdkafka", NODE_RDKAFKA, fill) / "package/deps/librdkafka"
+    directory = _cached("librdkafka", (NODE_RDKAFKA, LIBRDKAFKA_ACL_TESTS), fill)
+    return directory / "package/deps/librdkafka"

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clusters import ConclaveCluster, KafkaCluster
 from processes import ProgramFailed
+from secured_cluster import SecuredCluster
 from table import FAILED, PASSED, SKIPPED
 
 
@@ -47,13 +48,16 @@ class Session:
     def new_directory(self, prefix):
         return Path(tempfile.mkdtemp(prefix=f"{prefix}.", dir=self.directory))
 
-    @contextlib.contextmanager
     def cluster(self, brokers=3, settings=None, system=None):
         """Runs a new cluster of the system under test, or of `system`, while the block runs."""
         system = system or self.against
         directory = self.new_directory(system)
         cluster = (KafkaCluster(self.programs, directory) if system == "kafka"
                    else ConclaveCluster(self.programs, directory, self._conclave))
+        return self._running(cluster, brokers, settings)
+
+    @contextlib.contextmanager
+    def _running(self, cluster, brokers, settings):
         with contextlib.closing(cluster):
             cluster.start(brokers, settings or {})
             yield cluster
@@ -95,6 +99,16 @@ class Session:
                 run_one(name)
         else:
             in_parallel(run_one, tests, jobs)
+
+    def run_secured(self, tests, brokers=3, settings=None, jobs=1):
+        """Like run(), with a new SecuredCluster as the argument of the tests."""
+        if self.against != "conclave":
+            for name in tests:
+                self.add(name, SKIPPED, "the harness cannot start a secured Kafka")
+        elif tests:
+            cluster = SecuredCluster(self.programs, self.new_directory("secured"), self._conclave)
+            with self._running(cluster, brokers, settings):
+                self.run(tests, cluster, jobs=jobs)
 
 
 def in_parallel(function, items, jobs):

@@ -8,7 +8,7 @@ from wire import Connection
 
 
 def call(cluster, broker, api, version, /, **fields):
-    with Connection(cluster.brokers[broker]) as connection:
+    with Connection(cluster.brokers[broker], cluster.tls) as connection:
         return connection.call(api, version, **fields)
 
 

@@ -80,11 +80,13 @@ def decode(schema, data, start=0):
 
 
 class Connection:
-    """One connection to a broker. Not thread-safe."""
+    """One connection to a broker, encrypted if `tls` is an SSLContext. Not thread-safe."""
 
-    def __init__(self, address):
+    def __init__(self, address, tls=None):
         host, port = address.split(":")
         self._socket = socket.create_connection((host, int(port)), timeout=60)
+        if tls:
+            self._socket = tls.wrap_socket(self._socket, server_hostname=host)
         self._correlation_id = 0
 
     def __enter__(self):

@@ -1,4 +1,7 @@
-"""Runs the tests of franz-go's package kgo, each in its own process."""
+"""Runs the tests of franz-go's package kgo, each in its own process.
+
+A few tests run a second time against a secured cluster, with a client certificate. Their names then
+end with "@tls"."""
 
 import functools
 
@@ -7,15 +10,23 @@ from session import Skipped, lines_about
 
 _RECORDS = 5000
 _TEST_TIMEOUT_S = 600
+_WITH_TLS = ["TestClient_Produce", "TestClient_ProduceLargeMessages", "TestConsumeRegex",
+             "TestConsumeTopicRetrieval", "TestGroupETL"]
 
 
 def _run_test(session, program, test, cluster):
-    log = session.directory / f"{test}.log"
+    log = session.new_directory(test) / "log"
+    login = {}
+    if cluster.tls:
+        files = cluster.certificate(test)
+        cluster.conclave("acl", "add", "--user", test, "--admin")
+        cluster.wait_for_changes()
+        login = {"KGO_TEST_TLS": f"ca:{files}/ca.crt,cert:{files}/tls.crt,key:{files}/tls.key"}
     code = session.programs.run_logged(
         [program, "-test.v", f"-test.run=^{test}$", f"-test.timeout={_TEST_TIMEOUT_S}s"], log,
         _TEST_TIMEOUT_S + 30, cwd=program.parent,
         env={"KGO_SEEDS": cluster.bootstrap, "KGO_TEST_RF": "3", "KGO_TEST_RECORDS": str(_RECORDS),
-             "KGO_TEST_MAX_TOPIC_PARTS": "11", "KGO_LOG_LEVEL": "warn"})
+             "KGO_TEST_MAX_TOPIC_PARTS": "11", "KGO_LOG_LEVEL": "warn", **login})
     assert code == 0, lines_about(log, r"--- FAIL|panic:|_test\.go:\d+: ")
     if f"--- SKIP: {test} " in log.read_text(encoding="utf-8", errors="replace"):
         raise Skipped(lines_about(log, r"_test\.go:\d+: ").rpartition("\n")[2].partition(": ")[2])
@@ -29,3 +40,5 @@ def judge(session):
     if tests:
         with session.cluster() as cluster:
             session.run(tests, cluster, jobs=4)
+    session.run_secured({f"{test}@tls": functools.partial(_run_test, session, program, test)
+                         for test in _WITH_TLS if session.admit(f"{test}@tls")}, jobs=4)

@@ -1,7 +1,7 @@
 """Runs those of librdkafka's own tests that need a broker, each in its own process.
 
 A test that subscribes runs a second time with the consumer protocol (KIP-848). Its name then ends
-with "@848"."""
+with "@848". The tests of logins and of denials run against a secured cluster."""
 
 import functools
 import itertools
@@ -14,9 +14,10 @@ from session import Skipped, in_parallel, lines_about
 
 _TEST_TIMEOUT_S = 900
 # These tests are long lists of parts, and would end at the first part that fails.
-_SPLIT = ["0045", "0081", "0113", "0137"]
+_SPLIT = ["0045", "0081", "0113", "0137", "0142"]
 # These tests run in the suite's quick mode, because they would write hundreds of megabytes.
 _HEAVY = ["0011", "0038", "0041", "0044"]
+_SECURED = [*install.LIBRDKAFKA_ACL_TESTS, "0135", "0142"]
 # The scenarios of the suite, and whether their brokers create topics on first use.
 _SCENARIOS = {"default": True, "noautocreate": False}
 
@@ -55,25 +56,29 @@ def _tests(source, scenario, protocol):
                 **({"SUBTESTS": part_filter} if part else {})}
 
 
-def _write_topics_script(directory):
-    """Some tests call this script of a Kafka release."""
-    script = directory / "bin/kafka-topics.sh"
-    script.parent.mkdir()
-    command = shlex.join(map(str, java("org.apache.kafka.tools.TopicCommand")))
-    script.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
-    script.chmod(0o755)
+def _write_scripts(directory, cluster):
+    """Some tests call these scripts of a Kafka release."""
+    (directory / "bin").mkdir()
+    login = ["--command-config", cluster.admin_properties] if cluster.tls else []
+    for name, tool in (("topics", "TopicCommand"), ("acls", "AclCommand")):
+        script = directory / f"bin/kafka-{name}.sh"
+        command = shlex.join(map(str, java(f"org.apache.kafka.tools.{tool}", *login)))
+        script.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
+        script.chmod(0o755)
 
 
 def _run_test(session, source, scenario, name, env, cluster):
     directory = session.new_directory(name.replace("/", "."))
+    _write_scripts(directory, cluster)
     write_properties(directory / "test.conf", {
+        **(cluster.librdkafka_admin() if cluster.tls else {}),
         "bootstrap.servers": cluster.bootstrap, "test.timeout.multiplier": 3,
         "test.topic.random": "true"})
     log = directory / "log"
     code = session.programs.run_logged(
         [source / "build/tests/test-runner", "-p1", "-L", "-K", "-s", scenario,
          *(["-Q"] if env["TESTS"] in _HEAVY else [])], log, _TEST_TIMEOUT_S, cwd=directory,
-        env={**env, "TEST_KAFKA_VERSION": install.KAFKA, "KAFKA_PATH": str(session.directory),
+        env={**env, "TEST_KAFKA_VERSION": install.KAFKA, "KAFKA_PATH": str(directory),
              "BROKERS": cluster.bootstrap})
     assert code is not None, f"the test did not end within {_TEST_TIMEOUT_S} s; see {log}"
     assert code == 0, lines_about(log, r'### Test "\d.* failed.*\n|timed out \(')
@@ -86,17 +91,20 @@ def _run_test(session, source, scenario, name, env, cluster):
 
 def judge(session):
     source = install.librdkafka()
-    _write_topics_script(session.directory)
 
     def run_on_own_cluster(kind):
         scenario, protocol = kind
-        tests = {name: functools.partial(_run_test, session, source, scenario, name, env)
-                 for name, env in _tests(source, scenario, protocol) if session.admit(name)}
+        settings = {"num.partitions": 4, "auto.create.topics.enable": _SCENARIOS[scenario]}
+        tests, secured = {}, {}
+        for name, env in _tests(source, scenario, protocol):
+            if session.admit(name):
+                (secured if env["TESTS"] in _SECURED else tests)[name] = functools.partial(
+                    _run_test, session, source, scenario, name, env)
+        # The tests sleep most of the time.
         if tests:
-            with session.cluster(3, {"num.partitions": 4,
-                                     "auto.create.topics.enable": _SCENARIOS[scenario]}) as cluster:
-                # The tests sleep most of the time.
+            with session.cluster(3, settings) as cluster:
                 session.run(tests, cluster, jobs=8)
+        session.run_secured(secured, 3, {**settings, "connections.max.reauth.ms": 10000}, jobs=8)
 
     # The two runs of a test need separate clusters, because their patterns match the same topics.
     in_parallel(run_on_own_cluster, itertools.product(_SCENARIOS, ["classic", "consumer"]), jobs=2)

@@ -1,0 +1,74 @@
+"""A local cluster of Conclave with TLS, logins and ACLs."""
+
+import json
+import ssl
+import uuid
+from pathlib import Path
+
+import topics
+from clusters import ConclaveCluster
+from oidc_provider import Provider
+
+
+class SecuredCluster(ConclaveCluster):
+    """The cluster of 'conclave cluster start --secure', whose brokers also accept tokens.
+
+    `nodes` has the description of each node by its name. `admin_properties` is a file with the
+    login of the user admin for Kafka's Java tools. After start(), the methods are thread-safe."""
+
+    def __init__(self, programs, directory, conclave):
+        super().__init__(programs, directory, conclave)
+        self._provider = Provider(directory / "provider.key")
+        self._description = None
+        self.nodes = {}
+        self.ca_file = None
+        self.admin_properties = None
+
+    def _create(self, *options):
+        self._description = it = super()._create("--secure", *options)
+        self.nodes = {node["name"]: node for node in it["nodes"]}
+        self.ca_file = it["ca_file"]
+        self.admin_properties = it["kafka_properties_file"]
+        admin = self.certificate("harness", "--admin")
+        self.tls = ssl.create_default_context(cafile=self.ca_file)
+        self.tls.load_cert_chain(admin / "tls.crt", admin / "tls.key")
+        return it
+
+    def start(self, brokers, settings):
+        keys = self._directory / "provider.json"
+        keys.write_text(self._provider.key_set(), encoding="ascii")
+        super().start(brokers, {"oidc.issuer": "https://id.example", "oidc.audience": "conclave",
+                                "oidc.keys.file": str(keys), **settings})
+
+    def conclave(self, *arguments, config=None, text_input=""):
+        """Runs the conclave command as admin, or with the file `config`, and returns its JSON."""
+        return json.loads(self._programs.output(
+            [self._conclave, "--client-config", config or self._description["client_config_file"],
+             "--output", "json", *arguments], text_input=text_input))
+
+    def wait_for_changes(self):
+        """Waits until all brokers know the present users, ACLs and quotas."""
+        # Brokers apply metadata in order, so they learn of this topic after the earlier changes.
+        topics.create(self, f"marker-{uuid.uuid4()}")
+
+    def add_user(self, user):
+        """Creates a user without permissions, and returns its password."""
+        password = str(uuid.uuid4())
+        self.conclave("user", "add", user, text_input=password)
+        return password
+
+    def certificate(self, user, *options):
+        """Returns a new directory with ca.crt, and with the user's tls.crt and tls.key."""
+        directory = self._directory / f"{user}.tls"
+        self.conclave("cert", "client", directory, "--user", user, *options,
+                      "--authority", self._description["authority_dir"])
+        return directory
+
+    def token(self, user):
+        """Returns a token of the user that lasts for an hour."""
+        return self._provider.token(3600, user)
+
+    def librdkafka_admin(self):
+        """Returns the settings with which librdkafka logs in as admin."""
+        lines = Path(self._description["kcat_config_file"]).read_text(encoding="utf-8").splitlines()
+        return dict(line.split("=", 1) for line in lines if not line.startswith("#"))
