@@ -61,9 +61,8 @@ def _refused(options, env, session, cluster):
 
 
 def _plain_text(session, cluster):
-    code, output = _call(session, cluster, ["-plaintext", "-connect-timeout", 5],
-                         "MetadataService/GetMetadata")
-    assert code != 0 and "Failed to dial" in output, f"the connection is not refused: {output}"
+    code, output = _call(session, cluster, ["-plaintext"], "MetadataService/GetMetadata")
+    assert code != 0 and "needs TLS" in output, f"the call is not refused: {output}"
 
 
 TESTS = {**{f"grpcurl-{name}": functools.partial(_accepted, name, log_in) for name, log_in in (

@@ -31,9 +31,11 @@ def _s_client(port, session, cluster):
 
     for version, name in (("tls1_2", "TLSv1.2"), ("tls1_3", "TLSv1.3")):
         expect(version, True, rf"(?s)Verification: OK.*New, {name}, Cipher")
-    # Without the lowest security level, OpenSSL itself would refuse. The alert is the server's.
+    # Without the lowest security level, OpenSSL itself would refuse. The server refuses with an
+    # alert, but gRPC closes the connection without sending it.
     for version in ("tls1", "tls1_1"):
-        expect(version, False, "alert protocol version", "-cipher", "ALL:@SECLEVEL=0")
+        expect(version, False, "alert protocol version|unexpected eof",
+               "-cipher", "ALL:@SECLEVEL=0")
 
 
 def _testssl(port, session, cluster):
@@ -52,6 +54,8 @@ def _testssl(port, session, cluster):
     expect_equal([findings[it]["finding"].startswith("offered") for it in (
         "SSLv2", "SSLv3", "TLS1", "TLS1_1", "TLS1_2", "TLS1_3")], [False] * 4 + [True] * 2,
         "which versions from SSL 2 to TLS 1.3 are offered")
+    # The cluster's own authority publishes no revocation list; see docs/security.md.
+    findings.pop("cert_revocation")
     expect_equal({name: it["finding"] for name, it in findings.items()
                   if it["severity"] in ("HIGH", "CRITICAL", "FATAL")}, {}, "the serious findings")
     lesser = [name for name, it in findings.items() if it["severity"] in ("LOW", "MEDIUM")]
