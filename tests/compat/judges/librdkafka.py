@@ -100,11 +100,12 @@ def judge(session):
             if session.admit(name):
                 (secured if env["TESTS"] in _SECURED else tests)[name] = functools.partial(
                     _run_test, session, source, scenario, name, env)
-        # The tests sleep most of the time.
         if tests:
             with session.cluster(3, settings) as cluster:
+                # The tests sleep most of the time.
                 session.run(tests, cluster, jobs=8)
-        session.run_secured(secured, 3, {**settings, "connections.max.reauth.ms": 10000}, jobs=8)
+        # These tests compute SCRAM and start JVMs, so they run one by one.
+        session.run_secured(secured, 3, {**settings, "connections.max.reauth.ms": 10000})
 
     # The two runs of a test need separate clusters, because their patterns match the same topics.
     in_parallel(run_on_own_cluster, itertools.product(_SCENARIOS, ["classic", "consumer"]), jobs=2)
