@@ -104,7 +104,8 @@ def _denied(resource, protocol, session, cluster):
     cluster.conclave("acl", "add", "--user", f"{it.name}-consumer", "--operation", "read",
                      "--topic" if resource == "group" else "--group", it.name)
     # Only a user who may write to some topic gets a producer id.
-    cluster.conclave("acl", "add", "--user", f"{it.name}-producer", "--producer", "--topic", "other")
+    cluster.conclave("acl", "add", "--user", f"{it.name}-producer", "--producer",
+                     "--topic", "other")
     cluster.wait_for_changes()
     _expect_errors(it, "TopicAuthorization", f"{resource.title()}Authorization")
     expect_equal(topics.read(cluster, it.name), {}, "the records")
