@@ -47,7 +47,10 @@ struct BrokerConfig {
   // True if the node must not start without that address, because the user has set it.
   bool requires_http = false;
   SecurityConfig security;
-  std::string data_dir;
+  // At least one.
+  std::vector<std::string> data_dirs;
+  // The number of shards, unless there are more directories. 0: what the CPUs allow.
+  int threads = 0;
   std::vector<Endpoint> controllers;
   // The rack of the broker; empty if it is not set.
   std::string rack;
@@ -58,8 +61,9 @@ struct BrokerConfig {
   Duration retention_check_interval = Duration::Seconds(60);
   // The free disk space, in bytes, below which the broker refuses new records.
   uint64_t free_bytes_min = 0;
-  // The memory, in bytes, in which the broker keeps the most recently appended records.
-  size_t tail_bytes = size_t{32} << 20;
+  // The memory, in bytes, in which the broker keeps the most recently appended records. Absent:
+  // it depends on the number of shards.
+  std::optional<size_t> tail_bytes;
   int sync_threads = 4;
   int read_threads = 4;
   // How often the broker looks for logs to compact.

@@ -86,7 +86,7 @@ absl::StatusOr<SecurityConfig> MakeSecurityConfig(const Settings& settings) {
   config.audit_file =
       settings.Text("audit.file")
           .value_or(config.tls_dir.empty() ? ""
-                                           : *settings.Text("data.dir") + "/audit/audit.jsonl");
+                                           : settings.Text("data.dir").value_or("") + "/audit/audit.jsonl");
   ASSIGN_OR_RETURN(config.listener_tls_dirs,
                    ParseListenerDirs(settings.Text("tls.listener.dirs").value_or("")));
   ASSIGN_OR_RETURN(config.oidc, OidcConfigOf(settings));

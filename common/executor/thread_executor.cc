@@ -106,6 +106,7 @@ class ThreadExecutor::Impl {
   }
 
   const Clock& clock() const { return clock_; }
+  Duration busy_time() const { return Duration::Nanoseconds(busy_nanoseconds_); }
   bool IsCurrent() const { return std::this_thread::get_id() == runner_.load(); }
 
  private:
@@ -142,8 +143,10 @@ class ThreadExecutor::Impl {
       queue_.pop_front();
       if (next.timer != TimerId()) due_.erase(next.timer);
       mutex_.Unlock();
+      const MonotonicTime start = clock_.Now();
       next.task();
       next.task = nullptr;
+      busy_nanoseconds_.fetch_add((clock_.Now() - start).nanoseconds(), std::memory_order_relaxed);
       mutex_.Lock();
     }
     runner_ = std::thread::id();
@@ -199,6 +202,7 @@ class ThreadExecutor::Impl {
   // True if the executor's own thread has been notified but has not started to run tasks yet.
   bool woken_ ABSL_GUARDED_BY(mutex_) = false;
   std::atomic<std::thread::id> runner_{};
+  std::atomic<int64_t> busy_nanoseconds_ = 0;
   std::thread thread_ ABSL_GUARDED_BY(join_mutex_);
 };
 
@@ -219,6 +223,8 @@ TimerId ThreadExecutor::PostAt(MonotonicTime when, Task task) {
 }
 void ThreadExecutor::Cancel(TimerId timer) { impl_->Cancel(timer); }
 const Clock& ThreadExecutor::clock() const { return impl_->clock(); }
+Duration ThreadExecutor::busy_time() const { return impl_->busy_time(); }
+
 bool ThreadExecutor::IsCurrent() const { return impl_->IsCurrent(); }
 
 }  // namespace conclave

@@ -40,6 +40,9 @@ class ThreadExecutor : public Executor {
   const Clock& clock() const override;
   void Lend() override;
 
+  // Returns the total time of all tasks that have finished.
+  Duration busy_time() const;
+
   // Returns true if the calling thread is running a task of this executor. For assertions.
   bool IsCurrent() const;
 

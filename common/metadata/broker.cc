@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/listener.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {
@@ -14,10 +15,38 @@ absl::Status InvalidRegistration(const v1::RegisterBrokerRecord& record, std::st
                                                      ": ", std::move(why)));
 }
 
+absl::Status ReadDirectories(const v1::RegisterBrokerRecord& record, Broker& broker) {
+  const auto id_of = [](const std::string& bytes) {
+    return DirectoryId::FromBytes(bytes).value_or(DirectoryId());
+  };
+  for (const std::string& bytes : record.directory_ids()) broker.directories.push_back({id_of(bytes)});
+  for (const v1::BrokerDirectory& each : record.directories()) {
+    broker.directories.push_back({id_of(each.id()), each.path(), each.shards(), each.offline(),
+                                  each.cannot_write(), BrokerEpoch(each.last_epoch())});
+  }
+  for (const BrokerDirectory& directory : broker.directories) {
+    if (directory.id.IsNone()) return InvalidRegistration(record, "a directory id is invalid");
+    const std::string name = "directory " + directory.id.ToString();
+    if (broker.FindDirectory(directory.id) != &directory)
+      return InvalidRegistration(record, name + " is listed twice");
+    if (directory.shards < (directory.offline ? 0 : 1) || directory.shards > kMaxShards)
+      return InvalidRegistration(record, name + " has an invalid number of shards");
+  }
+  if (std::ranges::all_of(broker.directories, &BrokerDirectory::offline))
+    return InvalidRegistration(record, "it has no directory that is online");
+  return absl::OkStatus();
+}
+
 }  // namespace
 
-bool Broker::HasDirectory(DirectoryId directory) const {
-  return std::find(directories.begin(), directories.end(), directory) != directories.end();
+const BrokerDirectory* Broker::FindDirectory(DirectoryId directory) const {
+  const auto found = std::ranges::find(directories, directory, &BrokerDirectory::id);
+  return found == directories.end() ? nullptr : &*found;
+}
+
+bool Broker::IsOnline(DirectoryId directory) const {
+  const BrokerDirectory* found = FindDirectory(directory);
+  return found != nullptr && !found->offline;
 }
 
 const std::string& Broker::EndpointOf(std::string_view listener) const {
@@ -32,7 +61,15 @@ v1::RegisterBrokerRecord ToRegistration(const Broker& broker) {
   record.set_broker_id(broker.id.value());
   record.set_incarnation_id(broker.incarnation.ToBytes());
   record.set_endpoint(broker.endpoint);
-  for (DirectoryId directory : broker.directories) record.add_directory_ids(directory.ToBytes());
+  for (const BrokerDirectory& directory : broker.directories) {
+    v1::BrokerDirectory& added = *record.add_directories();
+    added.set_id(directory.id.ToBytes());
+    added.set_path(directory.path);
+    added.set_shards(directory.shards);
+    added.set_offline(directory.offline);
+    added.set_cannot_write(directory.cannot_write);
+    added.set_last_epoch(directory.last_epoch.value());
+  }
   record.set_rack(broker.rack);
   for (const auto& [name, listener] : broker.listeners) {
     v1::BrokerListener& added = *record.add_listeners();
@@ -49,7 +86,6 @@ v1::BrokerState ToState(const Broker& broker) {
   state.set_broker_epoch(broker.epoch.value());
   state.set_fenced(broker.fenced);
   state.set_stopping(broker.stopping);
-  state.set_cannot_write(broker.cannot_write);
   return state;
 }
 
@@ -67,17 +103,7 @@ absl::StatusOr<Broker> BrokerFromRegistration(const v1::RegisterBrokerRecord& re
   if (!incarnation || incarnation->IsNone())
     return InvalidRegistration(record, "the incarnation id is invalid");
   broker.incarnation = *incarnation;
-  if (record.directory_ids().empty()) return InvalidRegistration(record, "it has no directory");
-  for (const std::string& bytes : record.directory_ids()) {
-    const auto directory = DirectoryId::FromBytes(bytes);
-    if (!directory || directory->IsNone())
-      return InvalidRegistration(record, "a directory id is invalid");
-    if (broker.HasDirectory(*directory)) {
-      return InvalidRegistration(
-          record, absl::StrCat("directory ", directory->ToString(), " is listed twice"));
-    }
-    broker.directories.push_back(*directory);
-  }
+  RETURN_IF_ERROR(ReadDirectories(record, broker));
   for (const v1::BrokerListener& listener : record.listeners()) {
     const Broker::Listener added{listener.protocol(), listener.endpoint()};
     if (listener.name() == kDefaultListener ||
@@ -93,7 +119,6 @@ absl::StatusOr<Broker> BrokerFromState(const v1::BrokerState& state) {
   if (!broker.ok()) return broker;
   broker->fenced = state.fenced();
   broker->stopping = state.stopping();
-  broker->cannot_write = state.cannot_write();
   return broker;
 }
 

@@ -12,6 +12,21 @@
 
 namespace conclave {
 
+// A data directory of a registered broker; see v1::BrokerDirectory.
+struct BrokerDirectory {
+  DirectoryId id;
+  std::string path = {};
+  int shards = 1;
+  bool offline = false;
+  bool cannot_write = false;
+  BrokerEpoch last_epoch = {};
+
+  friend bool operator==(const BrokerDirectory&, const BrokerDirectory&) = default;
+};
+
+// The limit for the shards of one broker.
+inline constexpr int kMaxShards = 256;
+
 // A registered broker, with the data of its latest registration.
 struct Broker {
   BrokerId id;
@@ -20,17 +35,14 @@ struct Broker {
   BrokerEpoch epoch;
   // The address (host:port) for clients and other brokers.
   std::string endpoint;
-  // The ids of the broker's data directories: at least one, without duplicates.
-  std::vector<DirectoryId> directories;
+  // At least one, without duplicates. The shards are numbered in this order.
+  std::vector<BrokerDirectory> directories;
   // The rack of the broker; empty if it is not set.
   std::string rack;
   // A fenced broker cannot lead partitions. Every broker is fenced after it has registered.
   bool fenced = true;
   // True if the broker has asked to stop. It gets no new replicas and no leadership.
   bool stopping = false;
-  // True while the broker's disk hangs, is full or fails to write. The broker then joins an ISR
-  // only if that is below its minimum size.
-  bool cannot_write = false;
 
   struct Listener {
     v1::ListenerProtocol protocol = v1::LISTENER_PROTOCOL_GRPC;
@@ -47,7 +59,9 @@ struct Broker {
   const std::string& EndpointOf(std::string_view listener) const;
   // Returns true if the broker may become a leader, get replicas, and join an ISR.
   bool IsEligible() const { return !fenced && !stopping; }
-  bool HasDirectory(DirectoryId directory) const;
+  // Returns nullptr if the broker has no such directory.
+  const BrokerDirectory* FindDirectory(DirectoryId directory) const;
+  bool IsOnline(DirectoryId directory) const;
 
   friend bool operator==(const Broker&, const Broker&) = default;
 };

@@ -7,21 +7,23 @@
 namespace conclave {
 namespace {
 
-const std::set<PartitionId>& FindSet(const std::map<BrokerId, std::set<PartitionId>>& sets,
+using PartitionSets = std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>>;
+
+const std::set<PartitionId>& FindSet(const PartitionSets& sets,
                                      BrokerId broker) {
   static const auto* const kEmpty = new std::set<PartitionId>();
   const auto found = sets.find(broker);
-  return found == sets.end() ? *kEmpty : found->second;
+  return found == sets.end() ? *kEmpty : *found->second;
 }
 
 // Removes the partition from the broker's set. Also removes an empty set, so that the map does not
 // keep brokers that are gone.
-void EraseFrom(std::map<BrokerId, std::set<PartitionId>>& sets, BrokerId broker,
+void EraseFrom(PartitionSets& sets, BrokerId broker,
                const PartitionId& id) {
   const auto found = sets.find(broker);
   if (found == sets.end()) return;
-  found->second.erase(id);
-  if (found->second.empty()) sets.erase(found);
+  found->second.Edit().erase(id);
+  if (found->second->empty()) sets.erase(found);
 }
 
 }  // namespace
@@ -42,8 +44,8 @@ const Topic* MetadataImage::FindTopic(std::string_view name) const {
 }
 
 const Topic* MetadataImage::FindColliding(std::string_view name) const {
-  const auto found = topic_by_canonical_name_.find(CanonicalTopicName(name));
-  return found == topic_by_canonical_name_.end() ? nullptr : FindTopic(found->second);
+  const auto found = topic_by_canonical_name_->find(CanonicalTopicName(name));
+  return found == topic_by_canonical_name_->end() ? nullptr : FindTopic(found->second);
 }
 
 const Partition* MetadataImage::FindPartition(const PartitionId& id) const {
@@ -51,6 +53,11 @@ const Partition* MetadataImage::FindPartition(const PartitionId& id) const {
   if (topic == nullptr || id.index < PartitionIndex(0)) return nullptr;
   const auto index = static_cast<size_t>(id.index.value());
   return index < topic->partitions.size() ? &topic->partitions[index] : nullptr;
+}
+
+bool MetadataImage::IsEligible(BrokerId id, const Partition& partition) const {
+  const Broker* broker = FindBroker(id);
+  return broker != nullptr && broker->IsEligible() && broker->IsOnline(partition.DirectoryOn(id));
 }
 
 const std::set<PartitionId>& MetadataImage::PartitionsOn(BrokerId broker) const {
@@ -77,7 +84,7 @@ void MetadataImage::PutTopic(Topic topic) {
     Index({topic.id, PartitionIndex(static_cast<int32_t>(i))}, topic.partitions[i]);
   }
   partition_count_ += topic.partitions.size();
-  topic_by_canonical_name_.emplace(CanonicalTopicName(topic.name), topic.id);
+  topic_by_canonical_name_.Edit().emplace(CanonicalTopicName(topic.name), topic.id);
   const TopicId id = topic.id;
   contents_.topics.Edit().emplace(id, std::move(topic));
 }
@@ -88,7 +95,7 @@ Topic MetadataImage::TakeTopic(TopicId id) {
     Unindex({id, PartitionIndex(static_cast<int32_t>(i))}, topic.partitions[i]);
   }
   partition_count_ -= topic.partitions.size();
-  topic_by_canonical_name_.erase(CanonicalTopicName(topic.name));
+  topic_by_canonical_name_.Edit().erase(CanonicalTopicName(topic.name));
   return topic;
 }
 
@@ -98,10 +105,15 @@ void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
   if (index == partitions.size()) {
     partitions.emplace_back();
     ++partition_count_;
-  } else {
+    Index(id, partition);
+  } else if (partition.replicas != partitions[index].replicas) {
     Unindex(id, partitions[index]);
+    Index(id, partition);
+  } else if (partition.leader != partitions[index].leader) {
+    // Each set that is edited must be copied if another image shares it.
+    EraseFrom(partitions_led_by_, partitions[index].leader, id);
+    partitions_led_by_[partition.leader].Edit().insert(id);
   }
-  Index(id, partition);
   partitions[index] = std::move(partition);
 }
 
@@ -114,9 +126,9 @@ void MetadataImage::RemoveLastPartition(TopicId id) {
 
 void MetadataImage::Index(const PartitionId& id, const Partition& partition) {
   for (const PartitionReplica& replica : partition.replicas) {
-    partitions_on_[replica.broker].insert(id);
+    partitions_on_[replica.broker].Edit().insert(id);
   }
-  partitions_led_by_[partition.leader].insert(id);
+  partitions_led_by_[partition.leader].Edit().insert(id);
 }
 
 void MetadataImage::Unindex(const PartitionId& id, const Partition& partition) {

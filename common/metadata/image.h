@@ -20,6 +20,7 @@
 #include "common/metadata/topic.h"
 #include "common/types/ids.h"
 #include "conclave/v1/metadata_records.pb.h"
+#include "common/metadata/copy_on_write.h"
 
 namespace conclave {
 
@@ -29,8 +30,8 @@ namespace conclave {
 // After every batch, the following is true. If a partition has a leader, it is a registered,
 // unfenced broker in the partition's ISR. All replicas are on registered brokers. The partitions of
 // a topic are numbered without gaps. No two topics have colliding names, and no topic has an id in
-// deleted_topics(). See also Partition and Broker. The class is a value type; copying takes time in
-// proportion to the size of the cluster.
+// deleted_topics(). See also Partition and Broker. The class is a value type. Copies share their
+// topics and partitions until one of them changes, and different threads may use different copies.
 class MetadataImage {
  public:
   // Applies `batch`, whose position in the log is `position`. Positions must increase. Returns
@@ -85,6 +86,10 @@ class MetadataImage {
   const Topic* FindColliding(std::string_view name) const;
   const Partition* FindPartition(const PartitionId& id) const;
 
+  // Returns true if the broker is eligible, and has a replica of the partition in a directory that
+  // is online.
+  bool IsEligible(BrokerId broker, const Partition& partition) const;
+
   // Returns all partitions with a replica on `broker`, whether the replica is in the ISR or not.
   const std::set<PartitionId>& PartitionsOn(BrokerId broker) const;
   // Returns all partitions that `broker` leads. With kNoBroker, returns those without a leader.
@@ -112,9 +117,9 @@ class MetadataImage {
   MetadataContents contents_;
 
   // Indexes that are computed from the contents.
-  std::map<std::string, TopicId> topic_by_canonical_name_;
-  std::map<BrokerId, std::set<PartitionId>> partitions_on_;
-  std::map<BrokerId, std::set<PartitionId>> partitions_led_by_;
+  CopyOnWrite<std::map<std::string, TopicId>> topic_by_canonical_name_;
+  std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>> partitions_on_;
+  std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>> partitions_led_by_;
   size_t partition_count_ = 0;
 };
 

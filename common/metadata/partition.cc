@@ -108,6 +108,11 @@ bool Partition::HasReplica(BrokerId broker) const {
                      [broker](const PartitionReplica& r) { return r.broker == broker; });
 }
 
+DirectoryId Partition::DirectoryOn(BrokerId broker) const {
+  const auto found = std::ranges::find(replicas, broker, &PartitionReplica::broker);
+  return found == replicas.end() ? DirectoryId() : found->directory;
+}
+
 bool Partition::IsBeingAdded(BrokerId broker) const { return Contains(adding, broker); }
 
 bool Partition::Stays(BrokerId broker) const {

@@ -208,7 +208,11 @@ absl::Status MetadataReplay::Replay(const v1::BrokerChangeRecord& record) {
   Broker changed = *found;
   if (record.has_fenced()) changed.fenced = record.fenced();
   if (record.has_stopping()) changed.stopping = record.stopping();
-  if (record.has_cannot_write()) changed.cannot_write = record.cannot_write();
+  for (BrokerDirectory& directory : changed.directories) {
+    if (directory.id.ToBytes() != record.directory_id()) continue;
+    if (record.has_cannot_write()) directory.cannot_write = record.cannot_write();
+    if (record.has_offline()) directory.offline = record.offline();
+  }
   PutBroker(std::move(changed));
   return absl::OkStatus();
 }

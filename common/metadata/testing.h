@@ -24,7 +24,8 @@ inline v1::RegisterBrokerRecord Registration(BrokerId broker, uint64_t incarnati
   record.set_incarnation_id(
       IncarnationId::FromRandom(incarnation, static_cast<uint64_t>(broker.value())).ToBytes());
   record.set_endpoint("host" + ToString(broker) + ":7400");
-  record.add_directory_ids(DirectoryOf(broker).ToBytes());
+  record.add_directories()->set_id(DirectoryOf(broker).ToBytes());
+  record.mutable_directories(0)->set_shards(1);
   return record;
 }
 

@@ -80,6 +80,23 @@ void MetricSamples::Add(const Metric& metric, const DurationHistogram::Snapshot&
   samples.push_back({"_count", std::move(labels), static_cast<double>(count)});
 }
 
+void MetricSamples::Merge(const MetricSamples& other) {
+  for (const auto& [metric, added] : other.samples_) {
+    std::vector<Sample>& samples = samples_[metric];
+    std::map<std::pair<std::string, Labels>, size_t> indexes;
+    for (size_t i = 0; i < samples.size(); ++i) indexes[{samples[i].suffix, samples[i].labels}] = i;
+    for (const Sample& sample : added) {
+      const auto known = indexes.find({sample.suffix, sample.labels});
+      if (known == indexes.end()) {
+        samples.push_back(sample);
+        continue;
+      }
+      double& value = samples[known->second].value;
+      value = metric->is_maximum ? std::max(value, sample.value) : value + sample.value;
+    }
+  }
+}
+
 std::string MetricSamples::ToText() const {
   std::string text;
   for (const auto& [metric, samples] : samples_) {

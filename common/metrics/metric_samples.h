@@ -20,6 +20,8 @@ struct Metric {
   MetricType type;
   // One sentence: what the value is, and its unit.
   const char* help;
+  // True if two values of one series combine to their maximum, and not to their sum.
+  bool is_maximum = false;
 };
 
 // The values of metrics at one moment. Producing the text may take long, so do that on another
@@ -30,6 +32,9 @@ class MetricSamples {
 
   void Add(const Metric& metric, double value, Labels labels = {});
   void Add(const Metric& metric, const DurationHistogram::Snapshot& histogram, Labels labels = {});
+
+  // Adds the samples of another part of the process. Combines the values of equal series.
+  void Merge(const MetricSamples& other);
 
   // Returns everything in the text format of Prometheus, version 0.0.4. The metrics are sorted by
   // name, and the samples of one metric keep their order.

@@ -68,7 +68,11 @@ void AddMetadataIndex(LogIndex index, MetricSamples& samples) {
 void AddDiskSize(const std::string& data_dir, MetricSamples& samples) {
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(data_dir, error);
-  if (!error) samples.Add(kTotalBytes, static_cast<double>(space.capacity));
+  if (!error) AddDiskSize(space.capacity, samples);
+}
+
+void AddDiskSize(uint64_t total_bytes, MetricSamples& samples) {
+  samples.Add(kTotalBytes, static_cast<double>(total_bytes));
 }
 
 void AddFreeDiskSpace(uint64_t free_bytes, MetricSamples& samples) {

@@ -17,6 +17,8 @@ void AddNodeMetrics(const std::string& listener, MetricSamples& samples);
 // Adds the index of the last metadata change that the node has applied.
 void AddMetadataIndex(LogIndex index, MetricSamples& samples);
 
+// Adds the total size of the disks of the data directories.
+void AddDiskSize(uint64_t total_bytes, MetricSamples& samples);
 // Adds the size of the disk that contains `data_dir`. Thread-safe.
 void AddDiskSize(const std::string& data_dir, MetricSamples& samples);
 // Adds the free bytes on that disk.

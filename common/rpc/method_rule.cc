@@ -47,6 +47,13 @@ MethodRule MethodRule::AnyUser(std::string name, v1::QuotaKind quota) {
   return rule;
 }
 
+MethodRule MethodRule::ForPart() const {
+  MethodRule rule = *this;
+  rule.access_.clear_quota();
+  rule.access_.clear_audited();
+  return rule;
+}
+
 std::optional<std::string> MethodRule::ResourceNameIn(
     const google::protobuf::Message& request) const {
   if (name_field_ == nullptr) return std::nullopt;

@@ -45,6 +45,7 @@ class ReconnectingStream : private MessageHandler<In> {
     // True if every message proves that the peer works, so that the next pause is the first one
     // again. Otherwise the owner calls ResetPause().
     bool message_resets_pause = true;
+    CallOptions call = {};
   };
 
   // `random` must be a generator for this stream alone (Random::Fork).
@@ -66,7 +67,7 @@ class ReconnectingStream : private MessageHandler<In> {
     endpoint_ = endpoint;
     last_message_at_ = executor_.clock().Now();
     stream_ = std::make_unique<TypedClientStream<Out, In>>(transport_, endpoint, method_,
-                                                           CallOptions{}, executor_,
+                                                           options_.call, executor_,
                                                            static_cast<MessageHandler<In>*>(this));
     ArmSilenceTimer();
   }

@@ -10,6 +10,8 @@
 
 namespace conclave {
 
+class JointWait;
+
 // Describes who sent a request, from where, and how long the client waits. The code that receives
 // requests of a protocol fills it in. Operations, and checks that run before them, read it.
 struct RequestContext {
@@ -31,6 +33,8 @@ struct RequestContext {
   // True if the protocol keeps its client within the quota itself, as Kafka's does. The bytes are
   // still counted, but the operation is not delayed.
   bool is_throttled_by_protocol = false;
+  // Set if this is the part of a fetch for one shard.
+  std::shared_ptr<JointWait> joint_wait = nullptr;
   // MethodTable sets this before an operation runs, and the operation checks each topic or group
   // with it. It is nullptr before that.
   std::shared_ptr<CallGuard> guard = nullptr;

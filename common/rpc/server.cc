@@ -1,9 +1,12 @@
 #include "common/rpc/server.h"
 
 #include <glog/logging.h>
+
+#include <algorithm>
 #include <google/protobuf/descriptor.h>
 
 #include "common/config/listener.h"
+#include "absl/strings/str_cat.h"
 
 namespace conclave {
 
@@ -16,10 +19,24 @@ void MethodTable::CheckTypes(const std::string& name, const google::protobuf::De
 }
 
 std::shared_ptr<const MethodRule> MethodTable::RuleOf(const std::string& method,
-                                                      CheckedBy checked_by) {
+                                                      CheckedBy checked_by) const {
   MethodRule rule(method);
   if (checked_by == CheckedBy::kController) rule = MethodRule::AnyUser(rule.name());
+  if (scope_ == Scope::kParts) rule = rule.ForPart();
   return std::make_shared<MethodRule>(std::move(rule));
+}
+
+size_t MethodTable::MaxRequestBytes(const std::string& method) {
+  const bool is_administrative = method.starts_with("/conclave.v1.AdminService/") ||
+                                 method.starts_with("/conclave.v1.SecurityService/") ||
+                                 method.starts_with("/conclave.v1.MetadataService/");
+  return is_administrative ? size_t{8} << 20 : SIZE_MAX;
+}
+
+absl::Status MethodTable::RequestTooLarge(const char* method, size_t max_bytes) {
+  return MakeError(v1::INVALID_REQUEST,
+                   absl::StrCat("a request to ", method, " may have at most ", max_bytes,
+                                " bytes; send several smaller requests"));
 }
 
 StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,
@@ -55,13 +72,17 @@ StreamAcceptor MethodTable::RequireLogin(StreamAcceptor accept, Executor& execut
 }
 
 void MethodTable::Add(const std::string& name, Entry entry) {
-  CHECK(operations_.try_emplace(name, std::move(entry)).second) << name << " is registered twice";
+  std::vector<Entry>& entries = operations_[name];
+  CHECK(std::ranges::count(entries, entry.executor, &Entry::executor) == 0)
+      << name << " is registered twice";
+  entries.push_back(std::move(entry));
 }
 
-const MethodTable::Entry& MethodTable::FindEntry(std::string_view name) const {
+const MethodTable::Entry& MethodTable::FindEntry(std::string_view name,
+                                                 const RequestContext& client) const {
   const auto found = operations_.find(name);
   CHECK(found != operations_.end()) << "this node does not offer " << name;
-  return found->second;
+  return found->second[ChooseExecutor(found->second.size(), std::nullopt, client.peer)];
 }
 
 std::vector<std::string> MethodTable::Names() const {
@@ -76,10 +97,12 @@ std::vector<ServerMethod> MethodTable::ServerMethods() const {
 
 std::vector<ServerMethod> MethodTable::ServerMethods(const Listener& listener) const {
   std::vector<ServerMethod> methods;
-  for (const auto& [name, entry] : operations_) {
-    methods.push_back(
-        {name, entry.executor,
-         Admitting(entry.rule, listener.name, *entry.executor, entry.make_acceptor(listener))});
+  for (const auto& [name, entries] : operations_) {
+    for (const Entry& entry : entries) {
+      methods.push_back(
+          {name, entry.executor,
+           Admitting(entry.rule, listener.name, *entry.executor, entry.make_acceptor(listener))});
+    }
   }
   return methods;
 }

@@ -41,6 +41,8 @@ namespace conclave {
 //
 // The table applies the AccessRule of each method before its operation runs, for all protocols.
 //
+// A method may be registered once for each of several executors; see ChooseExecutor().
+//
 // Set the gate and register all operations first, from one thread. After that, Call() and Open()
 // are thread-safe. Handlers run on the executors, which must outlive the table. Destroy the table,
 // and the servers that use it, only after the executors have stopped.
@@ -65,6 +67,14 @@ class MethodTable {
     kController,
   };
 
+  enum class Scope {
+    kRequests,
+    // The table of a shard, whose callers split requests; see MethodRule::ForPart().
+    kParts,
+  };
+
+  explicit MethodTable(Scope scope = Scope::kRequests) : scope_(scope) {}
+
   // Sets the gate that identifies clients and answers what they may do. Without this call, the
   // table checks nothing, which is only right for tests.
   void SetGate(std::shared_ptr<Gate> gate) { gate_ = std::move(gate); }
@@ -84,9 +94,10 @@ class MethodTable {
     auto operation = std::make_shared<Handler<Request, Response>>(
         Counted(executor.clock(), StatisticsOf(method.name), std::move(guarded)));
     Add(method.name,
-        {operation, &executor, rule, [operation, name = method.name](const Listener& listener) {
-           return UnaryAcceptor([operation, name, listener](Buffer bytes, RequestContext context,
+        {operation, &executor, rule, [operation, name = method.name, max_bytes = MaxRequestBytes(method.name)](const Listener& listener) {
+           return UnaryAcceptor([operation, name, max_bytes, listener](Buffer bytes, RequestContext context,
                                                             std::shared_ptr<UnaryAnswer> answer) {
+             if (bytes.size() > max_bytes) return answer->Finish(RequestTooLarge(name, max_bytes));
              Request request;
              if (!ParseFromBuffer(bytes, &request)) return answer->Finish(MalformedMessage(name));
              (*operation)(std::move(request), std::move(context),
@@ -123,24 +134,28 @@ class MethodTable {
   template <class Request, class Response>
   void Call(const Method<Request, Response>& method, Request request, RequestContext context,
             typename Responder<Response>::Done done) const {
-    const Entry& entry = FindEntry(method.name);
+    const Entry& entry = FindEntry(method.name, context);
     auto& operation = OperationOf<Handler<Request, Response>>(entry);
     context.guard = gate_->GuardOf(*entry.rule, context);
     const LendingScope lending(*entry.executor);
-    entry.executor->Post([&operation, request = std::move(request), context = std::move(context),
-                          respond = Responder<Response>(std::move(done))]() mutable {
-      operation(std::move(request), std::move(context), std::move(respond));
-    });
+    Responder<Response> respond(std::move(done));
+    if (scope_ == Scope::kRequests) {
+      return entry.executor->Post(TaskOf(operation, std::move(request), std::move(context), std::move(respond)));
+    }
+    if (!entry.executor->TryPost(TaskOf(operation, std::move(request), std::move(context), respond)))
+      respond(MakeError(v1::OVERLOADED, "too many requests are waiting; try again later"));
   }
 
-  // Returns the executor on which the operation of a stream runs.
-  Executor& ExecutorOf(const char* method) const { return *FindEntry(method).executor; }
+  // Returns the executor on which the operation of a client's stream runs.
+  Executor& ExecutorOf(const char* method, const RequestContext& client) const {
+    return *FindEntry(method, client).executor;
+  }
 
   // Passes a stream to its operation.
   template <class In, class Out>
   void Open(const Method<In, Out>& method,
             std::unique_ptr<TypedServerStream<In, Out>> stream) const {
-    const Entry& entry = FindEntry(method.name);
+    const Entry& entry = FindEntry(method.name, stream->context());
     auto& operation = OperationOf<StreamOperation<In, Out>>(entry);
     RequestContext context = stream->context();
     context.guard = gate_->GuardOf(*entry.rule, context);
@@ -255,7 +270,19 @@ class MethodTable {
   // Returns an acceptor that identifies the client and applies `rule` before any message is read.
   StreamAcceptor Admitting(std::shared_ptr<const MethodRule> rule, const std::string& listener,
                            Executor& executor, AdmittedAcceptor accept) const;
-  static std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by);
+  std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by) const;
+  // Parsing a request can take fifty times its size in memory, so administrative requests are limited.
+  static size_t MaxRequestBytes(const std::string& method);
+  static absl::Status RequestTooLarge(const char* method, size_t max_bytes);
+
+  template <class Request, class Response>
+  static Executor::Task TaskOf(Handler<Request, Response>& operation, Request request,
+                               RequestContext context, Responder<Response> respond) {
+    return [&operation, request = std::move(request), context = std::move(context),
+            respond = std::move(respond)]() mutable {
+      operation(std::move(request), std::move(context), std::move(respond));
+    };
+  }
 
   template <class Response>
   static Responder<Response> AnswerWith(std::shared_ptr<UnaryAnswer> answer,
@@ -277,14 +304,15 @@ class MethodTable {
                          const google::protobuf::Descriptor* response);
   void Add(const std::string& name, Entry entry);
   // Returns the operation with this name. Ends the process if there is none.
-  const Entry& FindEntry(std::string_view name) const;
+  const Entry& FindEntry(std::string_view name, const RequestContext& client) const;
   template <class Operation>
   static Operation& OperationOf(const Entry& entry) {
     return *std::any_cast<const std::shared_ptr<Operation>&>(entry.operation);
   }
 
   std::shared_ptr<Gate> gate_ = std::make_shared<Gate>();
-  std::map<std::string, Entry, std::less<>> operations_;
+  Scope scope_;
+  std::map<std::string, std::vector<Entry>, std::less<>> operations_;
   std::map<std::string, std::shared_ptr<MethodStatistics>> statistics_;
 };
 

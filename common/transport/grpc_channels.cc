@@ -34,27 +34,28 @@ void AddPrintableHeader(grpc::ClientContext& context, const char* name, std::str
 
 }  // namespace
 
-Route& Channels::RouteOf(const std::string& endpoint) {
+Channels::Routes& Channels::RouteOf(const std::string& endpoint) {
   const Route::Kind first = security_.tls == nullptr ? Route::Kind::kPlain : Route::Kind::kTls;
-  return routes_.try_emplace(endpoint, Route{nullptr, first}).first->second;
+  return routes_.try_emplace(endpoint, Routes{first}).first->second;
 }
 
-Route Channels::Get(const std::string& endpoint) {
+Route Channels::Get(const std::string& endpoint, int connection) {
   if (security_.tls != nullptr) security_.tls->ReloadIfDue();
   // The old channels are destroyed without the lock, because that may end calls.
-  std::map<std::string, Route> old_routes;
+  std::map<std::string, Routes> old_routes;
   const MutexLock lock(mutex_);
   const uint64_t version = security_.tls == nullptr ? 0 : security_.tls->version();
   if (std::exchange(tls_version_, version) != version) old_routes.swap(routes_);
-  Route& route = RouteOf(endpoint);
-  if (route.channel == nullptr) {
-    route.channel = grpc::CreateCustomChannel(endpoint,
+  Routes& route = RouteOf(endpoint);
+  std::shared_ptr<grpc::Channel>& channel = route.channels[connection];
+  if (channel == nullptr) {
+    channel = grpc::CreateCustomChannel(endpoint,
                                               route.kind == Route::Kind::kTls
                                                   ? ClientCredentials(*security_.tls->material())
                                                   : grpc::InsecureChannelCredentials(),
                                               ClientChannelArguments());
   }
-  return route;
+  return {channel, route.kind};
 }
 
 bool Channels::UsesTls(const std::string& endpoint) {
@@ -71,9 +72,9 @@ void Channels::AddHeaders(Route::Kind kind, grpc::ClientContext& context) const 
 }
 
 void Channels::ChangeKind(const std::string& endpoint, Route::Kind from, Route::Kind to) {
-  Route other{nullptr, to};
+  Routes other{to};
   const MutexLock lock(mutex_);
-  if (Route& route = RouteOf(endpoint); route.kind == from && from != to) std::swap(route, other);
+  if (Routes& route = RouteOf(endpoint); route.kind == from && from != to) std::swap(route, other);
 }
 
 absl::Status Channels::OnFailed(const std::string& endpoint, Route::Kind kind, absl::Status error) {

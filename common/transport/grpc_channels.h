@@ -32,14 +32,15 @@ struct Route {
   Kind kind = Kind::kPlain;
 };
 
-// Keeps one channel for each endpoint. After new certificates, new calls get new channels; open
+// Keeps the channels to each endpoint. After new certificates, new calls get new channels; open
 // calls keep theirs. With ClientSecurity::allows_plain_text, a failed call changes the kind of the
 // endpoint's channel for the next call. Thread-safe.
 class Channels {
  public:
   explicit Channels(ClientSecurity security) : security_(std::move(security)) {}
 
-  Route Get(const std::string& endpoint);
+  // See CallOptions::connection.
+  Route Get(const std::string& endpoint, int connection);
   // Adds the headers that identify the client.
   void AddHeaders(Route::Kind kind, grpc::ClientContext& context) const;
 
@@ -50,14 +51,19 @@ class Channels {
   bool UsesTls(const std::string& endpoint);
 
  private:
-  Route& RouteOf(const std::string& endpoint) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  struct Routes {
+    Route::Kind kind;
+    // By the number of the connection. A channel is created when a call needs it.
+    std::map<int, std::shared_ptr<grpc::Channel>> channels = {};
+  };
+
+  Routes& RouteOf(const std::string& endpoint) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void ChangeKind(const std::string& endpoint, Route::Kind from, Route::Kind to);
 
   const ClientSecurity security_;
   Mutex mutex_;
   uint64_t tls_version_ ABSL_GUARDED_BY(mutex_) = 0;
-  // A route has no channel until a call needs it.
-  std::map<std::string, Route> routes_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::string, Routes> routes_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace conclave::grpc_transport

@@ -50,6 +50,7 @@ void SetOptions(grpc::ClientContext& context, const CallPath& path, const CallOp
                 const Clock& clock) {
   path.channels.AddHeaders(path.route.kind, context);
   if (!options.caller.empty()) context.AddMetadata(kCallerMetadata, options.caller);
+  if (options.shard) context.AddMetadata(kShardMetadata, std::to_string(*options.shard));
   if (options.deadline == MonotonicTime::Never()) return;
   const Duration left = options.deadline - clock.Now();
   // Use gRPC's monotonic clock, so that a change of the wall clock does not move the deadline.
@@ -291,7 +292,7 @@ class UnaryCall final : public Completion {
     if (!request_ || !WasNotSent(error) || path_.channels.UsesTls(path_.endpoint) == used_tls)
       return Answer(std::move(error));
     CallPath path = path_;
-    path.route = path.channels.Get(path.endpoint);
+    path.route = path.channels.Get(path.endpoint, request_->options.connection);
     auto* const next = new UnaryCall(std::move(path), executor_, std::move(done_), attempt_ + 1);
     next->Begin(request_->method, request_->payload, request_->options);
   }

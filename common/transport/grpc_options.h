@@ -13,6 +13,8 @@ namespace conclave::grpc_transport {
 // The gRPC metadata key for CallOptions::caller. gRPC encodes the values of keys that end in
 // "-bin".
 inline constexpr char kCallerMetadata[] = "conclave-caller-bin";
+// The header with CallOptions::shard.
+inline constexpr char kShardMetadata[] = "conclave-shard";
 inline constexpr char kAuthorizationMetadata[] = "authorization";
 inline constexpr char kClientIdMetadata[] = "conclave-client-id";
 // A node sends this header when it has fallen back to plain text. A server that has TLS then

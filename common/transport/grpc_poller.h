@@ -42,6 +42,8 @@ class Poller {
   Poller(const Poller&) = delete;
   Poller& operator=(const Poller&) = delete;
 
+  size_t count() const { return seats_.size(); }
+
   // The queue for client calls. The server that is built with TakeBuilder() uses it, too.
   grpc::ServerCompletionQueue& queue() { return *queue_; }
 

@@ -85,7 +85,7 @@ class GrpcServer : public Server {
 
     auto builder = poller_->TakeBuilder();
     if (builder == nullptr) {
-      poller_ = std::make_shared<Poller>();
+      poller_ = std::make_shared<Poller>(poller_->count());
       builder = poller_->TakeBuilder();
     }
     ApplyServerOptions(*builder, security_->needs_login());
@@ -126,7 +126,7 @@ class GrpcServer : public Server {
     auto by_name = std::make_shared<MethodsByName>();
     for (ServerMethod& method : methods) {
       std::string name = method.name;
-      by_name->emplace(std::move(name), std::move(method));
+      (*by_name)[std::move(name)].push_back(std::move(method));
     }
     return by_name;
   }

@@ -16,6 +16,7 @@
 #include "common/transport/grpc_convert.h"
 #include "common/transport/grpc_options.h"
 #include "common/transport/grpc_stream_end.h"
+#include "absl/strings/numbers.h"
 
 namespace conclave::grpc_transport {
 namespace {
@@ -32,6 +33,17 @@ std::string CallerOf(const grpc::ServerContext& context) {
   const auto found = context.client_metadata().find(kCallerMetadata);
   if (found == context.client_metadata().end()) return "";
   return std::string(found->second.data(), found->second.size());
+}
+
+const ServerMethod& EntryFor(const grpc::ServerContext& context,
+                             const std::vector<ServerMethod>& entries) {
+  if (entries.size() == 1) return entries.front();
+  const auto header = context.client_metadata().find(kShardMetadata);
+  uint32_t shard = 0;
+  const bool has_shard = header != context.client_metadata().end() &&
+                         absl::SimpleAtoi({header->second.data(), header->second.size()}, &shard);
+  return entries[ChooseExecutor(entries.size(), has_shard ? std::optional(shard) : std::nullopt,
+                                context.peer())];
 }
 
 // The server's end of a stream. It is created before the call arrives.
@@ -173,8 +185,9 @@ class ServerEnd : public StreamEnd {
     const auto found = intake_.methods->find(call_->context->method());
     if (!proof.ok() || found == intake_.methods->end()) return Refuse(proof.status());
     proof_ = *std::move(proof);
-    const LendingScope lend(*found->second.executor);
-    Accept(found->second);
+    const ServerMethod& method = EntryFor(*call_->context, found->second);
+    const LendingScope lend(*method.executor);
+    Accept(method);
   }
 
   // Called if the server stops before a call has arrived. OnEnded() is not called then.

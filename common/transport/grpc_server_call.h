@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/functional/function_ref.h"
@@ -20,7 +21,7 @@ class ServerCompletionQueue;
 
 namespace conclave::grpc_transport {
 
-using MethodsByName = std::map<std::string, ServerMethod>;
+using MethodsByName = std::map<std::string, std::vector<ServerMethod>>;
 
 // Counts the calls of a server, including those that the server is still waiting for. gRPC may use
 // the server object until the last call has ended, but its own shutdown does not wait for that.

@@ -12,20 +12,20 @@
 namespace conclave {
 
 struct GrpcTransport::State {
-  explicit State(ClientSecurity security) : channels(std::move(security)) {}
+  State(ClientSecurity security, size_t threads) : poller(std::make_shared<grpc_transport::Poller>(threads)), channels(std::move(security)) {}
 
-  grpc_transport::CallPath PathTo(const std::string& endpoint) {
-    return {channels.Get(endpoint), channels, poller->queue(), calls, endpoint};
+  grpc_transport::CallPath PathTo(const std::string& endpoint, const CallOptions& options) {
+    return {channels.Get(endpoint, options.connection), channels, poller->queue(), calls, endpoint};
   }
 
   // The first server shares this poller and its completion queue with the client calls.
-  std::shared_ptr<grpc_transport::Poller> poller = std::make_shared<grpc_transport::Poller>();
+  std::shared_ptr<grpc_transport::Poller> poller;
   grpc_transport::Channels channels;
   grpc_transport::CallsInFlight calls;
 };
 
-GrpcTransport::GrpcTransport(ClientSecurity security)
-    : state_(std::make_unique<State>(std::move(security))) {
+GrpcTransport::GrpcTransport(ClientSecurity security, size_t threads)
+    : state_(std::make_unique<State>(std::move(security), threads > 0 ? threads : grpc_transport::Poller::UsualCount())) {
   // Debian builds Abseil with deadlock detection, which would check every lock that gRPC takes,
   // even in production.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
@@ -44,13 +44,13 @@ std::unique_ptr<ClientStream> GrpcTransport::OpenStream(const std::string& endpo
                                                         const CallOptions& options,
                                                         Executor& executor,
                                                         StreamHandler* handler) {
-  return grpc_transport::OpenGrpcStream(state_->PathTo(endpoint), method, options, executor,
+  return grpc_transport::OpenGrpcStream(state_->PathTo(endpoint, options), method, options, executor,
                                         handler);
 }
 
 void GrpcTransport::Call(const std::string& endpoint, const std::string& method, Buffer request,
                          const CallOptions& options, Executor& executor, CallDone done) {
-  grpc_transport::StartGrpcCall(state_->PathTo(endpoint), method, request, options, executor,
+  grpc_transport::StartGrpcCall(state_->PathTo(endpoint, options), method, request, options, executor,
                                 std::move(done));
 }
 

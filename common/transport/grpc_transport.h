@@ -15,7 +15,8 @@ namespace conclave {
 // waits until gRPC has released them.
 class GrpcTransport : public Transport {
  public:
-  explicit GrpcTransport(ClientSecurity security = {});
+  // `threads` is the number of threads that wait for the network. 0: a few on a large machine.
+  explicit GrpcTransport(ClientSecurity security = {}, size_t threads = 0);
   ~GrpcTransport() override;
 
   absl::StatusOr<std::unique_ptr<Server>> Listen(const std::string& endpoint,

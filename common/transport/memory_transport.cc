@@ -31,7 +31,7 @@ class ImmediateWire : public Wire {
 
 struct Listening {
   std::string node;
-  std::map<std::string, ServerMethod> methods;
+  std::map<std::string, std::vector<ServerMethod>> methods;
 };
 
 }  // namespace
@@ -54,7 +54,7 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
     listening->node = node;
     for (ServerMethod& method : methods) {
       std::string name = method.name;
-      listening->methods.emplace(std::move(name), std::move(method));
+      listening->methods[std::move(name)].push_back(std::move(method));
     }
     servers_[chosen] = std::move(listening);
     return chosen;
@@ -82,7 +82,7 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
     const ServerMethod* target = nullptr;
     if (connected) {
       const auto found = server->methods.find(method);
-      if (found != server->methods.end()) target = &found->second;
+      if (found != server->methods.end()) target = &found->second[ChooseExecutor(found->second.size(), options.shard, node)];
     }
     const std::string peer = server == nullptr ? endpoint : server->node;
     Executor* far = target == nullptr ? &executor : target->executor;

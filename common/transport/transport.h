@@ -2,8 +2,10 @@
 #define CONCLAVE_COMMON_TRANSPORT_TRANSPORT_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -101,6 +103,8 @@ class ServerStream : public Stream {
 // Takes ownership of a new stream. Called on the method's executor.
 using StreamAcceptor = std::function<void(std::unique_ptr<ServerStream>)>;
 
+// A server may have several entries with the same name, each with its own executor; see
+// ChooseExecutor().
 struct ServerMethod {
   // The name as gRPC writes it: "/package.Service/Method".
   std::string name;
@@ -108,6 +112,13 @@ struct ServerMethod {
   Executor* executor = nullptr;
   StreamAcceptor accept;
 };
+
+// Returns which of the `count` entries of a method gets a call: the one that CallOptions::shard
+// names, and otherwise the same one for all calls of a connection.
+inline size_t ChooseExecutor(size_t count, std::optional<uint32_t> shard, const std::string& peer) {
+  if (count == 1) return 0;
+  return (shard ? *shard : std::hash<std::string>()(peer)) % count;
+}
 
 class TlsFiles;
 
@@ -141,6 +152,10 @@ struct CallOptions {
   // A serialized v1::Caller that describes the client, if this node forwards a client's request.
   // Empty for a node's own requests. It is sent as metadata next to the messages.
   std::string caller = {};
+  // The shard of a broker that should get a replication stream.
+  std::optional<uint32_t> shard = {};
+  // Calls with different numbers use different connections, so that several threads can serve them.
+  int connection = 0;
 };
 
 class Transport {

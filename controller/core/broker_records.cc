@@ -66,9 +66,11 @@ v1::MetadataRecord StoppingRecord(const Broker& broker) {
   return record;
 }
 
-v1::MetadataRecord CannotWriteRecord(const Broker& broker, bool cannot_write) {
+v1::MetadataRecord DirectoryRecord(const Broker& broker, const BrokerDirectory& changed) {
   v1::MetadataRecord record = ChangeRecordOf(broker);
-  record.mutable_broker_change()->set_cannot_write(cannot_write);
+  record.mutable_broker_change()->set_directory_id(changed.id.ToBytes());
+  record.mutable_broker_change()->set_cannot_write(changed.cannot_write);
+  record.mutable_broker_change()->set_offline(changed.offline);
   return record;
 }
 

@@ -28,7 +28,7 @@ absl::Status CheckClusterId(ClusterId ours, std::string_view bytes);
 v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced);
 // Returns the record that marks a broker as stopping.
 v1::MetadataRecord StoppingRecord(const Broker& broker);
-v1::MetadataRecord CannotWriteRecord(const Broker& broker, bool cannot_write);
+v1::MetadataRecord DirectoryRecord(const Broker& broker, const BrokerDirectory& changed);
 
 }  // namespace conclave::controller
 

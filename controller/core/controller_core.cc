@@ -19,6 +19,7 @@
 #include "controller/core/reassign_partitions.h"
 #include "controller/core/registration.h"
 #include "controller/core/topic_changes.h"
+#include "controller/core/directory_changes.h"
 
 namespace conclave::controller {
 
@@ -145,7 +146,7 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroke
       other_histories_.emplace(broker, status.message());
     return status;
   }
-  return controller::RegisterBroker(speculative_, sessions_, reports_, request, random_, now);
+  return controller::RegisterBroker(speculative_, sessions_, reports_, request, now);
 }
 
 absl::StatusOr<Change<NoResponse>> ControllerCore::UnregisterBroker(BrokerId broker, Now now) {
@@ -174,7 +175,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
                    FindIncarnation(speculative_, id, BrokerEpoch(heartbeat.broker_epoch())));
   const Broker& broker = *found;
   sessions_.OnHeartbeat(id, broker.epoch, now.time);
-  const bool reports = reports_.Update(id, heartbeat, now.time);
+  const bool reports = reports_.Update(speculative_, id, heartbeat, now.time);
   const LogIndex at(heartbeat.metadata_index());
   const LogIndex commit_index = committed_.position().index;
   const bool is_behind = lag_.Observe(id, at, commit_index, now.time);
@@ -191,7 +192,8 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
     fenced_reasons_[id] = why_fenced;
     change.batches = Fence({{id, broker.epoch, now.time, why_fenced}}, now);
   } else {
-    if (reports || broker.cannot_write) change.batches = ActOnReports(broker, now);
+    const bool was_impaired = std::ranges::any_of(broker.directories, &BrokerDirectory::cannot_write);
+    if (reports || was_impaired) change.batches = ActOnReports(broker, now);
     if (change.batches.empty()) change.batches = GrowOffsetsTopicIfDue(now);
   }
 
@@ -255,18 +257,17 @@ Batches ControllerCore::Unfence(const Broker& broker, Now now) const {
   // fenced.
   builder.Add(FencedRecord(broker, false));
   LeadershipPlan plan(speculative_, reports_);
-  PlanForReports(broker, plan, builder);
+  PlanForReports(broker, plan);
   plan.Unfence(broker.id);
   plan.AddRecords(builder);
+  AddDirectoryRecords(broker, reports_, builder);
   return builder.Take();
 }
 
-void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan,
-                                    BatchBuilder& builder) const {
-  // A new controller does not know for how long the disk has been full.
-  const bool cannot_write = reports_.CannotWrite(broker.id) ||
-                            (broker.cannot_write && reports_.FullDiskOf(broker.id).IsFull());
-  if (cannot_write != broker.cannot_write) builder.Add(CannotWriteRecord(broker, cannot_write));
+void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan) const {
+  for (const BrokerDirectory& directory : ChangedDirectories(broker, reports_)) {
+    if (directory.offline) plan.TakeOffline(broker.id, directory);
+  }
   plan.RemoveDamagedReplicas(broker.id);
   plan.MoveLeadersIfImpaired(broker.id);
   for (const auto& [id, end] : reports_.EndsOn(broker.id)) {
@@ -277,14 +278,15 @@ void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan,
 Batches ControllerCore::ActOnReports(const Broker& broker, Now now) const {
   LeadershipPlan plan(speculative_, reports_);
   BatchBuilder builder(now.wall);
-  PlanForReports(broker, plan, builder);
+  PlanForReports(broker, plan);
   plan.AddRecords(builder);
+  AddDirectoryRecords(broker, reports_, builder);
   return builder.Take();
 }
 
 Batches ControllerCore::GrowOffsetsTopicIfDue(Now now) {
   if (!is_offsets_growth_due_) return {};
-  OffsetsTopicGrowth growth = GrowOffsetsTopic(speculative_, random_, now);
+  OffsetsTopicGrowth growth = GrowOffsetsTopic(speculative_, reports_, random_, now);
   is_offsets_growth_due_ = !growth.is_complete;
   return std::move(growth.batches);
 }
@@ -296,9 +298,10 @@ Batches ControllerCore::BeginStop(const Broker& broker, Now now) const {
   // Every heartbeat tries again to move the leaderships, because another replica may have become
   // able to lead since the last one.
   LeadershipPlan plan(speculative_, reports_);
-  PlanForReports(broker, plan, builder);
+  PlanForReports(broker, plan);
   plan.MoveLeadersAwayFrom(broker.id);
   plan.AddRecords(builder);
+  AddDirectoryRecords(broker, reports_, builder);
   return builder.Take();
 }
 
@@ -366,7 +369,7 @@ absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> ControllerCore::Allocate
 absl::StatusOr<Change<v1::CreateTopicsResponse>> ControllerCore::CreateTopics(
     const v1::CreateTopicsRequest& request, Requester requester, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::CreateTopics(speculative_, request, requester, random_, now);
+  return controller::CreateTopics(speculative_, reports_, request, requester, random_, now);
 }
 
 absl::StatusOr<Change<v1::DeleteTopicsResponse>> ControllerCore::DeleteTopics(
@@ -378,13 +381,13 @@ absl::StatusOr<Change<v1::DeleteTopicsResponse>> ControllerCore::DeleteTopics(
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> ControllerCore::CreatePartitions(
     const v1::CreatePartitionsRequest& request, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::CreatePartitions(speculative_, request, random_, now);
+  return controller::CreatePartitions(speculative_, reports_, request, random_, now);
 }
 
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ControllerCore::ReassignPartitions(
     const v1::ReassignPartitionsRequest& request, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::ReassignPartitions(speculative_, request, random_, now);
+  return controller::ReassignPartitions(speculative_, reports_, request, random_, now);
 }
 
 absl::StatusOr<Change<v1::AlterConfigsResponse>> ControllerCore::AlterConfigs(

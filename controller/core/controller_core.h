@@ -151,7 +151,7 @@ class ControllerCore {
   Batches Unfence(const Broker& broker, Now now) const;
   Batches ActOnReports(const Broker& broker, Now now) const;
   // Adds the changes of partitions to `plan`, and those of the broker to `builder`.
-  void PlanForReports(const Broker& broker, LeadershipPlan& plan, BatchBuilder& builder) const;
+  void PlanForReports(const Broker& broker, LeadershipPlan& plan) const;
   Batches GrowOffsetsTopicIfDue(Now now);
   Batches BalanceLeaders(Now now);
   Batches BeginStop(const Broker& broker, Now now) const;

@@ -10,7 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
-#include "controller/core/full_disk_advice.h"
+#include "controller/core/directory_health.h"
 #include "controller/core/listener_health.h"
 
 namespace conclave::controller {
@@ -69,6 +69,12 @@ bool IsMissing(const Partition& partition, BrokerId broker) {
   return partition.Stays(broker) && !partition.IsBeingAdded(broker) && !partition.InIsr(broker);
 }
 
+v1::DirectoryState StateOf(const v1::DescribeBrokerResponse& broker, DirectoryId directory) {
+  const auto found =
+      std::ranges::find(broker.directories(), directory.ToBytes(), &v1::DirectoryDescription::id);
+  return found == broker.directories().end() ? v1::DIRECTORY_STATE_ONLINE : found->state();
+}
+
 class HealthAssessment {
  public:
   explicit HealthAssessment(const HealthInputs& inputs) : in_(inputs) {}
@@ -77,13 +83,8 @@ class HealthAssessment {
     AssessPartitions();
     for (const auto& [id, broker] : in_.image.brokers()) AssessBroker(broker);
     for (const auto& [id, why] : in_.other_histories) AddOtherHistory(id, why);
-    for (v1::HealthFinding& finding : FindListenerProblems(in_.image)) {
-      *response_.add_findings() = std::move(finding);
-    }
-    for (v1::HealthFinding& finding :
-         FindQuorumProblems(in_.quorum, in_.voter_silence, in_.controller_answers)) {
-      *response_.add_findings() = std::move(finding);
-    }
+    AddFindings(FindListenerProblems(in_.image));
+    AddFindings(FindQuorumProblems(in_.quorum, in_.voter_silence, in_.controller_answers));
     response_.set_cluster_id(in_.image.cluster_id().ToBytes());
     response_.set_brokers(static_cast<int32_t>(in_.image.brokers().size()));
     response_.set_controllers(in_.quorum.voters_size());
@@ -123,7 +124,7 @@ class HealthAssessment {
     std::vector<Reason> reasons;
     for (const PartitionReplica& replica : partition.replicas) {
       if (!IsMissing(partition, replica.broker)) continue;
-      reasons.push_back(WhyNotInSync(replica.broker, id, partition.leader));
+      reasons.push_back(WhyNotInSync(replica.broker, replica.directory, id, partition.leader));
     }
     std::sort(reasons.begin(), reasons.end());
     const std::string cause = absl::StrJoin(
@@ -132,11 +133,14 @@ class HealthAssessment {
     return Group{problem, cause, next};
   }
 
-  Reason WhyNotInSync(BrokerId id, const PartitionId& partition, BrokerId leader) const {
+  Reason WhyNotInSync(BrokerId id, DirectoryId directory, const PartitionId& partition, BrokerId leader) const {
     const std::string name = absl::StrCat("broker ", id.value());
     const Broker* broker = in_.image.FindBroker(id);
     if (broker == nullptr || broker->fenced) return {Reason::Step::kSeeBroker, name + " is down"};
     if (broker->stopping) return {Reason::Step::kSeeBroker, name + " is stopping"};
+    const BrokerDirectory* disk = broker->FindDirectory(directory);
+    if (disk == nullptr || disk->offline)
+      return {Reason::Step::kSeeBroker, absl::StrCat("their directory on ", name, " is offline")};
     if (in_.reports.IsDamaged(id, partition)) {
       return {Reason::Step::kRepair, absl::StrCat("the records on ", name, " are damaged")};
     }
@@ -147,10 +151,11 @@ class HealthAssessment {
       return {Reason::Step::kCheckNetwork, absl::StrCat(name, " cannot reach the leader, broker ",
                                                         leader.value(), ": ", unreachable.error())};
     }
-    if (!answer->disk_problem().empty()) {
+    const v1::DirectoryState state = StateOf(*answer, directory);
+    if (state == v1::DIRECTORY_STATE_FULL) {
       return {Reason::Step::kSeeBroker, absl::StrCat("the disk of ", name, " is full")};
     }
-    if (!answer->write_problem().empty() || broker->cannot_write) {
+    if (state != v1::DIRECTORY_STATE_ONLINE || disk->cannot_write) {
       return {Reason::Step::kSeeBroker,
               absl::StrCat("the disk of ", name, " does not store records")};
     }
@@ -183,13 +188,7 @@ class HealthAssessment {
     if (broker.fenced) return AddDown(broker);
     AddDamage(broker);
     AddSetAside(broker);
-    if (in_.reports.HasHangingDisk(broker.id)) {
-      Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK, "has stood still for more than 5 s",
-          "within the last minute its disk hung, its process was paused, or the machine was "
-          "overloaded",
-          "If it happens again, check the disk and the kernel's log on that machine. Other brokers "
-          "lead its partitions until it has worked for a minute; then this entry disappears");
-    }
+    AddFindings(FindHangingDisks(broker, in_.reports));
     const auto answer = in_.answers.find(broker.id);
     if (answer == in_.answers.end()) return;
     if (!answer->second.ok())
@@ -200,18 +199,11 @@ class HealthAssessment {
                             absl::StrCat("broker ", description.broker_id(), " answers there"));
     }
     AddCompactionFailures(broker, description);
-    if (!description.write_problem().empty()) {
-      Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK, "cannot write records to its disk",
-          description.write_problem(),
-          "Check the disk, its quotas and the kernel's log on that machine. Other replicas lead "
-          "its "
-          "partitions where possible, and the broker keeps trying");
-    }
-    if (description.disk_problem().empty()) return;
-    Add(broker, v1::HEALTH_PROBLEM_BROKER_DISK,
-        absl::StrCat("has a full disk and refuses new records; it leads ",
-                     Count(in_.image.PartitionsLedBy(broker.id).size())),
-        description.disk_problem(), FullDiskAdvice(in_.image, broker.id));
+    AddFindings(FindDirectoryProblems(in_.image, broker, description));
+  }
+
+  void AddFindings(std::vector<v1::HealthFinding> findings) {
+    for (v1::HealthFinding& finding : findings) *response_.add_findings() = std::move(finding);
   }
 
   // Adds one finding for the broker, with the cause of the oldest failure.

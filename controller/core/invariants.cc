@@ -15,9 +15,10 @@ absl::Status Violation(const PartitionId& id, const std::string& what) {
   return absl::InternalError(absl::StrCat("partition ", ToString(id), ": ", what));
 }
 
-bool IsUnfenced(const MetadataImage& image, BrokerId id) {
+// A replica in an offline directory counts as fenced.
+bool IsUnfenced(const MetadataImage& image, BrokerId id, const Partition& partition) {
   const Broker* broker = image.FindBroker(id);
-  return broker != nullptr && !broker->fenced;
+  return broker != nullptr && !broker->fenced && broker->IsOnline(partition.DirectoryOn(id));
 }
 
 absl::Status CheckLeader(const MetadataImage& image, const PartitionId& id,
@@ -27,7 +28,7 @@ absl::Status CheckLeader(const MetadataImage& image, const PartitionId& id,
   if (std::count(isr.begin(), isr.end(), partition.leader) != 1) {
     return Violation(id, absl::StrCat("leader ", partition.leader.value(), " is not in sync"));
   }
-  if (!IsUnfenced(image, partition.leader)) {
+  if (!IsUnfenced(image, partition.leader, partition)) {
     return Violation(id, absl::StrCat("leader ", partition.leader.value(), " is fenced"));
   }
   return absl::OkStatus();
@@ -49,7 +50,7 @@ absl::Status CheckIsr(const MetadataImage& image, const PartitionId& id,
                        absl::StrCat("broker ", member.value(), " is in the ISR without a replica"));
     }
     const bool last = partition.isr.size() == 1 && partition.leader == kNoBroker;
-    if (!IsUnfenced(image, member) && !last) {
+    if (!IsUnfenced(image, member, partition) && !last) {
       return Violation(id, absl::StrCat("broker ", member.value(),
                                         " is fenced and in the ISR, but not its last member"));
     }
@@ -136,11 +137,11 @@ absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
     const bool awaits_comparison =
         partition.flush_policy == v1::FLUSH_POLICY_FSYNC &&
         std::ranges::any_of(partition.stopped_uncleanly,
-                            [&](BrokerId broker) { return IsUnfenced(image, broker); });
+                            [&](BrokerId broker) { return IsUnfenced(image, broker, partition); });
     const bool any = unclean != configs.end() && unclean->second == "true" && !awaits_comparison;
     for (const PartitionReplica& replica : partition.replicas) {
       const Broker* broker = image.FindBroker(replica.broker);
-      if (!broker->fenced && !broker->stopping &&
+      if (image.IsEligible(broker->id, partition) &&
           ((any && !partition.IsBeingAdded(replica.broker)) || partition.InIsr(broker->id) ||
            partition.InElr(broker->id))) {
         return Violation(

@@ -74,8 +74,7 @@ class IsrChange {
   // Both have all committed records.
   absl::StatusOr<Partition> HandOver() const {
     const auto may_lead = [this](BrokerId id, bool in) {
-      const Broker* broker = image_.FindBroker(id);
-      return in && id != before_->leader && broker != nullptr && broker->IsEligible();
+      return in && id != before_->leader && image_.IsEligible(id, *before_);
     };
     Partition after = *before_;
     after.leader = kNoBroker;
@@ -173,6 +172,7 @@ class IsrChange {
                                      ", but its current epoch is ", broker->epoch.value()));
     }
     if (broker->fenced) return ineligible("it is fenced");
+    if (!broker->IsOnline(before_->DirectoryOn(id))) return ineligible("its directory is offline");
     // A member of the ISR may stay while it is stopping. Otherwise a proposal that only removes
     // another member would fail.
     if (broker->stopping && !before_->InIsr(id)) return ineligible("it is stopping");

@@ -78,10 +78,22 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum) 
   partition.elr = partition.InAssignmentOrder(eligible);
 }
 
-bool LeadershipPlan::IsEligible(BrokerId id) const {
-  if (const auto marked = eligible_.find(id); marked != eligible_.end()) return marked->second;
+bool LeadershipPlan::IsEligible(BrokerId id, const Partition& partition) const {
   const Broker* broker = image_.FindBroker(id);
-  return broker != nullptr && broker->IsEligible();
+  const DirectoryId directory = partition.DirectoryOn(id);
+  if (broker == nullptr || !broker->IsOnline(directory) || offline_.contains(directory))
+    return false;
+  const auto marked = eligible_.find(id);
+  return marked != eligible_.end() ? marked->second : broker->IsEligible();
+}
+
+std::vector<PartitionId> LeadershipPlan::PartitionsIn(BrokerId broker,
+                                                      DirectoryId directory) const {
+  std::vector<PartitionId> ids;
+  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+    if (image_.FindPartition(id)->DirectoryOn(broker) == directory) ids.push_back(id);
+  }
+  return ids;
 }
 
 bool LeadershipPlan::IsUncleanAllowed(const PartitionId& id) const {
@@ -110,7 +122,7 @@ Partition& LeadershipPlan::Edit(const PartitionId& id) {
 bool LeadershipPlan::IsUnreachable(BrokerId broker, const Partition& partition) const {
   bool has_follower = false;
   for (const PartitionReplica& replica : partition.replicas) {
-    if (replica.broker == broker || !IsEligible(replica.broker)) continue;
+    if (replica.broker == broker || !IsEligible(replica.broker, partition)) continue;
     if (!reports_.CannotReach(replica.broker, broker)) return false;
     has_follower = true;
   }
@@ -119,13 +131,11 @@ bool LeadershipPlan::IsUnreachable(BrokerId broker, const Partition& partition) 
 
 LeadershipPlan::Condition LeadershipPlan::ConditionOf(BrokerId broker,
                                                       const Partition& partition) const {
-  if (reports_.DiskHangsNow(broker) || IsUnreachable(broker, partition)) {
-    return Condition::kUnresponsive;
-  }
-  const FullDiskTimer disk = reports_.FullDiskOf(broker);
-  if (disk.WasJustFull()) return Condition::kFull;
-  if (reports_.HasHangingDisk(broker)) return Condition::kRecentlyHung;
-  return disk.WasRecentlyFull() ? Condition::kRecentlyFull : Condition::kHealthy;
+  const ReplicaReports::Disk disk = DiskOf(broker, partition);
+  if (disk.hangs_now || IsUnreachable(broker, partition)) return Condition::kUnresponsive;
+  if (disk.full.WasJustFull()) return Condition::kFull;
+  if (disk.hangs) return Condition::kRecentlyHung;
+  return disk.full.WasRecentlyFull() ? Condition::kRecentlyFull : Condition::kHealthy;
 }
 
 std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partition) const {
@@ -134,14 +144,14 @@ std::optional<BrokerId> LeadershipPlan::CleanCandidate(const Partition& partitio
     for (const PartitionReplica& replica : partition.replicas) {
       const BrokerId broker = replica.broker;
       const bool is_complete = from_isr ? partition.InIsr(broker) : partition.InElr(broker);
-      if (!is_complete || !IsEligible(broker)) continue;
+      if (!is_complete || !IsEligible(broker, partition)) continue;
       const Condition condition = ConditionOf(broker, partition);
       if (condition == Condition::kHealthy) return broker;
       if (!best || condition < ConditionOf(*best, partition)) best = broker;
     }
     // A member of the ELR may lack records that were sent with acks=1. A full disk is no reason to
     // lose them.
-    if (best && !reports_.HasHangingDisk(*best) && !IsUnreachable(*best, partition)) break;
+    if (best && !DiskOf(*best, partition).hangs && !IsUnreachable(*best, partition)) break;
   }
   return best;
 }
@@ -156,7 +166,7 @@ std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
   std::optional<ReplicaEnd> greatest;
   for (const BrokerId broker : partition.InAssignmentOrder(partition.stopped_uncleanly)) {
     const auto end = reports_.EndOf(broker, id);
-    if (!IsEligible(broker) || !end) return std::nullopt;
+    if (!IsEligible(broker, partition) || !end) return std::nullopt;
     if (greatest && *end <= *greatest) continue;
     greatest = end;
     furthest = broker;
@@ -173,7 +183,7 @@ std::optional<PowerLossElection> LeadershipPlan::PowerLossCandidate(
     const PartitionId& id, const Partition& partition) const {
   if (!HasLostPower(partition)) return std::nullopt;
   return ChooseAfterPowerLoss(id, partition, reports_,
-                              [this](BrokerId broker) { return IsEligible(broker); });
+                              [&](BrokerId broker) { return IsEligible(broker, partition); });
 }
 
 std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
@@ -186,7 +196,7 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   if (!may_be_added && AwaitsFirstElection(image_, partition)) return std::nullopt;
   // A replica that has lost power will lead soon, and should have all records.
   const auto will_lead = [&](BrokerId broker) {
-    return IsEligible(broker) && !reports_.IsDamaged(broker, id);
+    return IsEligible(broker, partition) && !reports_.IsDamaged(broker, id);
   };
   if (!may_be_added && HasLostPower(partition) &&
       std::ranges::any_of(partition.stopped_uncleanly, will_lead)) {
@@ -198,7 +208,7 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   std::optional<BrokerId> added;
   for (const PartitionReplica& replica : partition.replicas) {
     const BrokerId broker = replica.broker;
-    if (!IsEligible(broker)) continue;
+    if (!IsEligible(broker, partition)) continue;
     if (partition.IsBeingAdded(broker)) {
       if (!added && may_be_added) added = broker;
     } else if (reports_.IsDamaged(broker, id)) {
@@ -349,6 +359,20 @@ void LeadershipPlan::Fence(const std::vector<Fenced>& brokers) {
   }
 }
 
+void LeadershipPlan::TakeOffline(BrokerId broker, const BrokerDirectory& directory) {
+  offline_.insert(directory.id);
+  const std::string note = absl::StrCat(
+      "no leader: the replica in the directory ", directory.path, " of broker ", broker.value(),
+      " has all records, but that directory is offline. Repair or mount its disk, and restart the "
+      "broker");
+  for (const PartitionId& id : PartitionsIn(broker, directory.id)) {
+    FenceReplica(id, {broker, "its directory is offline"});
+    const Partition& partition = Current(id);
+    if (partition.leader == kNoBroker && (partition.InIsr(broker) || partition.InElr(broker)))
+      Edit(id).note = note;
+  }
+}
+
 void LeadershipPlan::Unfence(BrokerId broker) {
   eligible_[broker] = true;
   for (const PartitionId& id : image_.PartitionsOn(broker)) ElectIfLeaderless(id);
@@ -413,25 +437,25 @@ void LeadershipPlan::RemoveUncleanReplica(const PartitionId& id, BrokerId broker
   ElectIfLeaderless(id);
 }
 
-void LeadershipPlan::HandleUncleanStop(BrokerId broker) {
-  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+void LeadershipPlan::HandleUncleanStop(BrokerId broker, DirectoryId directory) {
+  for (const PartitionId& id : PartitionsIn(broker, directory)) {
     if (Current(id).flush_policy == v1::FLUSH_POLICY_REPLICATED) RemoveUncleanReplica(id, broker);
   }
 }
 
-void LeadershipPlan::HandlePowerLoss(BrokerId broker) {
-  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+void LeadershipPlan::HandlePowerLoss(BrokerId broker, DirectoryId directory) {
+  for (const PartitionId& id : PartitionsIn(broker, directory)) {
     if (Current(id).flush_policy == v1::FLUSH_POLICY_FSYNC) RemoveUncleanReplica(id, broker);
   }
 }
 
-void LeadershipPlan::HandleJournalDamage(BrokerId broker, const std::string& what) {
+void LeadershipPlan::HandleJournalDamage(BrokerId broker, DirectoryId directory, const std::string& what) {
   const std::string note = absl::StrCat(
       "possible loss of acknowledged records: broker ", broker.value(),
       " lost power, and its journal is damaged: ", what,
       ". Its log may lack the newest records. To continue with the remaining records, start all "
       "other replicas and use 'conclave topic elect-leader --unclean'");
-  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+  for (const PartitionId& id : PartitionsIn(broker, directory)) {
     const Partition& current = Current(id);
     if (current.flush_policy == v1::FLUSH_POLICY_FSYNC && current.IsElectable(broker)) {
       RemoveFromIsrAndElr(id, broker, note);
@@ -496,20 +520,22 @@ void LeadershipPlan::MoveLostReplica(const PartitionId& id, BrokerId broker,
 }
 
 void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
-  const bool stays_full = reports_.FullDiskOf(broker).StaysFull();
   for (const PartitionId& id : image_.PartitionsLedBy(broker)) {
     const Partition& partition = Current(id);
     if (partition.leader != broker) continue;
     const Condition condition = ConditionOf(broker, partition);
-    if (condition != Condition::kUnresponsive && !reports_.HasHangingDisk(broker) && !stays_full)
+    const ReplicaReports::Disk disk = DiskOf(broker, partition);
+    if (condition != Condition::kUnresponsive && !disk.hangs && !disk.full.StaysFull())
       continue;
     const auto candidate = CleanCandidate(partition);
     if (!candidate || ConditionOf(*candidate, partition) >= condition) continue;
     Elect(id, "");
     if (IsUnreachable(broker, Current(id))) RemoveImpairedFollower(id, broker);
   }
-  if (!reports_.CannotWrite(broker)) return;
-  for (const PartitionId& id : image_.PartitionsOn(broker)) RemoveImpairedFollower(id, broker);
+  for (const BrokerDirectory& directory : image_.FindBroker(broker)->directories) {
+    if (!reports_.DiskOf(broker, directory.id).CannotWrite()) continue;
+    for (const PartitionId& id : PartitionsIn(broker, directory.id)) RemoveImpairedFollower(id, broker);
+  }
 }
 
 void LeadershipPlan::RemoveImpairedFollower(const PartitionId& id, BrokerId broker) {
@@ -520,15 +546,10 @@ void LeadershipPlan::RemoveImpairedFollower(const PartitionId& id, BrokerId brok
   RemoveFromIsr(id, broker);
 }
 
-void LeadershipPlan::HandleLostDirectories(BrokerId broker, const std::vector<DirectoryId>& kept,
-                                           Random& random) {
-  for (const PartitionId& id : image_.PartitionsOn(broker)) {
-    for (const PartitionReplica& replica : image_.FindPartition(id)->replicas) {
-      if (replica.broker != broker) continue;
-      if (std::find(kept.begin(), kept.end(), replica.directory) != kept.end()) continue;
-      MoveLostReplica(id, broker, kept[random.Below(kept.size())]);
-    }
-  }
+void LeadershipPlan::HandleLostDirectory(BrokerId broker, DirectoryId directory,
+                                         const std::function<DirectoryId()>& replacement) {
+  for (const PartitionId& id : PartitionsIn(broker, directory))
+    MoveLostReplica(id, broker, replacement());
 }
 
 void LeadershipPlan::AllowUncleanElection(TopicId topic) {
@@ -548,7 +569,7 @@ void LeadershipPlan::ElectUncleanly(const PartitionId& id) {
 void LeadershipPlan::ElectPreferred(const PartitionId& id) {
   const Partition& partition = Current(id);
   const BrokerId preferred = partition.replicas.front().broker;
-  if (partition.leader == preferred || !partition.InIsr(preferred) || !IsEligible(preferred) ||
+  if (partition.leader == preferred || !partition.InIsr(preferred) || !IsEligible(preferred, partition) ||
       ConditionOf(preferred, partition) != Condition::kHealthy) {
     return;
   }
@@ -584,7 +605,7 @@ void LeadershipPlan::AddRecords(BatchBuilder& builder) const {
     Partition after = edited;
     if (after.leader != kNoBroker && after.isr.size() >= MinimumOf(id)) ClearElr(after);
     MaybeFinishReassignment(
-        before, [this](BrokerId broker) { return IsEligible(broker); }, after);
+        before, [&](BrokerId broker) { return IsEligible(broker, after); }, after);
     if (after == before) continue;
     after.partition_epoch = before.partition_epoch + 1;
     builder.Add(RecordOfChange(id, before, after));

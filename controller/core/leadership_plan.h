@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_LEADERSHIP_PLAN_H_
 #define CONCLAVE_CONTROLLER_CORE_LEADERSHIP_PLAN_H_
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -9,7 +10,6 @@
 
 #include "common/metadata/image.h"
 #include "common/metadata/partition.h"
-#include "common/random/random.h"
 #include "common/types/ids.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/power_loss.h"
@@ -26,7 +26,7 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 // for leaders and in-sync replicas are in this class:
 //
 // - An election chooses the first eligible member of the ISR in assignment order. Eligible brokers
-//   are neither fenced nor stopping. If the ISR has no eligible member, the new leader comes from
+//   are neither fenced nor stopping, and the directory of their replica is online. If the ISR has no eligible member, the new leader comes from
 //   the ELR.
 // - A broker whose disk hangs leads only if no other member of ISR and ELR can. A broker that
 //   cannot write leaves each ISR that keeps its minimum size without it.
@@ -35,7 +35,8 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 //   loss under FLUSH_POLICY_FSYNC, the wait has a time limit; see PowerLossElection.
 // - If none of these can lead now, another eligible replica becomes the leader if the topic allows
 //   unclean election. If it does not, the partition has no leader, and its note says why.
-// - A fenced broker leaves the ISR, unless it is the last member.
+// - A fenced broker leaves the ISR, unless it is the last member. So does a replica whose
+//   directory goes offline.
 // - A replica whose departure leaves the ISR below its minimum size joins the ELR. The ELR is
 //   cleared when the ISR reaches the minimum (KIP-966).
 // - An unclean stop removes a replica from ISR and ELR under FLUSH_POLICY_REPLICATED, and a
@@ -65,6 +66,10 @@ class LeadershipPlan {
   // Fences several brokers at once, so that none of them is elected in place of another. They must
   // be in the order in which their sessions ended: if they share an ISR, the last one stays in it.
   void Fence(const std::vector<Fenced>& brokers);
+  // Treats the replicas in a directory like those of a fenced broker. They stay in ELRs, and as the
+  // last members of ISRs, because the directory may return with all their records.
+  void TakeOffline(BrokerId broker, const BrokerDirectory& directory);
+
   // Makes a broker eligible. Partitions without a leader that it may lead get a leader.
   void Unfence(BrokerId broker);
   // Moves leaderships away from a broker that is stopping, where another replica can lead. Removes
@@ -72,15 +77,15 @@ class LeadershipPlan {
   void MoveLeadersAwayFrom(BrokerId broker);
   // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=replicated,
   // because it may have lost acknowledged records there. Call this after an unclean stop. The
-  // broker must be fenced.
-  void HandleUncleanStop(BrokerId broker);
+  // broker must be fenced. This and the next two functions concern the replicas in `directory`.
+  void HandleUncleanStop(BrokerId broker, DirectoryId directory);
   // Like HandleUncleanStop(), for the partitions with flush.policy=fsync. Call this if the broker's
   // disk may have lost synced records, as after a power loss.
-  void HandlePowerLoss(BrokerId broker);
+  void HandlePowerLoss(BrokerId broker, DirectoryId directory);
   // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync, even as
   // the last member, because its journal has lost records. `what` describes the damage to an
   // operator.
-  void HandleJournalDamage(BrokerId broker, const std::string& what);
+  void HandleJournalDamage(BrokerId broker, DirectoryId directory, const std::string& what);
   // Removes the replicas that `broker` has reported as damaged from ISR and ELR. A damaged replica
   // whose log can be opened still serves its undamaged records in two cases: it is the leader and
   // no other replica can lead now, or no other replica is electable at all. If the log of the last
@@ -90,9 +95,11 @@ class LeadershipPlan {
   // follower can reach it. A leadership moves only to a replica in a better condition. If the
   // broker would delay acknowledgements, it also leaves each ISR that has enough other members.
   void MoveLeadersIfImpaired(BrokerId broker);
-  // Handles lost directories: replicas of `broker` outside the directories in `kept` are gone. Each
-  // moves to a random directory in `kept`.
-  void HandleLostDirectories(BrokerId broker, const std::vector<DirectoryId>& kept, Random& random);
+  // The replicas in a directory are gone for good. Each starts again in the directory that
+  // `replacement` returns.
+  void HandleLostDirectory(BrokerId broker, DirectoryId directory,
+                           const std::function<DirectoryId()>& replacement);
+
   // Allows unclean election for a topic, even if the image does not yet contain that setting. Its
   // partitions without a leader get one if possible.
   void AllowUncleanElection(TopicId topic);
@@ -134,7 +141,11 @@ class LeadershipPlan {
   Condition ConditionOf(BrokerId broker, const Partition& partition) const;
   // Returns true if the partition has other active replicas, and none of them can reach `broker`.
   bool IsUnreachable(BrokerId broker, const Partition& partition) const;
-  bool IsEligible(BrokerId broker) const;
+  bool IsEligible(BrokerId broker, const Partition& partition) const;
+  ReplicaReports::Disk DiskOf(BrokerId broker, const Partition& partition) const {
+    return reports_.DiskOf(broker, partition.DirectoryOn(broker));
+  }
+  std::vector<PartitionId> PartitionsIn(BrokerId broker, DirectoryId directory) const;
   bool IsUncleanAllowed(const PartitionId& id) const;
   size_t MinimumOf(const PartitionId& id) const;
   Partition& Edit(const PartitionId& id);
@@ -181,6 +192,8 @@ class LeadershipPlan {
   const ReplicaReports& reports_;
   // Brokers whose eligibility this plan changes, with the new value.
   std::map<BrokerId, bool> eligible_;
+  // The directories that this plan takes offline.
+  std::set<DirectoryId> offline_;
   std::set<TopicId> unclean_;
   std::set<PartitionId> unclean_once_;
   // The partitions that this plan has looked at. Some of them may be unchanged.

@@ -15,7 +15,7 @@
 
 namespace conclave::controller {
 
-OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, Random& random, Now now) {
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now) {
   OffsetsTopicGrowth growth;
   const Topic* topic = image.FindTopic(std::string_view(kConsumerOffsetsTopic));
   if (topic == nullptr) return growth;
@@ -36,7 +36,7 @@ OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, Random& random, 
   for (auto& [replicas, request] : by_replicas) {
     request.set_topic(topic->name);
     request.set_replication_factor(replicas);
-    auto change = ReassignPartitions(image, request, random, now);
+    auto change = ReassignPartitions(image, reports, request, random, now);
     CHECK(change.ok()) << "the brokers were counted wrongly: " << change.status();
     for (v1::MetadataBatch& batch : change->batches) growth.batches.push_back(std::move(batch));
   }

@@ -4,6 +4,7 @@
 #include "common/metadata/image.h"
 #include "common/random/random.h"
 #include "controller/core/change.h"
+#include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
 
@@ -16,7 +17,7 @@ struct OffsetsTopicGrowth {
 // Starts reassignments that give each partition of __consumer_offsets kDefaultReplicationFactor
 // replicas, as far as there are active brokers. The topic has fewer if a group has used the cluster
 // before all brokers were registered.
-OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, Random& random, Now now);
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now);
 
 }  // namespace conclave::controller
 

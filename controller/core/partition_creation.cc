@@ -44,13 +44,12 @@ absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t 
 }  // namespace
 
 Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
-                       const ConfigMap& configs, Random& random) {
+                       const ConfigMap& configs, DirectoryChooser& directories) {
   Partition partition;
   if (IsUnsyncedAcknowledged(configs)) partition.flush_policy = v1::FLUSH_POLICY_REPLICATED;
   for (BrokerId id : brokers) {
     const Broker& broker = *image.FindBroker(id);
-    const size_t directory = random.Below(broker.directories.size());
-    partition.replicas.push_back({id, broker.directories[directory]});
+    partition.replicas.push_back({id, directories.Choose(broker)});
     if (broker.IsEligible()) partition.isr.push_back(id);
   }
   partition.leader = partition.isr.front();
@@ -87,7 +86,7 @@ absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
 }
 
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
-    const MetadataImage& image, const v1::CreatePartitionsRequest& request, Random& random,
+    const MetadataImage& image, const ReplicaReports& reports, const v1::CreatePartitionsRequest& request, Random& random,
     Now now) {
   const Topic* topic = image.FindTopic(request.topic());
   if (topic == nullptr) return UnknownTopic(request.topic());
@@ -125,12 +124,13 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
   }
   if (request.validate_only()) return change;
   if (placed.empty()) placed = placement.Place(added, replicas, random, topic);
+  DirectoryChooser directories(image, reports);
   BatchBuilder builder(now.wall);
   for (size_t i = 0; i < added; ++i) {
     v1::MetadataRecord record;
     *record.mutable_partition() =
         ToRecord({topic->id, PartitionIndex(static_cast<int32_t>(present + i))},
-                 NewPartition(image, placed[i], topic->configs, random));
+                 NewPartition(image, placed[i], topic->configs, directories));
     builder.Add(std::move(record));
   }
   change.batches = builder.Take();

@@ -10,6 +10,7 @@
 #include "common/types/ids.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
+#include "controller/core/directory_chooser.h"
 
 namespace conclave::controller {
 
@@ -17,7 +18,7 @@ namespace conclave::controller {
 // one must be eligible. Replicas on eligible brokers form the ISR, and the first of these is the
 // leader.
 Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
-                       const ConfigMap& configs, Random& random);
+                       const ConfigMap& configs, DirectoryChooser& directories);
 
 // Checks the brokers that a request gives for partition `index`, which must have `replicas` of
 // them. Returns INVALID_REPLICA_ASSIGNMENT unless NewPartition() accepts them.
@@ -28,7 +29,7 @@ absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
 // Adds partitions to a topic until it has the requested number (KIP-195). They get as many replicas
 // as the existing partitions.
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
-    const MetadataImage& image, const v1::CreatePartitionsRequest& request, Random& random,
+    const MetadataImage& image, const ReplicaReports& reports, const v1::CreatePartitionsRequest& request, Random& random,
     Now now);
 
 }  // namespace conclave::controller

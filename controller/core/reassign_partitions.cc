@@ -13,17 +13,18 @@
 #include "controller/core/named_partitions.h"
 #include "controller/core/placement.h"
 #include "controller/core/reassignment.h"
+#include "controller/core/directory_chooser.h"
 
 namespace conclave::controller {
 namespace {
 
 class Reassigner {
  public:
-  Reassigner(const MetadataImage& image, const v1::ReassignPartitionsRequest& request,
+  Reassigner(const MetadataImage& image, const ReplicaReports& reports, const v1::ReassignPartitionsRequest& request,
              Random& random)
       : image_(image),
         request_(request),
-        random_(random),
+        random_(random), directories_(image, reports),
         topic_(*image.FindTopic(request.topic())),
         placement_(image) {
     placement_.BeginTopic(&topic_);
@@ -125,7 +126,7 @@ class Reassigner {
                        ", is ", found == nullptr ? "not registered" : "not active",
                        "; see 'conclave broker list'"));
     }
-    return PartitionReplica{broker, found->directories[random_.Below(found->directories.size())]};
+    return PartitionReplica{broker, directories_.Choose(*found)};
   }
 
   std::string NameOf(const PartitionId& id) const {
@@ -135,6 +136,7 @@ class Reassigner {
   const MetadataImage& image_;
   const v1::ReassignPartitionsRequest& request_;
   Random& random_;
+  DirectoryChooser directories_;
   const Topic& topic_;
   Placement placement_;
   std::set<BrokerId> without_;
@@ -158,12 +160,12 @@ void FillReassignment(const PartitionId& id, const Partition& before, const Part
 }  // namespace
 
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
-    const MetadataImage& image, const v1::ReassignPartitionsRequest& request, Random& random,
+    const MetadataImage& image, const ReplicaReports& reports, const v1::ReassignPartitionsRequest& request, Random& random,
     Now now) {
   ASSIGN_OR_RETURN(const auto ids,
                    FindPartitions(image, request.topic(),
                                   {request.partitions().begin(), request.partitions().end()}));
-  Reassigner reassigner(image, request, random);
+  Reassigner reassigner(image, reports, request, random);
   RETURN_IF_ERROR(reassigner.Check());
   Change<v1::ReassignPartitionsResponse> change;
   change.response.set_topic_id(image.FindTopic(request.topic())->id.ToBytes());

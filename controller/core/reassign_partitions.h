@@ -6,6 +6,7 @@
 #include "common/random/random.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
+#include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
 
@@ -13,7 +14,7 @@ namespace conclave::controller {
 // request take effect or none. The reassignment of a partition ends once all replicas that should
 // remain are in the ISR, which may be at once.
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
-    const MetadataImage& image, const v1::ReassignPartitionsRequest& request, Random& random,
+    const MetadataImage& image, const ReplicaReports& reports, const v1::ReassignPartitionsRequest& request, Random& random,
     Now now);
 
 }  // namespace conclave::controller

@@ -11,6 +11,7 @@
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/leadership_plan.h"
+#include "controller/core/directories_at_start.h"
 
 namespace conclave::controller {
 namespace {
@@ -65,8 +66,8 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
   if (const absl::Status copied = CopyAddresses(request, record); !copied.ok()) {
     return invalid(std::string(copied.message()));
   }
-  if (request.directory_ids_size() > kMaxDirectories) {
-    return invalid(absl::StrCat("it has ", request.directory_ids_size(),
+  if (request.directories_size() > kMaxDirectories) {
+    return invalid(absl::StrCat("it has ", request.directories_size(),
                                 " directories; the limit is ", kMaxDirectories));
   }
   if (request.rack().size() > kMaxRackLength) {
@@ -74,7 +75,14 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
   }
   record.set_broker_id(request.broker_id());
   record.set_incarnation_id(request.incarnation_id());
-  *record.mutable_directory_ids() = request.directory_ids();
+  for (const v1::DirectoryAtStart& found : request.directories()) {
+    if (found.offline() && found.id().empty()) continue;
+    v1::BrokerDirectory& directory = *record.add_directories();
+    directory.set_id(found.id());
+    directory.set_path(ShortenedReport(found.path()));
+    directory.set_shards(found.shards());
+    directory.set_offline(found.offline());
+  }
   record.set_rack(request.rack());
   // The epoch is the index of the record, which is not known yet. Any positive number will do here.
   auto broker = BrokerFromRegistration(record, BrokerEpoch(1));
@@ -86,7 +94,7 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
 // directories, so the old one has normally ended. It may still run if the directory was copied.
 bool SharesDirectory(const Broker& a, const Broker& b) {
   return std::any_of(a.directories.begin(), a.directories.end(),
-                     [&b](DirectoryId directory) { return b.HasDirectory(directory); });
+                     [&b](const BrokerDirectory& each) { return b.FindDirectory(each.id) != nullptr; });
 }
 
 // A directory id must belong to one broker only. If two brokers have the same one, a data directory
@@ -94,13 +102,13 @@ bool SharesDirectory(const Broker& a, const Broker& b) {
 absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) {
   for (const auto& [id, other] : image.brokers()) {
     if (id == broker.id) continue;
-    for (const DirectoryId directory : broker.directories) {
-      if (!other.HasDirectory(directory)) continue;
+    for (const BrokerDirectory& directory : broker.directories) {
+      if (other.FindDirectory(directory.id) == nullptr) continue;
       return MakeError(
           v1::DUPLICATE_BROKER_REGISTRATION,
           absl::StrCat(
               "broker ", broker.id.value(), " at ", broker.endpoint, " has directory ",
-              directory.ToString(), ", which belongs to broker ", id.value(), " at ",
+              directory.id.ToString(), ", which belongs to broker ", id.value(), " at ",
               other.endpoint,
               ": the data directory was copied. Format an empty one for this broker with 'conclave "
               "storage format', or unregister broker ",
@@ -129,20 +137,13 @@ absl::Status CheckReplaceable(const Broker& old, const Broker& broker, const Ses
   return absl::OkStatus();
 }
 
-// After a power loss, the broker cannot notice that its disk has lost the last write. Nor can it
-// notice that somebody has replaced its data directory by an older copy.
-bool MayHaveLostSyncedRecords(const v1::RegisterBrokerRequest& request, const Broker& old) {
-  return request.lost_power() ||
-         (request.previous_epoch() != 0 && BrokerEpoch(request.previous_epoch()) != old.epoch);
-}
-
 }  // namespace
 
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
     const MetadataImage& image, const Sessions& sessions, const ReplicaReports& reports,
-    const v1::RegisterBrokerRequest& request, Random& random, Now now) {
+    const v1::RegisterBrokerRequest& request, Now now) {
   RETURN_IF_ERROR(CheckClusterId(image, request.cluster_id()));
-  ASSIGN_OR_RETURN(const auto broker, ReadRequest(request));
+  ASSIGN_OR_RETURN(auto broker, ReadRequest(request));
   RETURN_IF_ERROR(CheckDirectories(image, broker));
   Change<v1::RegisterBrokerResponse> change;
   BatchBuilder builder(now.wall);
@@ -157,13 +158,10 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
     // under a new leader epoch, because followers may have records of the old epoch that it had not
     // synced and has lost.
     if (!old->fenced) plan.Fence({{old->id, "it was restarted"}});
-    if (BrokerEpoch(request.clean_stop_epoch()) != old->epoch) plan.HandleUncleanStop(old->id);
-    plan.HandleLostDirectories(old->id, broker.directories, random);
-    if (!request.journal_damage().empty()) {
-      plan.HandleJournalDamage(old->id, ShortenedReport(request.journal_damage()));
-    } else if (MayHaveLostSyncedRecords(request, *old)) {
-      plan.HandlePowerLoss(old->id);
-    }
+    const DirectoriesAtStart directories(*old, request);
+    directories.KeepOffline(broker);
+    DirectoryChooser chooser(image, reports);
+    directories.Plan(broker, chooser, plan);
     plan.AddRecords(builder);
   }
   // The registration is the last record, because the broker epoch is the index of the last batch.

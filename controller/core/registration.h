@@ -3,7 +3,6 @@
 
 #include "absl/status/statusor.h"
 #include "common/metadata/image.h"
-#include "common/random/random.h"
 #include "common/types/ids.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/change.h"
@@ -29,7 +28,7 @@ namespace conclave::controller {
 // removed from ISR and ELR. Under FLUSH_POLICY_FSYNC, the same happens after a power loss.
 absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
     const MetadataImage& image, const Sessions& sessions, const ReplicaReports& reports,
-    const v1::RegisterBrokerRequest& request, Random& random, Now now);
+    const v1::RegisterBrokerRequest& request, Now now);
 
 // Removes a broker that will not return, so that its id can be used again. Fails while the broker
 // is alive or still has replicas.

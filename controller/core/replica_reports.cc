@@ -20,6 +20,19 @@ std::optional<PartitionId> IdOf(const Report& report) {
   return PartitionId{*topic, PartitionIndex(report.partition())};
 }
 
+// A directory may have the log of a replica that the metadata assigns to another directory. That
+// log says nothing about the replica, so this returns nullopt for it, too.
+template <class Report>
+std::optional<PartitionId> AssignedIdOf(const MetadataImage& image, BrokerId broker,
+                                        const Report& report) {
+  const auto id = IdOf(report);
+  const Partition* partition = id ? image.FindPartition(*id) : nullptr;
+  const bool is_elsewhere = partition != nullptr && partition->HasReplica(broker) &&
+                            !report.directory_id().empty() &&
+                            partition->DirectoryOn(broker).ToBytes() != report.directory_id();
+  return is_elsewhere ? std::nullopt : id;
+}
+
 }  // namespace
 
 // Protobuf would write invalid UTF-8 but fail to parse it again.
@@ -30,7 +43,7 @@ std::string ShortenedReport(std::string what) {
 }
 
 bool ReplicaReports::BrokerReports::IsEmpty() const {
-  return damages.empty() && ends.empty() && !disk_hangs && !full_disk.WasRecentlyFull() &&
+  return damages.empty() && ends.empty() && disks.empty() &&
          unreachable.empty() && set_aside.empty();
 }
 
@@ -40,18 +53,30 @@ const ReplicaReports::BrokerReports& ReplicaReports::Of(BrokerId broker) const {
   return found == brokers_.end() ? kNone : found->second;
 }
 
-bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
+void ReplicaReports::ReadDisks(BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
+                               BrokerReports& reported) {
+  for (const v1::DirectoryReport& report : heartbeat.directories()) {
+    const auto id = DirectoryId::FromBytes(report.id());
+    if (!id) continue;
+    free_bytes_[*id] = report.free_bytes();
+    Disk disk{report.failed(), report.hangs(), report.hangs_now(), DiskOf(broker, *id).full};
+    disk.full.Update(report.refuses_records(), reported.reported_at);
+    if (disk.has_failed || disk.hangs || disk.full.WasRecentlyFull()) reported.disks[*id] = disk;
+  }
+}
+
+bool ReplicaReports::Update(const MetadataImage& image, BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
                             MonotonicTime now) {
   const BrokerReports& before = Of(broker);
   BrokerReports reported;
   reported.reported_at = now;
   for (const v1::DamagedReplica& damaged : heartbeat.damaged()) {
-    if (const auto id = IdOf(damaged)) {
+    if (const auto id = AssignedIdOf(image, broker, damaged)) {
       reported.damages[*id] = {ShortenedReport(damaged.what()), damaged.open()};
     }
   }
   for (const v1::ReplicaEnd& end : heartbeat.replica_ends()) {
-    const auto id = IdOf(end);
+    const auto id = AssignedIdOf(image, broker, end);
     if (!id) continue;
     reported.ends[*id] = {LeaderEpoch(end.last_epoch()), Offset(end.log_end_offset())};
     const auto since = before.ends_since.find(*id);
@@ -64,10 +89,7 @@ bool ReplicaReports::Update(BrokerId broker, const v1::BrokerHeartbeat& heartbea
                                     ShortenedReport(records.directory())});
     }
   }
-  reported.disk_hangs = heartbeat.disk_hangs();
-  reported.disk_hangs_now = heartbeat.disk_hangs_now();
-  reported.full_disk = before.full_disk;
-  reported.full_disk.Update(heartbeat.disk_refuses_records(), now);
+  ReadDisks(broker, heartbeat, reported);
   for (const int32_t id : heartbeat.unreachable_brokers()) reported.unreachable.emplace(id);
   if (reported.IsEmpty()) {
     return brokers_.erase(broker) > 0 ||
@@ -91,12 +113,15 @@ bool ReplicaReports::IsDamaged(BrokerId broker, const PartitionId& id) const {
   return DamagedOn(broker).contains(id);
 }
 
-bool ReplicaReports::HasHangingDisk(BrokerId broker) const { return Of(broker).disk_hangs; }
+ReplicaReports::Disk ReplicaReports::DiskOf(BrokerId broker, DirectoryId directory) const {
+  const std::map<DirectoryId, Disk>& disks = Of(broker).disks;
+  const auto found = disks.find(directory);
+  return found == disks.end() ? Disk() : found->second;
+}
 
-FullDiskTimer ReplicaReports::FullDiskOf(BrokerId broker) const { return Of(broker).full_disk; }
-
-bool ReplicaReports::CannotWrite(BrokerId broker) const {
-  return DiskHangsNow(broker) || Of(broker).full_disk.StaysFull();
+uint64_t ReplicaReports::FreeBytesOf(DirectoryId directory) const {
+  const auto found = free_bytes_.find(directory);
+  return found == free_bytes_.end() ? 0 : found->second;
 }
 
 bool ReplicaReports::CannotReach(BrokerId follower, BrokerId leader) const {

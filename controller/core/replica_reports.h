@@ -13,6 +13,7 @@
 #include "common/types/time.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/full_disk_timer.h"
+#include "common/metadata/image.h"
 
 namespace conclave::controller {
 
@@ -49,6 +50,17 @@ class ReplicaReports {
     std::string directory;
   };
 
+  // See DirectoryReport in controller.proto.
+  struct Disk {
+    bool has_failed = false;
+    bool hangs = false;
+    bool hangs_now = false;
+    FullDiskTimer full;
+
+    // Returns true if the disk hangs now, or has refused records for several seconds.
+    bool CannotWrite() const { return hangs_now || full.StaysFull(); }
+  };
+
   // See ControllerConfig::power_loss_election_wait.
   explicit ReplicaReports(Duration power_loss_wait) : power_loss_wait_(power_loss_wait) {}
   ReplicaReports() = default;
@@ -56,7 +68,8 @@ class ReplicaReports {
   // Replaces the broker's earlier reports with those in the heartbeat. Returns true if there are
   // any now or were any before, or if another broker cannot reach this one. The caller then has to
   // act on the reports.
-  bool Update(BrokerId broker, const v1::BrokerHeartbeat& heartbeat, MonotonicTime now);
+  bool Update(const MetadataImage& image, BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
+ MonotonicTime now);
   // Removes the reports of a broker whose session has ended.
   void Forget(BrokerId broker) { brokers_.erase(broker); }
   void Clear() { brokers_.clear(); }
@@ -64,12 +77,9 @@ class ReplicaReports {
   const Damages& DamagedOn(BrokerId broker) const;
   const Ends& EndsOn(BrokerId broker) const;
   bool IsDamaged(BrokerId broker, const PartitionId& id) const;
-  // Returns true if the broker's disk hangs or has recently hung.
-  bool HasHangingDisk(BrokerId broker) const;
-  bool DiskHangsNow(BrokerId broker) const { return Of(broker).disk_hangs_now; }
-  FullDiskTimer FullDiskOf(BrokerId broker) const;
-  // Returns true if the broker's disk hangs now, or has refused records for several seconds.
-  bool CannotWrite(BrokerId broker) const;
+  Disk DiskOf(BrokerId broker, DirectoryId directory) const;
+  // Returns the last reported value, also after the end of a session; 0 if there is none.
+  uint64_t FreeBytesOf(DirectoryId directory) const;
   // Returns true if `follower` reports that it cannot reach `leader`.
   bool CannotReach(BrokerId follower, BrokerId leader) const;
   // Returns nullopt if the broker has not reported the end of this replica.
@@ -87,21 +97,22 @@ class ReplicaReports {
     // When the broker first reported each of `ends`, and when it sent the last heartbeat.
     std::map<PartitionId, MonotonicTime> ends_since;
     MonotonicTime reported_at;
-    bool disk_hangs = false;
-    bool disk_hangs_now = false;
-    FullDiskTimer full_disk;
+    // Only the disks with a problem.
+    std::map<DirectoryId, Disk> disks;
     std::set<BrokerId> unreachable;
     std::vector<SetAside> set_aside;
 
     bool IsEmpty() const;
   };
 
+  void ReadDisks(BrokerId broker, const v1::BrokerHeartbeat& heartbeat, BrokerReports& reported);
   // Returns empty reports if the broker has reported nothing.
   const BrokerReports& Of(BrokerId broker) const;
 
   Duration power_loss_wait_ = Duration::Seconds(30);
   // The reports of each broker. Brokers that have reported nothing have no entry.
   std::map<BrokerId, BrokerReports> brokers_;
+  std::map<DirectoryId, uint64_t> free_bytes_;
 };
 
 }  // namespace conclave::controller

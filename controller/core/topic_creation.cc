@@ -26,12 +26,12 @@ constexpr int32_t kDefaultPartitions = 1;
 // Creates the topics of one request, one after another.
 class TopicCreation {
  public:
-  TopicCreation(const MetadataImage& image, const v1::CreateTopicsRequest& request,
+  TopicCreation(const MetadataImage& image, const ReplicaReports& reports, const v1::CreateTopicsRequest& request,
                 Requester requester, Random& random)
       : image_(image),
         request_(request),
         requester_(requester),
-        random_(random),
+        random_(random), directories_(image, reports),
         placement_(image) {
     for (const v1::NewTopic& topic : request.topics()) {
       ++times_named_[topic.name()];
@@ -234,7 +234,7 @@ class TopicCreation {
     for (size_t i = 0; i < assignments.size(); ++i) {
       *records.add_records()->mutable_partition() =
           ToRecord({id, PartitionIndex(static_cast<int32_t>(i))},
-                   NewPartition(image_, assignments[i], configs, random_));
+                   NewPartition(image_, assignments[i], configs, directories_));
     }
     const size_t bytes = records.ByteSizeLong();
     if (bytes_ + bytes > kMaxCreationBytes) {
@@ -252,6 +252,7 @@ class TopicCreation {
   const v1::CreateTopicsRequest& request_;
   const Requester requester_;
   Random& random_;
+  DirectoryChooser directories_;
   Placement placement_;
   std::map<std::string, int> times_named_;
   std::map<std::string, int> times_identified_;
@@ -266,11 +267,11 @@ class TopicCreation {
 
 }  // namespace
 
-Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image,
+Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image, const ReplicaReports& reports,
                                               const v1::CreateTopicsRequest& request,
                                               Requester requester, Random& random, Now now) {
   Change<v1::CreateTopicsResponse> change;
-  TopicCreation creation(image, request, requester, random);
+  TopicCreation creation(image, reports, request, requester, random);
   for (const v1::NewTopic& topic : request.topics()) {
     *change.response.add_topics() = creation.Create(topic);
   }

@@ -8,6 +8,7 @@
 #include "common/random/random.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
+#include "controller/core/replica_reports.h"
 
 namespace conclave::controller {
 
@@ -21,7 +22,7 @@ enum class Requester { kUser, kCluster };
 
 // Creates topics. Each topic gets its own result, in the order of the request. All valid topics are
 // created in one batch, so they appear at the same time.
-Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image,
+Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image, const ReplicaReports& reports,
                                               const v1::CreateTopicsRequest& request,
                                               Requester requester, Random& random, Now now);
 

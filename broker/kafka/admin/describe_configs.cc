@@ -18,6 +18,7 @@
 #include "common/metadata/topic_name.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/metadata_methods.h"
+#include "absl/strings/str_join.h"
 
 namespace conclave::kafka {
 namespace {
@@ -31,9 +32,11 @@ constexpr size_t kMaxDescribedResources = 20'000;
 void AddFixedBrokerSettings(const v1::DescribeBrokerResponse& broker, int brokers,
                             std::vector<DescribedSetting>& settings) {
   const int replicas = std::clamp(brokers, 1, kDefaultReplicationFactor);
+  std::vector<std::string> paths;
+  for (const v1::DirectoryDescription& each : broker.directories()) paths.push_back(each.path());
   std::vector<std::pair<std::string, std::string>> fixed = {
       {"node.id", absl::StrCat(broker.broker_id())},
-      {"log.dirs", broker.data_dir()},
+      {"log.dirs", absl::StrJoin(paths, ",")},
       {"default.replication.factor", absl::StrCat(replicas)},
       {"offsets.topic.replication.factor", absl::StrCat(replicas)},
       {"delete.topic.enable", "true"},

@@ -17,8 +17,8 @@ namespace conclave::kafka {
 namespace {
 
 std::vector<DescribeLogDirsResponse::Topic> LogsByTopic(const DescribeLogDirsRequest& request,
-                                                        const v1::DescribeBrokerResponse& broker,
-                                                        const v1::GetMetadataResponse& metadata) {
+                                                        const v1::DescribeBrokerResponse& broker, int directory,
+ const v1::GetMetadataResponse& metadata) {
   std::map<std::string, std::string> names;
   for (const v1::TopicMetadata& topic : metadata.topics()) names[topic.topic_id()] = topic.name();
   std::map<std::string, std::set<int32_t>> wanted;
@@ -28,6 +28,7 @@ std::vector<DescribeLogDirsResponse::Topic> LogsByTopic(const DescribeLogDirsReq
   }
   std::map<std::string, std::vector<DescribeLogDirsResponse::Partition>> logs;
   for (const v1::LogDescription& log : broker.logs()) {
+    if (log.directory() != directory) continue;
     const std::string& name = names[log.topic_id()];
     if (name.empty() || (request.topics && !wanted[name].contains(log.partition()))) continue;
     logs[name].push_back({log.partition(), static_cast<int64_t>(log.size_bytes()),
@@ -99,11 +100,16 @@ Future<DescribeLogDirsResponse> HandleDescribeLogDirs(DescribeLogDirsRequest req
   const auto metadata = co_await exchange.Call(metadata_methods::kGetMetadata, std::move(all));
   response.error_code = exchange.Report(broker.ok() ? metadata.status() : broker.status());
   if (response.error_code != ErrorCode::kNone) co_return response;
-  DescribeLogDirsResponse::Result& directory = response.results.emplace_back();
-  directory.log_dir = broker->data_dir();
-  directory.total_bytes = static_cast<int64_t>(broker->disk_total_bytes());
-  directory.usable_bytes = static_cast<int64_t>(broker->disk_free_bytes());
-  directory.topics = LogsByTopic(request, *broker, *metadata);
+  for (int i = 0; i < broker->directories_size(); ++i) {
+    const v1::DirectoryDescription& described = broker->directories(i);
+    const bool is_offline = described.state() == v1::DIRECTORY_STATE_OFFLINE;
+    DescribeLogDirsResponse::Result& directory = response.results.emplace_back();
+    directory.log_dir = described.path();
+    directory.total_bytes = is_offline ? -1 : static_cast<int64_t>(described.total_bytes());
+    directory.usable_bytes = is_offline ? -1 : static_cast<int64_t>(described.free_bytes());
+    if (is_offline) directory.error_code = ErrorCode::kKafkaStorageError;
+    directory.topics = LogsByTopic(request, *broker, i, *metadata);
+  }
   co_return response;
 }
 

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "broker/kafka/exchange/environment.h"
 #include "broker/kafka/exchange/future.h"
-#include "broker/kafka/exchange/local_stream.h"
+#include "common/rpc/local_stream.h"
 #include "common/kafka/error_code.h"
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"

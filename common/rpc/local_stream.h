@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_LOCAL_STREAM_H_
-#define CONCLAVE_BROKER_KAFKA_EXCHANGE_LOCAL_STREAM_H_
+#ifndef CONCLAVE_COMMON_RPC_LOCAL_STREAM_H_
+#define CONCLAVE_COMMON_RPC_LOCAL_STREAM_H_
 
 #include <cstddef>
 #include <memory>
@@ -13,20 +13,29 @@
 #include "common/rpc/server.h"
 #include "common/rpc/server_stream.h"
 
-namespace conclave::kafka {
+namespace conclave {
 
 // The client's end of a stream to an operation of this process. Messages are passed between the
-// two executors without serialization. The stream has no flow control, so use it only for
-// operations that answer each request once.
+// two executors without serialization. The stream has no flow control unless it is paced.
 //
 // Use and destroy it on `executor`. Destroying it cancels the stream.
 template <class In, class Out>
 class LocalStream {
  public:
+  // Says whose messages are paced. A paced sender has pending bytes until its last message has been
+  // taken, and then gets OnDrained().
+  enum class Pacing {
+    // For operations that answer each request once.
+    kNone,
+    kClient,
+    // The client calls Resume() when it has taken the messages.
+    kServer,
+  };
+
   // `handler` is called on `executor`, and must outlive this object. It may destroy this object.
   LocalStream(const MethodTable& methods, const Method<In, Out>& method, RequestContext context,
-              Executor& executor, MessageHandler<Out>& handler)
-      : pipe_(std::make_shared<Pipe>(executor, methods.ExecutorOf(method.name), &handler)) {
+              Executor& executor, MessageHandler<Out>& handler, Pacing pacing = Pacing::kNone)
+      : pipe_(std::make_shared<Pipe>(executor, methods.ExecutorOf(method.name, context), &handler, pacing)) {
     methods.Open<In, Out>(method, std::make_unique<ServerEnd>(pipe_, std::move(context)));
   }
   ~LocalStream() {
@@ -41,19 +50,39 @@ class LocalStream {
     const LendingScope lending(pipe_->server_executor);
     pipe_->server_executor.Post([pipe = pipe_, message = std::move(message)]() mutable {
       if (pipe->server != nullptr) pipe->server->OnMessage(std::move(message));
+      if (pipe->pacing != Pacing::kClient) return;
+      pipe->client_executor.Post([pipe] {
+        if (pipe->client != nullptr) pipe->client->OnDrained();
+      });
+    });
+  }
+
+  void HalfClose() {
+    pipe_->server_executor.Post([pipe = pipe_] {
+      if (pipe->server != nullptr) pipe->server->OnHalfClose();
+    });
+  }
+
+  void Resume() {
+    pipe_->server_executor.Post([pipe = pipe_] {
+      if (std::exchange(pipe->is_server_waiting, false) && pipe->server != nullptr)
+        pipe->server->OnDrained();
     });
   }
 
  private:
   struct Pipe {
-    Pipe(Executor& of_client, Executor& of_server, MessageHandler<Out>* handler)
-        : client_executor(of_client), server_executor(of_server), client(handler) {}
+    Pipe(Executor& of_client, Executor& of_server, MessageHandler<Out>* handler, Pacing paced)
+        : client_executor(of_client), server_executor(of_server), pacing(paced), client(handler) {}
 
     Executor& client_executor;
     Executor& server_executor;
+    const Pacing pacing;
     // Each handler is used only on its own executor, and is nullptr after its end has closed.
     MessageHandler<Out>* client;
     MessageHandler<In>* server = nullptr;
+    // Used on the server's executor.
+    bool is_server_waiting = false;
   };
 
   class ServerEnd : public TypedServerStream<In, Out> {
@@ -64,6 +93,7 @@ class LocalStream {
 
     void Start(MessageHandler<In>* handler) override { pipe_->server = handler; }
     void Send(const Out& message) override {
+      pipe_->is_server_waiting = pipe_->pacing == Pacing::kServer;
       pipe_->client_executor.Post([pipe = pipe_, message = Out(message)]() mutable {
         if (pipe->client != nullptr) pipe->client->OnMessage(std::move(message));
       });
@@ -75,7 +105,7 @@ class LocalStream {
       CloseServer(pipe_, status);
     }
     void SetReading(bool) override {}
-    size_t pending_bytes() const override { return 0; }
+    size_t pending_bytes() const override { return pipe_->is_server_waiting ? 1 : 0; }
     const RequestContext& context() const override { return context_; }
 
    private:
@@ -92,6 +122,6 @@ class LocalStream {
   const std::shared_ptr<Pipe> pipe_;
 };
 
-}  // namespace conclave::kafka
+}  // namespace conclave
 
-#endif  // CONCLAVE_BROKER_KAFKA_EXCHANGE_LOCAL_STREAM_H_
+#endif  // CONCLAVE_COMMON_RPC_LOCAL_STREAM_H_

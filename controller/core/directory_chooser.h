@@ -1,0 +1,37 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_DIRECTORY_CHOOSER_H_
+#define CONCLAVE_CONTROLLER_CORE_DIRECTORY_CHOOSER_H_
+
+#include <cstddef>
+#include <map>
+#include <set>
+
+#include "common/metadata/image.h"
+#include "controller/core/replica_reports.h"
+
+namespace conclave::controller {
+
+// Chooses the data directories of new replicas. A replica goes where there is most room. Directories
+// with at least 80 % of the greatest free space count as equal, and the one with the fewest replicas
+// wins; otherwise all partitions of a new topic would share one disk.
+//
+// Use one object for all replicas of a request. The references must outlive it.
+class DirectoryChooser {
+ public:
+  DirectoryChooser(const MetadataImage& image, const ReplicaReports& reports)
+      : image_(image), reports_(reports) {}
+
+  // Returns a directory that is online. One that cannot write is chosen only if there is no other.
+  DirectoryId Choose(const Broker& broker);
+
+ private:
+  void CountReplicas(BrokerId broker);
+
+  const MetadataImage& image_;
+  const ReplicaReports& reports_;
+  std::set<BrokerId> counted_;
+  std::map<DirectoryId, size_t> replicas_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_DIRECTORY_CHOOSER_H_
