@@ -7,6 +7,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/random/entropy.h"
+#include "absl/cleanup/cleanup.h"
 
 namespace conclave::journal {
 namespace {
@@ -308,7 +309,16 @@ absl::StatusOr<std::unique_ptr<Journal::JournalFile>> Journal::CreateFile(uint64
   return created;
 }
 
+bool Journal::ClaimNewFile() {
+  if (!NeedsFile() || is_adding_file_.exchange(true)) return false;
+  // Another shard may have added a file since the first check.
+  if (NeedsFile()) return true;
+  is_adding_file_ = false;
+  return false;
+}
+
 absl::Status Journal::AddFile() {
+  const absl::Cleanup release_claim = [this] { is_adding_file_ = false; };
   UpdateMaxBytes();
   JournalFile* grown = nullptr;
   uint64_t size = 0;
@@ -343,13 +353,13 @@ void Journal::SegmentsSynced(const PartitionId& log, Offset end) {
   for (const auto& file : files_) file->contents.SegmentsSynced(log, end);
 }
 
-std::optional<PartitionId> Journal::NextLogToSync() {
+std::optional<PartitionId> Journal::NextLogToSync(const ShardScope& shard) {
   const MutexLock lock(mutex_);
   if (active_ == nullptr) return std::nullopt;
   const double filled = static_cast<double>(active_->position) / static_cast<double>(active_->size);
   for (const auto& file : files_) {
     if (file.get() == active_) continue;
-    if (auto next = file->contents.NextToSync(filled / kSyncedWhenFull)) return next;
+    if (auto next = file->contents.NextToSync(filled / kSyncedWhenFull, shard)) return next;
   }
   return std::nullopt;
 }

@@ -18,6 +18,7 @@
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::journal {
 
@@ -69,13 +70,15 @@ class Journal {
   // not needed any more.
   void SegmentsSynced(const PartitionId& log, Offset end);
 
-  // Returns the next log whose segments must be synced, so that a file of the journal can be
+  // Returns the next log of the shard whose segments must be synced, so that a file of the journal can be
   // overwritten. The calls spread the syncs over the time in which the current file fills. Returns
   // nullopt if no other log is due now.
-  std::optional<PartitionId> NextLogToSync();
+  std::optional<PartitionId> NextLogToSync(const ShardScope& shard = {});
 
   // Returns true if AddFile() should run soon.
   bool NeedsFile() const;
+  // Like NeedsFile(), but returns true to only one caller, which must then call AddFile().
+  bool ClaimNewFile();
   // Creates another file, or lengthens one that is not in use. Takes up to a second, so call it on
   // a worker, and only once at a time.
   absl::Status AddFile();
@@ -126,6 +129,9 @@ class Journal {
   FileSystem& fs_;
   const std::string directory_;
   const Options options_;
+
+  // True from ClaimNewFile() until the end of AddFile().
+  std::atomic<bool> is_adding_file_ = false;
 
   // Held while a group is written and synced.
   Mutex write_mutex_;

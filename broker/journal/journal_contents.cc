@@ -32,7 +32,8 @@ void JournalContents::Truncated(const PartitionId& log, Offset end) {
 void JournalContents::Clear() {
   logs_.clear();
   order_.clear();
-  needed_ = visited_ = 0;
+  visited_.clear();
+  needed_ = 0;
 }
 
 bool JournalContents::HasRecordsFrom(const PartitionId& log, Offset from) const {
@@ -40,13 +41,14 @@ bool JournalContents::HasRecordsFrom(const PartitionId& log, Offset from) const 
   return found != logs_.end() && found->second.end > from;
 }
 
-std::optional<PartitionId> JournalContents::NextToSync(double share) {
+std::optional<PartitionId> JournalContents::NextToSync(double share, const ShardScope& shard) {
   if (!IsNeeded()) return std::nullopt;
-  if (visited_ == order_.size()) visited_ = 0;
+  size_t& visited = visited_[shard.index];
+  if (visited == order_.size()) visited = 0;
   const auto due = static_cast<size_t>(std::min(share, 1.0) * static_cast<double>(order_.size()));
-  while (visited_ < due) {
-    const PartitionId& next = order_[visited_++];
-    if (logs_.at(next).needs_file) return next;
+  while (visited < due) {
+    const PartitionId& next = order_[visited++];
+    if (logs_.at(next).needs_file && shard.Owns(next)) return next;
   }
   return std::nullopt;
 }

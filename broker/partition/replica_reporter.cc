@@ -6,6 +6,7 @@ namespace conclave::broker {
 
 void ReplicaReporter::Update() {
   ReplicaReport report;
+  report.directory = shard_.directory;
   for (const PartitionId& id : partitions_.Troubled()) {
     if (const DamagedLog* damaged = partitions_.FindDamagedLog(id)) {
       report.damaged[id] = {damaged->what, /*open=*/false};
@@ -24,7 +25,9 @@ void ReplicaReporter::Update() {
       report.ends[id] = {replica->log().last_epoch(), replica->log().log_end()};
     }
   }
-  report.set_aside = set_aside_.entries();
+  for (const ReplicaReport::SetAside& records : set_aside_.entries()) {
+    if (shard_.Owns(records.partition)) report.set_aside.push_back(records);
+  }
   if (report == current_) return;
   current_ = std::move(report);
   on_change_(current_);

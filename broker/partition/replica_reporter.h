@@ -9,30 +9,32 @@
 #include "broker/partition/replica/partition_states.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::broker {
 
-// Keeps the report about this broker's replicas up to date, and passes on each change. Not
+// Keeps the report about this shard's replicas up to date, and passes on each change. Not
 // thread-safe; use it on the executor of the partitions. All references must outlive this object.
 class ReplicaReporter {
  public:
-  ReplicaReporter(BrokerId self, const MetadataImage& image, const PartitionStates& partitions,
+  ReplicaReporter(const ShardScope& shard, const MetadataImage& image, const PartitionStates& partitions,
                   const SetAsideStore& set_aside,
                   std::function<void(const ReplicaReport&)> on_change)
-      : self_(self),
+      : shard_(shard),
         image_(image),
         partitions_(partitions),
         set_aside_(set_aside),
-        on_change_(std::move(on_change)) {}
+        on_change_(std::move(on_change)) { current_.directory = shard.directory; }
 
   // Call this after anything has changed that the report contains.
   void Update();
   // True if the current report names a damaged replica. Damage can disappear without a change of
   // the metadata, so call Update() regularly then.
   bool HasDamage() const { return !current_.damaged.empty(); }
+  const ReplicaReport& current() const { return current_; }
 
  private:
-  const BrokerId self_;
+  const ShardScope shard_;
   const MetadataImage& image_;
   const PartitionStates& partitions_;
   const SetAsideStore& set_aside_;

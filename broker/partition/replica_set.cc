@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "broker/log/small_files/partition_file.h"
-#include "broker/partition/metadata_update.h"
 #include "broker/partition/replica/replica_visitor.h"
 #include "common/error/error.h"
 #include "common/metadata/offsets_topic.h"
@@ -16,59 +15,70 @@
 namespace conclave::broker {
 namespace {
 
-std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image) {
+constexpr uint64_t kLogsAreOpen = 1;
+
+std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image,
+                                                                     const Partition* partition) {
   std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers;
-  for (const auto& [id, broker] : image.brokers())
-    brokers[id] = {broker.epoch, broker.IsEligible(), broker.cannot_write};
+  for (const auto& [id, broker] : image.brokers()) {
+    const BrokerDirectory* directory =
+        partition == nullptr ? nullptr : broker.FindDirectory(partition->DirectoryOn(id));
+    const bool is_online = directory != nullptr && !directory->offline;
+    brokers[id] = {broker.epoch, broker.IsEligible() && is_online, is_online && directory->cannot_write};
+  }
   return brokers;
 }
 
 }  // namespace
 
 ReplicaSet::ReplicaSet(Options options, Environment environment,
-                       std::unique_ptr<DataDirectory> directory)
+                       SharedDirectory& directory)
     : options_(std::move(options)),
       environment_(std::move(environment)),
-      directory_(std::move(directory)),
-      run_state_(*directory_, environment_.on_fatal),
+      shared_(directory),
+      directory_(directory.data),
+      run_state_(*directory_, [this](const absl::Status& why) {
+        environment_.on_failed(why);
+        environment_.executor.Post([this] { EndRoles(); });
+      }),
       pending_(environment_.executor,
                [this](const std::vector<PartitionId>& changed) { processor_.Process(changed); }),
       reads_(environment_.readers, environment_.executor),
-      sender_({.cluster_id = options_.cluster_id, .self = options_.self}, partitions_, pending_,
+      sender_({.cluster_id = options_.cluster_id, .self = self()}, partitions_, pending_,
               image_, reads_, environment_.executor),
       receiver_(
-          {.cluster_id = options_.cluster_id, .self = options_.self, .random = environment_.random},
+          {.cluster_id = options_.cluster_id, .self = self(), .shard = options_.number, .random = environment_.random},
           partitions_, pending_, [this](const PartitionId& id) { ReplaceDamagedLog(id); },
           environment_.transport, environment_.executor),
-      isr_changes_(options_.self, partitions_, pending_, environment_.controllers,
+      isr_changes_(self(), partitions_, pending_, environment_.controllers,
                    environment_.executor),
       file_work_(environment_.file_workers, environment_.executor),
       changes_(partitions_, pending_, run_state_, file_work_, disk_, environment_.executor.clock()),
       logs_(directory_, options_.file_delete_delay, run_state_, file_work_, environment_.executor,
             environment_.background),
       journal_(directory_->journal(), partitions_, pending_, logs_, environment_.syncs,
-               environment_.executor),
+ environment_.executor, options_.shard),
       processor_(partitions_, pending_, run_state_, environment_.syncs, disk_,
                  {sender_, receiver_, isr_changes_, journal_, changes_}, environment_.executor),
-      opener_({.self = options_.self,
+      opener_({.self = self(),
                .replica_lag_time_max = options_.replica_lag_time_max,
                .free_bytes_min = options_.free_bytes_min,
-               .tail_bytes = options_.tail_bytes},
+               .tail_bytes = options_.tail_bytes, .shards = options_.shard.count},
               directory_, environment_.fs, partitions_, pending_, environment_.executor.clock()),
       recovery_(*directory_, environment_.fs, opener_, run_state_, environment_.syncs,
                 environment_.executor,
-                [this](const DataDirectory::Found& found) { return SkipUnassignedLog(found); }),
+                [this](const DataDirectory::Found& found) { return SkipUnassignedLog(found); }, options_.shard),
       creator_(directory_, environment_.fs,
                opener_.OptionsFor(PartitionId(), ReplicaOpener::Origin::kCreated), run_state_,
                environment_.syncs, environment_.executor, CreatorEvents()),
       checkpointer_(directory_, partitions_, pending_, run_state_, environment_.executor,
-                    environment_.background),
-      remover_(options_.self, image_, partitions_, checkpointer_, logs_,
+                    environment_.background, options_.shard.index),
+      remover_(options_.shard, image_, partitions_, checkpointer_, logs_,
                [this](const PartitionId& id) { receiver_.End(id); }),
-      repair_(options_.self, image_,
+      repair_(options_.shard, image_,
               {directory_, environment_.fs, file_work_, partitions_, opener_, remover_, logs_,
                run_state_}),
-      reporter_(options_.self, image_, partitions_, opener_.set_aside(), environment_.on_report),
+      reporter_(options_.shard, image_, partitions_, opener_.set_aside(), environment_.on_report),
       compactor_(options_.compaction, partitions_, changes_, reads_, run_state_, opener_.space(),
                  environment_.executor, environment_.background),
       lease_(partitions_, pending_, environment_.executor, [this] { OnLeaseChanged(); }) {
@@ -77,7 +87,9 @@ ReplicaSet::ReplicaSet(Options options, Environment environment,
   file_work_.SetOnIdle([this] { CloseWhenIdle(); });
   changes_.SetOnTruncated(
       [this](const PartitionId& id, const absl::Status& result) { OnTruncated(id, result); });
+  shared_.barrier.Watch([this] { environment_.executor.Post([this] { OnProgressOfOthers(); }); });
   logs_.SetOnMoved([this] {
+    ReportProgress();
     creator_.Resume();
     if (is_serving()) repair_.DeleteReplacedLogs();
   });
@@ -134,7 +146,8 @@ void ReplicaSet::AddMethods(MethodTable& table) {
 // --- Recovery
 
 void ReplicaSet::Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
-  absl::Status status = logs_.FindQuarantinedLogs();
+  disk_.Tick(environment_.executor.clock().Now());
+  absl::Status status = logs_.FindQuarantinedLogs(options_.shard);
   if (status.ok()) status = directory_->RemoveCleanStop();
   if (!status.ok()) return run_state_.Fail(status);
   EverySecond();
@@ -159,19 +172,16 @@ bool ReplicaSet::SkipUnassignedLog(const DataDirectory::Found& found) {
   // log needs.
   remover_.RemoveAllUnassigned();
   const PartitionId id{found.identity.topic_id, found.identity.partition};
-  const Partition* partition = image_.FindPartition(id);
-  if (partition != nullptr && partition->HasReplica(options_.self)) return false;
+  if (options_.shard.IsAssigned(id, image_.FindPartition(id))) return false;
   logs_.MoveAway(id, found.directory, remover_.FolderAtStart(id));
   return true;
 }
 
 // --- Metadata
 
-void ReplicaSet::OnMetadata(const v1::WatchMetadataResponse& update) {
-  MetadataDelta delta;
-  if (absl::Status applied = ApplyUpdate(update, image_, delta); !applied.ok()) {
-    return run_state_.Fail(applied);
-  }
+void ReplicaSet::OnMetadata(const MetadataImage& image, const MetadataDelta& delta) {
+  image_ = image;
+  if (!delta.deleted_topics.empty()) ++step_;
   if (IsReady() && has_roles_) Apply(delta);
 }
 
@@ -182,11 +192,17 @@ void ReplicaSet::SetBrokerEpoch(BrokerEpoch epoch) {
   if (IsReady()) ApplyAll();
 }
 
-// Deletes the previous journal. So call this after the logs have taken their records from it, and
-// after the controllers have accepted this broker. Until then, nothing in the data directory may be
-// deleted.
-bool ReplicaSet::StartJournal() {
-  const absl::Status started = directory_->journal()->Start();
+bool ReplicaSet::StartDirectory() {
+  if (!std::exchange(has_reported_logs_, true)) {
+    remover_.RemoveAllUnassigned();
+    std::vector<log::PartitionIdentity> kept;
+    for (const PartitionId& id : partitions_.Ids())
+      kept.push_back({image_.FindTopic(id.topic)->name, id.topic, id.index});
+    shared_.start.AddShard(kept, partitions_.HasDamagedLogs());
+    shared_.barrier.Reach(options_.shard.index, kLogsAreOpen);
+  }
+  if (!shared_.barrier.HaveAllReached(kLogsAreOpen)) return false;
+  const absl::Status started = shared_.start.Finish(*epoch_);
   if (started.ok()) return true;
   if (ErrorCodeOf(started) != v1::OUT_OF_RESOURCES) {
     run_state_.Fail(started);
@@ -194,53 +210,39 @@ bool ReplicaSet::StartJournal() {
   }
   LOG(ERROR) << "cannot start the journal, so the partitions are not served yet. The broker tries "
              << "again every second: " << Describe(started);
-  environment_.executor.PostAfter(Duration::Seconds(1), [this] {
-    if (IsReady() && !has_roles_) ApplyAll();
-  });
+  environment_.executor.PostAfter(Duration::Seconds(1), [this] { OnProgressOfOthers(); });
   return false;
 }
 
+// A new topic may have the name of a deleted one, whose logs belong to other shards. So the start and
+// each update that deletes topics are steps of the barrier. A shard has reached a step when its
+// outdated logs have been moved away.
+void ReplicaSet::ReportProgress() {
+  if (has_roles_ && !logs_.IsMoving() && !creator_.IsCreating())
+    shared_.barrier.Reach(options_.shard.index, step_);
+}
+
+void ReplicaSet::OnProgressOfOthers() {
+  if (IsReady() && !has_roles_) ApplyAll();
+  creator_.Resume();
+}
+
 void ReplicaSet::ApplyAll() {
-  if (!has_roles_ && !StartJournal()) return;
+  if (!has_roles_ && !StartDirectory()) return;
   ApplyBrokers();
-  if (has_roles_) {
-    file_work_.Add(PartitionId(), FileWorkQueue::Lane::kRemovals,
-                   FileWorkQueue::Job{BootWriter(), [] {}});
-  } else {
+  if (!has_roles_) {
     remover_.RemoveAllUnassigned();
-    StorePartitions();
-    BootWriter()();
     compactor_.Start();
     has_roles_ = true;
+  } else if (options_.shard.index == 0) {
+    file_work_.Add(PartitionId(), FileWorkQueue::Lane::kRemovals,
+                   FileWorkQueue::Job{[&start = shared_.start, epoch = *epoch_] { start.WriteBoot(epoch); }, [] {}});
   }
-  for (const PartitionId& id : std::set(image_.PartitionsOn(options_.self))) ApplyPartition(id);
+  for (const PartitionId& id : image_.PartitionsOn(self())) ApplyPartition(id);
   repair_.DeleteReplacedLogs();
   reporter_.Update();
+  ReportProgress();
   if (observer_) observer_(nullptr);
-}
-
-// Stores the id of the machine's current boot. If the broker starts again during this boot, it
-// treats torn writes as damage, because no power loss can have caused them. Do not store the id if
-// damage has prevented a log from being opened, because that log may still end with a torn write.
-Executor::Task ReplicaSet::BootWriter() const {
-  if (partitions_.HasDamagedLogs() && !directory_->is_same_boot()) return [] {};
-  return
-      [directory = directory_, epoch = *epoch_] {
-        const absl::Status written = directory->WriteBoot(epoch);
-        LOG_IF(ERROR, !written.ok())
-            << "cannot store the boot id. The next start may take damaged records for an "
-            << "unfinished write: " << Describe(written);
-      };
-}
-
-void ReplicaSet::StorePartitions() {
-  std::vector<log::PartitionIdentity> partitions;
-  for (const PartitionId& id : partitions_.Ids()) {
-    partitions.push_back({image_.FindTopic(id.topic)->name, id.topic, id.index});
-  }
-  if (absl::Status stored = directory_->KeepPartitions(partitions); !stored.ok()) {
-    LOG(ERROR) << "cannot store the list of partitions: " << Describe(stored);
-  }
 }
 
 void ReplicaSet::Apply(const MetadataDelta& delta) {
@@ -256,6 +258,7 @@ void ReplicaSet::Apply(const MetadataDelta& delta) {
   }
   repair_.DeleteReplacedLogs();
   reporter_.Update();
+  ReportProgress();
   if (observer_) observer_(&delta);
 }
 
@@ -268,12 +271,12 @@ void ReplicaSet::DeletePartitionsOf(TopicId topic) {
 void ReplicaSet::ApplyBrokers() {
   std::map<BrokerId, ReplicationReceiver::Address> addresses;
   for (const auto& [id, broker] : image_.brokers()) {
-    if (id != options_.self) addresses[id] = {broker.endpoint, broker.epoch};
+    if (id != self()) addresses[id] = {broker.endpoint, broker.epoch};
   }
   receiver_.SetBrokers(std::move(addresses));
-  partitions_.ForEachReplica([this, brokers = BrokersOf(image_)](Replica& replica) {
+  partitions_.ForEachReplica([this](Replica& replica) {
     if (replica.leader() == nullptr) return;
-    replica.leader()->SetBrokers(brokers, environment_.executor.clock().Now());
+    replica.leader()->SetBrokers(BrokersOf(image_, image_.FindPartition(replica.id())), environment_.executor.clock().Now());
     pending_.Add(replica);
   });
 }
@@ -282,7 +285,7 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
   const Topic* topic = image_.FindTopic(id.topic);
   const Partition* partition = image_.FindPartition(id);
   if (topic == nullptr || partition == nullptr || run_state_.has_failed()) return;
-  if (!partition->HasReplica(options_.self)) return remover_.RemoveUnassigned(id);
+  if (!options_.shard.IsAssigned(id, partition)) return remover_.RemoveUnassigned(id);
   if (partitions_.FindDamagedLog(id) != nullptr) repair_.Repair(id, *partition);
   if (partitions_.FindDamagedLog(id) != nullptr || run_state_.has_failed()) return;
   const ReplicaHandle replica = FindForUpdate(id);
@@ -297,10 +300,10 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
 }
 
 void ReplicaSet::ApplyRole(const Topic& topic, const Partition& partition, Replica& replica) {
-  replica.SetInIsr(partition.InIsr(options_.self));
-  replica.SetNotCompared(partition.WasNotCompared(options_.self));
-  replica.SetBeingAdded(partition.IsBeingAdded(options_.self) && !partition.InIsr(options_.self));
-  if (partition.leader == options_.self) {
+  replica.SetInIsr(partition.InIsr(self()));
+  replica.SetNotCompared(partition.WasNotCompared(self()));
+  replica.SetBeingAdded(partition.IsBeingAdded(self()) && !partition.InIsr(self()));
+  if (partition.leader == self()) {
     BecomeLeader(topic, partition, replica);
   } else if (partition.leader == kNoBroker) {
     receiver_.End(replica.id());
@@ -326,7 +329,7 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
                      partition.stopped_uncleanly.end());
   }
   const size_t min_isr = EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
-  replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_));
+  replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_, &partition));
 }
 
 void ReplicaSet::BecomeFollower(const Partition& partition, Replica& replica) {
@@ -336,7 +339,9 @@ void ReplicaSet::BecomeFollower(const Partition& partition, Replica& replica) {
                             replica.needs_full_copy() == needs_full_copy;
   replica.SetNeedsFullCopy(needs_full_copy);
   replica.Follow(partition.leader, partition.leader_epoch);
-  if (!is_unchanged) receiver_.Begin(replica);
+  if (is_unchanged) return;
+  const Broker& leader = *image_.FindBroker(partition.leader);
+  receiver_.Begin(replica, ShardOfReplica(leader, replica.id(), partition).value_or(0));
 }
 
 // --- New logs
@@ -345,11 +350,12 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
   return {
       .identity_of = [this](const PartitionId& id) { return IdentityOfNewLog(id); },
       .must_wait =
-          [this](const PartitionId& id) { return checkpointer_.IsStale(id) || logs_.IsMoving(); },
+          [this](const PartitionId& id) { return checkpointer_.IsStale(id) || logs_.IsMoving() || !shared_.barrier.HaveAllReached(step_); },
       .on_created = [this](const log::PartitionIdentity& identity,
                            LogCreator::OpenedLog log) { OnLogCreated(identity, std::move(log)); },
       .on_group_created =
           [this] {
+            ReportProgress();
             reporter_.Update();
             if (observer_) observer_(nullptr);
             CloseWhenIdle();
@@ -359,8 +365,7 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
 std::optional<log::PartitionIdentity> ReplicaSet::IdentityOfNewLog(const PartitionId& id) {
   const LogCreation* creation = partitions_.FindCreation(id);
   if (creation == nullptr) return std::nullopt;
-  const Partition* partition = image_.FindPartition(id);
-  if (partition != nullptr && partition->HasReplica(options_.self)) {
+  if (options_.shard.IsAssigned(id, image_.FindPartition(id))) {
     return log::PartitionIdentity{image_.FindTopic(id.topic)->name, id.topic, id.index};
   }
   if (!creation->error.ok()) logs_.DeleteUnfinishedLog(id);
@@ -401,6 +406,8 @@ void ReplicaSet::EverySecond() {
   disk_.Tick(environment_.executor.clock().Now());
   sender_.Tick();
   receiver_.Tick();
+  environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
+  if (run_state_.has_failed()) return;
   opener_.space().Refresh();
   opener_.write_failures().Expire(environment_.executor.clock().Now());
   if (!opener_.set_aside().entries().empty()) RefreshSetAside();
@@ -413,10 +420,10 @@ void ReplicaSet::EverySecond() {
   recovery_.LogProgress();
   if (run_state_.IsRunning() && has_roles_) {
     RetryFailedCreations();
+    journal_.Update();
     if (reporter_.HasDamage()) reporter_.Update();
     if (!logs_.IsMoving()) checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
   }
-  environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
 }
 
 void ReplicaSet::RefreshSetAside() {
@@ -449,20 +456,24 @@ void ReplicaSet::ApplyRetention() {
 
 // --- Clean stop
 
-void ReplicaSet::Close(std::function<void(const absl::Status&)> done) {
-  run_state_.BeginClosing();
-  on_closed_ = std::move(done);
+void ReplicaSet::EndRoles() {
   partitions_.ForEachReplica([this](Replica& replica) {
     receiver_.End(replica.id());
     replica.EndRole();
     replica.ProcessPending();
   });
   if (observer_) observer_(nullptr);
+}
+
+void ReplicaSet::Close(OnClosed done) {
+  run_state_.BeginClosing();
+  on_closed_ = std::move(done);
+  EndRoles();
   CloseWhenIdle();
 }
 
 void ReplicaSet::CloseWhenIdle() {
-  if (!on_closed_ || processor_.HasRunningSyncs() || checkpointer_.IsRunning() ||
+  if (!on_closed_ || run_state_.has_failed() || processor_.HasRunningSyncs() || checkpointer_.IsRunning() ||
       creator_.IsCreating() || !file_work_.IsIdle()) {
     return;
   }
@@ -470,18 +481,18 @@ void ReplicaSet::CloseWhenIdle() {
   if (!has_roles_) return closed(CloseUnused());
   const auto closer = std::make_shared<LogCloser>(directory_, partitions_, checkpointer_,
                                                   environment_.syncs, environment_.executor);
-  closer->Close(*epoch_, [closer, closed = std::move(closed)](const absl::Status& status) {
-    closed(status);
+  closer->Close([closer, closed = std::move(closed), epoch = *epoch_](const absl::Status& status) {
+    status.ok() ? closed(epoch) : closed(status);
   });
 }
 
-absl::Status ReplicaSet::CloseUnused() {
+absl::StatusOr<BrokerEpoch> ReplicaSet::CloseUnused() const {
   if (!directory_->clean_stop() || partitions_.HasDamagedLogs()) {
     return MakeError(
         v1::NOT_READY,
         "the broker was stopped before it was ready, so its next start checks all logs");
   }
-  return directory_->WriteCleanStop(epoch_.value_or(*directory_->clean_stop()));
+  return epoch_.value_or(*directory_->clean_stop());
 }
 
 }  // namespace conclave::broker

@@ -47,10 +47,13 @@
 #include "common/rpc/server.h"
 #include "common/transport/transport.h"
 #include "common/types/ids.h"
+#include "broker/partition/shared_directory.h"
+#include "common/metadata/shard_scope.h"
+#include "common/metadata/delta.h"
 
 namespace conclave::broker {
 
-// All partitions of one broker. Applies the cluster's metadata to them: creates and removes logs,
+// All partitions of one shard. Applies the cluster's metadata to them: creates and removes logs,
 // and gives each replica its role. The other classes of this folder do the rest of the work.
 //
 // Not thread-safe; use it on `Environment::executor`. All references must outlive this object.
@@ -59,7 +62,9 @@ class ReplicaSet {
  public:
   struct Options {
     ClusterId cluster_id;
-    BrokerId self;
+    ShardScope shard;
+    // The number of the shard in the broker.
+    int number = 0;
     Duration replica_lag_time_max;
     // How long the logs of deleted topics stay on disk.
     Duration file_delete_delay = Duration::Seconds(60);
@@ -84,34 +89,33 @@ class ReplicaSet {
     Random random;
     // Sends requests to the active controller, with responses on `executor`.
     FailoverCaller& controllers;
-    // Must end the process, because a disk has failed or the metadata is invalid. Called on
-    // `executor`.
-    std::function<void(const absl::Status&)> on_fatal;
+    // Must take the directory offline, because its disk has failed. Called on `executor`.
+    std::function<void(const absl::Status&)> on_failed;
     // Receives each change of the report for the controller. Called on `executor`.
     std::function<void(const ReplicaReport&)> on_report;
     // Receives each change of LeadershipLease::unconfirmed(). Called on `executor`.
     std::function<void(const std::set<PartitionId>&)> on_unconfirmed;
   };
 
-  ReplicaSet(Options options, Environment environment, std::unique_ptr<DataDirectory> directory);
+  ReplicaSet(Options options, Environment environment, SharedDirectory& directory);
   ~ReplicaSet();
 
   void AddMethods(MethodTable& table);
 
-  // Removes the clean-stop marker and opens all logs in the data directory. Calls `done` when each
+  // Removes the clean-stop marker and opens all logs of the shard. Calls `done` when each
   // one is open or known to be damaged. on_report() has been called before that if there is
   // something to report. See LogRecovery::Start() for `on_journal_read`.
   void Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read);
 
-  // Applies an update of the cluster's metadata. It takes effect after SetBrokerEpoch() and
+  // Applies the cluster's metadata, which has changed by `delta`. It takes effect after SetBrokerEpoch() and
   // Recover().
-  void OnMetadata(const v1::WatchMetadataResponse& update);
+  void OnMetadata(const MetadataImage& image, const MetadataDelta& delta);
   // Sets the epoch under which this broker is registered. The metadata must already contain this
   // registration.
   void SetBrokerEpoch(BrokerEpoch epoch);
   // The current broker epoch; nullopt before the first registration.
   std::optional<BrokerEpoch> broker_epoch() const { return epoch_; }
-  BrokerId self() const { return options_.self; }
+  BrokerId self() const { return options_.shard.broker; }
   const MetadataImage& image() const { return image_; }
 
   // `observer` is called after a change of the metadata has been applied to all partitions. It is
@@ -137,7 +141,7 @@ class ReplicaSet {
   const DamageRepair& damage_repair() const { return repair_; }
   const FreeSpace& space() const { return opener_.space(); }
   const WriteFailures& write_failures() const { return opener_.write_failures(); }
-  const SetAsideStore& set_aside() const { return opener_.set_aside(); }
+  const ReplicaReport& report() const { return reporter_.current(); }
   LeadershipLease& lease() { return lease_; }
   const LeadershipLease& lease() const { return lease_; }
   TrafficByTopic& traffic() { return opener_.traffic(); }
@@ -153,9 +157,14 @@ class ReplicaSet {
   // time, the executor never waits for the disk.
   bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
 
-  // Stops cleanly: closes all logs and writes the clean-stop marker. Requests that arrive from now
-  // on are refused, because no replica has a role any more.
-  void Close(std::function<void(const absl::Status&)> done);
+  // Gives up all partitions, because the directory has failed. Nothing is acknowledged any more.
+  void Fail(const absl::Status& why) { run_state_.Fail(why); }
+
+  // Stops cleanly. Requests that arrive from now on are refused, because no replica has a role any
+  // more. `done` gets the broker epoch for the clean-stop marker, which may be written if all shards
+  // of the directory succeed.
+  using OnClosed = std::function<void(const absl::StatusOr<BrokerEpoch>&)>;
+  void Close(OnClosed done);
 
  private:
   // Returns true if the metadata can be applied to the partitions.
@@ -171,12 +180,11 @@ class ReplicaSet {
   // disk space. If the partition is not assigned to this broker, moves the log away and returns
   // true. Otherwise, or before the broker is registered, returns false, and the log must be opened.
   bool SkipUnassignedLog(const DataDirectory::Found& found);
-  // Replaces the journal of the previous process by the one of this process. Returns false if that
-  // was impossible.
-  bool StartJournal();
-  // Returns the work that stores the boot id.
-  Executor::Task BootWriter() const;
-  void StorePartitions();
+  // Returns false while the directory is not ready; ApplyAll() is then called again.
+  bool StartDirectory();
+  void ReportProgress();
+  void OnProgressOfOthers();
+  void EndRoles();
 
   void ApplyAll();
   void Apply(const MetadataDelta& delta);
@@ -196,10 +204,11 @@ class ReplicaSet {
   void CloseWhenIdle();
   // Ends a clean stop of a broker whose partitions have not had a role yet. If the previous stop
   // was clean, the logs have not changed since, so the next start can rely on them, too.
-  absl::Status CloseUnused();
+  absl::StatusOr<BrokerEpoch> CloseUnused() const;
 
   const Options options_;
   const Environment environment_;
+  SharedDirectory& shared_;
   const std::shared_ptr<DataDirectory> directory_;
   RunState run_state_;
   PartitionStates partitions_;
@@ -228,9 +237,12 @@ class ReplicaSet {
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.
   bool has_roles_ = false;
+  bool has_reported_logs_ = false;
+  // The step of the barrier that all shards must reach before this one creates a log.
+  uint64_t step_ = 2;
   bool is_refreshing_set_aside_ = false;
   // Set while a clean stop waits for running work.
-  std::function<void(const absl::Status&)> on_closed_;
+  OnClosed on_closed_;
 };
 
 }  // namespace conclave::broker

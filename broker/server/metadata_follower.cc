@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/partition/metadata_update.h"
+#include "broker/server/metadata_update.h"
 #include "common/error/error.h"
 #include "common/rpc/controller_methods.h"
 

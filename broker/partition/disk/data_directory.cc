@@ -108,7 +108,7 @@ std::string DataDirectory::journal_path() const { return JoinPath(path_, kJourna
 std::string DataDirectory::set_aside_path() const { return JoinPath(path_, kSetAside); }
 
 absl::StatusOr<std::unique_ptr<DataDirectory>> DataDirectory::Open(
-    FileSystem& fs, std::string path, const journal::Journal::Options& journal) {
+    FileSystem& fs, std::string path, const journal::Journal::Options& journal, int shards) {
   std::unique_ptr<DataDirectory> directory(new DataDirectory(fs, std::move(path), journal));
   const std::string& root = directory->path_;
   directory->clean_stop_ = log::ReadCleanStop(fs, root);
@@ -119,6 +119,10 @@ absl::StatusOr<std::unique_ptr<DataDirectory>> DataDirectory::Open(
       std::move(recovery_points).value_or(log::OffsetCheckpoint::Offsets());
   directory->high_watermarks_ =
       ReadCheckpoint(fs, root, log::kHighWatermarksFile).value_or(log::OffsetCheckpoint::Offsets());
+  directory->recovery_point_file_.emplace(fs, root, log::kRecoveryPointsFile,
+                                          directory->recovery_points_, shards);
+  directory->high_watermark_file_.emplace(fs, root, log::kHighWatermarksFile,
+                                          directory->high_watermarks_, shards);
   for (const char* folder : {kNew, kDeleted, kDamaged, kStray}) {
     RETURN_IF_ERROR(MakeFolder(fs, JoinPath(root, folder)));
   }
@@ -388,14 +392,13 @@ absl::Status DataDirectory::RemoveFromQuarantine(Quarantine folder, const std::s
   return RemoveTree(fs_, JoinPath(JoinPath(path_, NameOf(folder)), name));
 }
 
-absl::Status DataDirectory::WriteRecoveryPoints(
-    const log::OffsetCheckpoint::Offsets& offsets) const {
-  return log::OffsetCheckpoint(fs_, path_, log::kRecoveryPointsFile).Write(offsets);
-}
-
-absl::Status DataDirectory::WriteHighWatermarks(
-    const log::OffsetCheckpoint::Offsets& offsets) const {
-  return log::OffsetCheckpoint(fs_, path_, log::kHighWatermarksFile).Write(offsets);
+absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> DataDirectory::ReadOldJournal() const {
+  const MutexLock lock(start_mutex_);
+  if (auto known = old_journal_.lock()) return known;
+  ASSIGN_OR_RETURN(auto records, journal::JournaledRecords::Read(fs_, journal_path()));
+  const auto shared = std::make_shared<const journal::JournaledRecords>(std::move(records));
+  old_journal_ = shared;
+  return shared;
 }
 
 absl::Status DataDirectory::WriteBoot(BrokerEpoch epoch) const {
@@ -410,6 +413,7 @@ void DataDirectory::ForgetBoot() const {
 }
 
 absl::Status DataDirectory::RemoveCleanStop() const {
+  const MutexLock lock(start_mutex_);
   return conclave::log::RemoveCleanStop(fs_, path_);
 }
 

@@ -19,6 +19,8 @@
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
+#include "broker/partition/disk/shared_checkpoint.h"
+#include "broker/journal/journaled_records.h"
 
 namespace conclave::broker {
 
@@ -62,12 +64,14 @@ class DataDirectory {
   // missing.
   static absl::StatusOr<std::unique_ptr<DataDirectory>> Open(
       FileSystem& fs, std::string path,
-      const journal::Journal::Options& journal = journal::Journal::Options());
+      const journal::Journal::Options& journal = journal::Journal::Options(), int shards = 1);
 
   // The journal of this process. Before it is started, LogRecovery applies the records in the
   // journal of the previous process.
   const std::shared_ptr<journal::Journal>& journal() const { return journal_; }
   std::string journal_path() const;
+  // Reads the journal of the previous process. The shards share the result.
+  absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> ReadOldJournal() const;
   std::string set_aside_path() const;
 
   const std::vector<Found>& found() const { return found_; }
@@ -144,8 +148,13 @@ class DataDirectory {
   bool SupportsSyncAll() const { return fs_.SupportsSyncAll(path_); }
   absl::Status SyncAll() const { return fs_.SyncAll(path_); }
 
-  absl::Status WriteRecoveryPoints(const log::OffsetCheckpoint::Offsets& offsets) const;
-  absl::Status WriteHighWatermarks(const log::OffsetCheckpoint::Offsets& offsets) const;
+  // These two replace the offsets of one shard; see SharedCheckpoint.
+  absl::Status WriteRecoveryPoints(const log::OffsetCheckpoint::Offsets& offsets, int shard = 0) {
+    return recovery_point_file_->Write(shard, offsets);
+  }
+  absl::Status WriteHighWatermarks(const log::OffsetCheckpoint::Offsets& offsets, int shard = 0) {
+    return high_watermark_file_->Write(shard, offsets);
+  }
   absl::Status WriteCleanStop(BrokerEpoch epoch) const;
   // Stores the id of the machine's current boot. Call this after all logs have been recovered, and
   // before anything is written to them.
@@ -196,6 +205,11 @@ class DataDirectory {
   bool no_torn_writes_ = false;
   log::OffsetCheckpoint::Offsets recovery_points_;
   log::OffsetCheckpoint::Offsets high_watermarks_;
+  std::optional<SharedCheckpoint> recovery_point_file_;
+  std::optional<SharedCheckpoint> high_watermark_file_;
+  // Held during the steps of the start that each shard asks for.
+  mutable Mutex start_mutex_;
+  mutable std::weak_ptr<const journal::JournaledRecords> old_journal_ ABSL_GUARDED_BY(start_mutex_);
   // Held while the boot id is written or removed.
   mutable Mutex boot_mutex_;
   mutable bool has_forgotten_boot_ ABSL_GUARDED_BY(boot_mutex_) = false;

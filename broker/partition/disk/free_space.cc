@@ -14,7 +14,7 @@ constexpr uint64_t kNewReplicaFactor = 4;
 
 void FreeSpace::AboutToWrite(uint64_t bytes) {
   written_since_refresh_ += bytes;
-  if (min_bytes_ > 0 && written_since_refresh_ >= min_bytes_ / 8) Refresh();
+  if (min_bytes_ > 0 && written_since_refresh_ >= refresh_bytes_) Refresh();
 }
 
 void FreeSpace::Refresh() {

@@ -11,7 +11,7 @@
 
 namespace conclave::broker {
 
-// What the controller must know about the replicas of this broker. Every heartbeat contains the
+// What the controller must know about the replicas of one shard. Every heartbeat contains the
 // current report.
 struct ReplicaReport {
   struct Damage {
@@ -40,6 +40,7 @@ struct ReplicaReport {
     friend bool operator==(const SetAside&, const SetAside&) = default;
   };
 
+  DirectoryId directory;
   std::map<PartitionId, Damage> damaged;
   // Where the logs of partitions without a leader end. If the controller must compare replicas, it
   // elects the one with the greatest `last_epoch`, then the greatest `log_end`.

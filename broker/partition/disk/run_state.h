@@ -11,11 +11,11 @@
 
 namespace conclave::broker {
 
-// Whether the partitions of a broker are in use, are being closed, or cannot go on because of an
+// Whether the partitions of a shard are in use, are being closed, or cannot go on because of an
 // error. Not thread-safe; use it on the executor of the partitions.
 class RunState {
  public:
-  // `on_fatal` must end the process. It is called at most once. `directory` must outlive this
+  // `on_fatal` must take the data directory offline. It is called at most once. `directory` must outlive this
   // object.
   RunState(const DataDirectory& directory, std::function<void(const absl::Status&)> on_fatal)
       : directory_(directory), on_fatal_(std::move(on_fatal)) {}
@@ -27,7 +27,7 @@ class RunState {
   // still closing the logs.
   void BeginClosing() { CHECK(!std::exchange(closing_, true)) << "the broker is already stopping"; }
 
-  // Reports invalid metadata, or a disk error after which the state on disk is unknown. Nothing may
+  // Reports a disk error after which the state on disk is unknown. Nothing may
   // be acknowledged any more.
   void Fail(const absl::Status& why) {
     if (std::exchange(failed_, true)) return;

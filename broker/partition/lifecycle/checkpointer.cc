@@ -50,7 +50,7 @@ void Checkpointer::StoreHighWatermarks() {
   }
   storing_high_watermarks_ = true;
   background_.Post([this, offsets = std::move(offsets)]() mutable {
-    absl::Status written = directory_->WriteHighWatermarks(offsets);
+    absl::Status written = directory_->WriteHighWatermarks(offsets, shard_);
     executor_.Post([this, offsets = std::move(offsets), written = std::move(written)]() mutable {
       storing_high_watermarks_ = false;
       if (written.ok()) {
@@ -89,7 +89,7 @@ void Checkpointer::StoreRecoveryPoints() {
     Add(replica, unused, offsets);
   });
   background_.Post([this, offsets = std::move(offsets)]() mutable {
-    absl::Status written = directory_->WriteRecoveryPoints(offsets);
+    absl::Status written = directory_->WriteRecoveryPoints(offsets, shard_);
     executor_.Post([this, offsets = std::move(offsets), written = std::move(written)] {
       storing_recovery_points_ = false;
       if (written.ok()) {

@@ -18,7 +18,7 @@
 
 namespace conclave::broker {
 
-// Writes the high watermarks and the recovery points of all partitions to disk at regular
+// Writes the high watermarks and the recovery points of a shard to disk at regular
 // intervals, so that the next start of the broker has less to check.
 //
 // After the log of a partition was replaced, the files may still contain offsets of the old log.
@@ -35,13 +35,13 @@ class Checkpointer {
   // `background` runs tasks that block on disk I/O for a long time.
   Checkpointer(std::shared_ptr<DataDirectory> directory, PartitionStates& partitions,
                PendingReplicas& pending, RunState& run_state, Executor& executor,
-               Executor& background)
+               Executor& background, int shard = 0)
       : directory_(std::move(directory)),
         partitions_(partitions),
         pending_(pending),
         run_state_(run_state),
         executor_(executor),
-        background_(background) {}
+        background_(background), shard_(shard) {}
 
   // `callback` is called after each checkpoint, also after a failed one.
   void SetOnFinished(std::function<void()> callback) { on_finished_ = std::move(callback); }
@@ -61,8 +61,8 @@ class Checkpointer {
     Offsets high_watermarks = OffsetsOfDamagedLogs(&DataDirectory::StoredHighWatermarkOf);
     Offsets recovery_points = OffsetsOfDamagedLogs(&DataDirectory::RecoveryPointOf);
     for (const auto& replica : replicas) Add(*replica, high_watermarks, recovery_points);
-    absl::Status status = directory_->WriteHighWatermarks(high_watermarks);
-    if (status.ok()) status = directory_->WriteRecoveryPoints(recovery_points);
+    absl::Status status = directory_->WriteHighWatermarks(high_watermarks, shard_);
+    if (status.ok()) status = directory_->WriteRecoveryPoints(recovery_points, shard_);
     return status;
   }
 
@@ -92,6 +92,7 @@ class Checkpointer {
   RunState& run_state_;
   Executor& executor_;
   Executor& background_;
+  const int shard_;
   std::function<void()> on_finished_;
   uint64_t seconds_ = 0;
   // The high watermarks that this process has written last; nullopt if it has written none.

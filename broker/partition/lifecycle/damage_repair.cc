@@ -19,7 +19,7 @@ bool DamageRepair::IsCountedOn(const Partition& partition) const {
 void DamageRepair::FindMissingLogs() {
   for (const DataDirectory::Missing& missing : parts_.directory->missing()) {
     const PartitionId id{missing.identity.topic_id, missing.identity.partition};
-    if (parts_.partitions.FindReplica(id) != nullptr ||
+    if (!shard_.Owns(id) || parts_.partitions.FindReplica(id) != nullptr ||
         parts_.partitions.FindDamagedLog(id) != nullptr) {
       continue;
     }
@@ -27,7 +27,7 @@ void DamageRepair::FindMissingLogs() {
   }
   for (const auto& [key, high_watermark] : parts_.directory->high_watermarks()) {
     const PartitionId id{key.topic_id, key.partition};
-    if (high_watermark == Offset(0) || parts_.partitions.FindReplica(id) != nullptr ||
+    if (high_watermark == Offset(0) || !shard_.Owns(id) || parts_.partitions.FindReplica(id) != nullptr ||
         parts_.partitions.FindDamagedLog(id) != nullptr) {
       continue;
     }
@@ -146,6 +146,7 @@ void DamageRepair::DeleteReplacedLogs() {
   parts_.logs.DeleteReplacedLogs([this](const PartitionId& id) {
     const Partition* partition = image_.FindPartition(id);
     if (partition == nullptr || !partition->HasReplica(self_)) return true;
+    if (!shard_.IsAssigned(id, partition)) return partition->InIsr(self_);
     const Replica* replica = parts_.partitions.FindReplica(id);
     return partition->InIsr(self_) && replica != nullptr && !replica->damage();
   });

@@ -19,6 +19,7 @@
 #include "common/fs/file_system.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::broker {
 
@@ -43,8 +44,8 @@ class DamageRepair {
     RunState& run_state;
   };
 
-  DamageRepair(BrokerId self, const MetadataImage& image, Parts parts)
-      : self_(self), image_(image), parts_(std::move(parts)) {}
+  DamageRepair(const ShardScope& shard, const MetadataImage& image, Parts parts)
+      : shard_(shard), self_(shard.broker), image_(image), parts_(std::move(parts)) {}
 
   // `callback` is called when the state of a partition has changed some time after Repair().
   void SetOnOpened(std::function<void(const PartitionId&)> callback) {
@@ -85,6 +86,7 @@ class DamageRepair {
   // Logs and counts that the replica `name` is copied from `leader` because of `damage`.
   void ReportRepair(const std::string& name, BrokerId leader, const std::string& damage);
 
+  const ShardScope shard_;
   const BrokerId self_;
   const MetadataImage& image_;
   const Parts parts_;

@@ -15,7 +15,7 @@ constexpr Duration kJournalRetryDelay = Duration::Seconds(10);
 
 void JournalKeeper::Update() {
   RequestSyncs();
-  if (!is_adding_file_ && executor_.clock().Now() >= next_file_at_ && journal_->NeedsFile()) {
+  if (executor_.clock().Now() >= next_file_at_ && journal_->ClaimNewFile()) {
     AddFile();
   }
 }
@@ -26,7 +26,7 @@ void JournalKeeper::RequestSyncs() {
     return replica == nullptr || !replica->is_segment_sync_requested();
   });
   while (syncing_.size() < kMaxSyncs) {
-    const auto next = journal_->NextLogToSync();
+    const auto next = journal_->NextLogToSync(shard_);
     if (!next || syncing_.contains(*next)) return;
     const ReplicaHandle replica(pending_, partitions_.FindReplica(*next));
     if (replica) {
@@ -43,13 +43,12 @@ void JournalKeeper::RequestSyncs() {
 }
 
 void JournalKeeper::AddFile() {
-  is_adding_file_ = true;
+  next_file_at_ = MonotonicTime::Never();
   workers_.RunTask([this, journal = journal_, executor = &executor_] {
     absl::Status added = journal->AddFile();
     executor->Post([this, added = std::move(added)] {
-      is_adding_file_ = false;
+      next_file_at_ = executor_.clock().Now() + (added.ok() ? Duration() : kJournalRetryDelay);
       if (added.ok()) return;
-      next_file_at_ = executor_.clock().Now() + kJournalRetryDelay;
       LOG(ERROR)
           << "cannot add a file to the journal. Until then, the broker syncs the segments of "
           << "each log, which takes longer: " << Describe(added);

@@ -14,6 +14,7 @@
 #include "common/executor/executor.h"
 #include "common/metadata/partition.h"
 #include "common/types/time.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::broker {
 
@@ -28,15 +29,15 @@ class JournalKeeper {
 
   JournalKeeper(std::shared_ptr<journal::Journal> journal, PartitionStates& partitions,
                 PendingReplicas& pending, const LogRemover& logs, SyncRunner& workers,
-                Executor& executor)
+ Executor& executor, const ShardScope& shard)
       : journal_(std::move(journal)),
         partitions_(partitions),
         pending_(pending),
         logs_(logs),
         workers_(workers),
-        executor_(executor) {}
+        executor_(executor), shard_(shard) {}
 
-  // Call this regularly while records are written.
+  // Call this regularly, also while only other shards write records.
   void Update();
 
  private:
@@ -49,10 +50,10 @@ class JournalKeeper {
   const LogRemover& logs_;
   SyncRunner& workers_;
   Executor& executor_;
+  const ShardScope shard_;
   // The logs whose segments are being synced.
   std::set<PartitionId> syncing_;
-  bool is_adding_file_ = false;
-  // After a failure, no file is added before this time.
+  // This shard adds no file before this time.
   MonotonicTime next_file_at_;
 };
 

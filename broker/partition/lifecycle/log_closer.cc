@@ -6,6 +6,7 @@
 #include <map>
 
 #include "common/error/status_macros.h"
+#include "common/error/error.h"
 
 namespace conclave::broker {
 namespace {
@@ -59,9 +60,8 @@ absl::Status FinishCloseEach(Logs& logs) {
 
 }  // namespace
 
-void LogCloser::Close(BrokerEpoch epoch, Done done) {
+void LogCloser::Close(Done done) {
   const auto closing = std::make_shared<Closing>();
-  closing->epoch = epoch;
   closing->done = std::move(done);
   closing->replicas = partitions_.TakeReplicas();
   for (const auto& replica : closing->replicas) closing->logs.push_back(&replica->log());
@@ -119,11 +119,8 @@ void LogCloser::Finish(const Closing& closing) {
 
 absl::Status LogCloser::WriteFiles(const Closing& closing) {
   RETURN_IF_ERROR(checkpointer_.StoreClosed(closing.replicas));
-  if (partitions_.HasDamagedLogs()) {
-    LOG(WARNING) << "the next start will check all logs, because some are damaged";
-    return absl::OkStatus();
-  }
-  return directory_->WriteCleanStop(closing.epoch);
+  if (!partitions_.HasDamagedLogs()) return absl::OkStatus();
+  return MakeError(v1::NOT_READY, "some logs in " + directory_->path() + " are damaged");
 }
 
 }  // namespace conclave::broker

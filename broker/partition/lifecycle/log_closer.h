@@ -18,7 +18,7 @@
 namespace conclave::broker {
 
 // Closes all open logs for a clean stop. Workers close them in parallel, because each one waits for
-// the disk. Then this writes the checkpoints and the clean-stop marker.
+// the disk. Then this writes the checkpoints.
 //
 // If many logs have changed, they share two syncs of the whole disk. Otherwise each log syncs its
 // own files, because a sync of the disk also waits for the data of other programs.
@@ -38,18 +38,17 @@ class LogCloser {
         executor_(executor) {}
 
   using Done = std::function<void(const absl::Status&)>;
-  // Closes all logs. Then writes the checkpoints and the clean-stop marker with `epoch`, the
-  // current broker epoch. No replica may have a role or a running sync. If damage has prevented a
-  // log from being opened, writes no marker, so that the next start checks all logs.
+  // Closes all logs, and then writes the checkpoints. No replica may have a role or a running sync.
+  // OK means that the clean-stop marker may be written. If damage has prevented a log from being
+  // opened, the result is NOT_READY, so that the next start checks all logs.
   //
-  // If a log cannot be closed, this still closes the others. It then writes neither the checkpoints
-  // nor the marker, and returns the error.
-  void Close(BrokerEpoch epoch, Done done);
+  // If a log cannot be closed, this still closes the others. It then does not write the checkpoints,
+  // and returns the error.
+  void Close(Done done);
 
  private:
   // One call of Close().
   struct Closing {
-    BrokerEpoch epoch;
     Done done;
     std::vector<std::unique_ptr<Replica>> replicas;
     // The logs that have had no error so far.

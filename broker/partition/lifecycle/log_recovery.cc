@@ -37,10 +37,26 @@ ReplicaOpener::OpenedLog OpenLog(FileSystem& fs, const std::string& directory,
 
 }  // namespace
 
+LogRecovery::LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
+                         RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip,
+                         const ShardScope& shard)
+    : directory_(directory),
+      fs_(fs),
+      opener_(opener),
+      run_state_(run_state),
+      workers_(workers),
+      executor_(executor),
+      skip_(std::move(skip)),
+      shard_(shard) {
+  for (const DataDirectory::Found& found : directory.found()) {
+    if (shard.Owns({found.identity.topic_id, found.identity.partition})) found_.push_back(found);
+  }
+}
+
 void LogRecovery::Start(std::function<void()> on_finished, OnJournalRead on_journal_read) {
   on_journal_read_ = std::move(on_journal_read);
   on_finished_ = std::move(on_finished);
-  const size_t logs = directory_.found().size();
+  const size_t logs = found_.size();
   progress_ = std::make_shared<Progress>(logs);
   start_ = executor_.clock().Now();
   last_logged_ = start_;
@@ -49,19 +65,19 @@ void LogRecovery::Start(std::function<void()> on_finished, OnJournalRead on_jour
 
 void LogRecovery::ReadJournal() {
   // After a clean stop, the logs have all records.
-  if (directory_.clean_stop()) return OpenAll(journal::JournaledRecords());
-  workers_.RunTask([this, fs = &fs_, path = directory_.journal_path(), executor = &executor_] {
-    auto journaled = journal::JournaledRecords::Read(*fs, path);
+  if (directory_.clean_stop()) return OpenAll(std::make_shared<const journal::JournaledRecords>());
+  workers_.RunTask([this, directory = &directory_, executor = &executor_] {
+    auto journaled = directory->ReadOldJournal();
     executor->Post(
         [this, journaled = std::move(journaled)]() mutable { OpenAll(std::move(journaled)); });
   });
 }
 
-void LogRecovery::OpenAll(absl::StatusOr<journal::JournaledRecords> journaled) {
+void LogRecovery::OpenAll(absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> journaled) {
   if (!run_state_.IsRunning()) return;
   absl::Status status = journaled.status();
   if (status.ok()) {
-    journaled_ = std::make_shared<const journal::JournaledRecords>(*std::move(journaled));
+    journaled_ = *std::move(journaled);
     status = KeepMovedRecords();
   }
   if (ErrorCodeOf(status) == v1::OUT_OF_RESOURCES) {
@@ -71,14 +87,14 @@ void LogRecovery::OpenAll(absl::StatusOr<journal::JournaledRecords> journaled) {
   }
   if (!status.ok()) return run_state_.Fail(status);
   ReportJournal();
-  if (directory_.found().empty()) return Finish();
-  for (size_t i = 0; i < directory_.found().size(); ++i) Open(i);
+  if (found_.empty()) return Finish();
+  for (size_t i = 0; i < found_.size(); ++i) Open(i);
 }
 
 void LogRecovery::ReportJournal() const {
   const bool is_needed = !directory_.clean_stop() && !directory_.found().empty();
   const std::string damage = is_needed ? journaled_->damage() : "";
-  if (!damage.empty()) {
+  if (!damage.empty() && shard_.index == 0) {
     // Without a power loss, the segments should have everything that the journal had.
     LOG(ERROR)
         << "the journal is damaged: " << damage << ". "
@@ -96,15 +112,16 @@ void LogRecovery::ReportJournal() const {
 // The newest records of a log in stray/ may be in the journal only, which will be deleted.
 absl::Status LogRecovery::KeepMovedRecords() const {
   for (const DataDirectory::Missing& moved : directory_.missing()) {
-    const auto* records = journaled_->Find({moved.identity.topic_id, moved.identity.partition});
-    if (moved.moved_to.empty() || records == nullptr) continue;
+    const PartitionId id{moved.identity.topic_id, moved.identity.partition};
+    const auto* records = journaled_->Find(id);
+    if (moved.moved_to.empty() || records == nullptr || !shard_.Owns(id)) continue;
     RETURN_IF_ERROR(journal::KeepRecords(fs_, moved.moved_to, *records));
   }
   return absl::OkStatus();
 }
 
 void LogRecovery::Open(size_t number) {
-  const DataDirectory::Found& found = directory_.found()[number];
+  const DataDirectory::Found& found = found_[number];
   log::PartitionLog::OpenOptions open = opener_.OptionsFor(
       {found.identity.topic_id, found.identity.partition}, ReplicaOpener::Origin::kEarlierProcess);
   open.progress = [progress = progress_, number](const log::RecoveryProgress& scan) {
@@ -122,7 +139,7 @@ void LogRecovery::Open(size_t number) {
 
 void LogRecovery::Opened(size_t number, ReplicaOpener::OpenedLog log) {
   if (run_state_.has_failed()) return;
-  const DataDirectory::Found& found = directory_.found()[number];
+  const DataDirectory::Found& found = found_[number];
   if (!log.ok() && ShouldTryAgain(number, log.status())) {
     LogRetry(found.directory, log.status());
     executor_.PostAfter(kRecoveryRetryDelay, [this, number] { TryAgain(number); });
@@ -143,12 +160,12 @@ bool LogRecovery::ShouldTryAgain(size_t number, const absl::Status& failure) {
 
 void LogRecovery::TryAgain(size_t number) {
   if (!run_state_.IsRunning()) return;
-  if (!skip_(directory_.found()[number])) return Open(number);
+  if (!skip_(found_[number])) return Open(number);
   FinishedOne();
 }
 
 void LogRecovery::FinishedOne() {
-  if (++finished_logs_ < directory_.found().size()) return;
+  if (++finished_logs_ < found_.size()) return;
   LOG(INFO) << "opened " << finished_logs_ << " logs in "
             << (executor_.clock().Now() - start_).milliseconds() << " ms after "
             << (directory_.clean_stop() ? "a clean stop" : "an unclean stop") << "; checked "
@@ -182,7 +199,7 @@ void LogRecovery::LogProgress() {
   const MonotonicTime now = executor_.clock().Now();
   if (has_finished_ || progress_ == nullptr || now - last_logged_ < kLogInterval) return;
   last_logged_ = now;
-  const size_t logs = directory_.found().size();
+  const size_t logs = found_.size();
   const double finished = FinishedLogs();
   std::string left;
   if (finished > 0) {

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -20,10 +21,11 @@
 #include "broker/partition/lifecycle/replica_opener.h"
 #include "common/executor/executor.h"
 #include "common/fs/file_system.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::broker {
 
-// Opens all logs that the data directory had when the broker started. Workers open them in
+// Opens all logs of a shard that the data directory had when the broker started. Workers open them in
 // parallel. After an unclean stop, they check the records, which can take minutes, and append the
 // records that only the journal has.
 //
@@ -36,14 +38,7 @@ class LogRecovery {
   using Skip = std::function<bool(const DataDirectory::Found&)>;
 
   LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
-              RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip)
-      : directory_(directory),
-        fs_(fs),
-        opener_(opener),
-        run_state_(run_state),
-        workers_(workers),
-        executor_(executor),
-        skip_(std::move(skip)) {}
+              RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip, const ShardScope& shard = {});
 
   // `on_finished` is called once, when every log is open, known to be damaged, or skipped. Before
   // that, `on_journal_read` is called once. Its argument is empty, or describes damage of the
@@ -68,7 +63,7 @@ class LogRecovery {
 
   // Reads the journal of the previous process, and then opens the logs.
   void ReadJournal();
-  void OpenAll(absl::StatusOr<journal::JournaledRecords> journaled);
+  void OpenAll(absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> journaled);
   absl::Status KeepMovedRecords() const;
   void ReportJournal() const;
   void Open(size_t number);
@@ -89,6 +84,8 @@ class LogRecovery {
   SyncRunner& workers_;
   Executor& executor_;
   const Skip skip_;
+  const ShardScope shard_;
+  std::vector<DataDirectory::Found> found_;
   std::function<void()> on_finished_;
   OnJournalRead on_journal_read_;
   std::shared_ptr<Progress> progress_;

@@ -7,13 +7,15 @@
 
 namespace conclave::broker {
 
-absl::Status LogRemover::FindQuarantinedLogs() {
+absl::Status LogRemover::FindQuarantinedLogs(const ShardScope& shard) {
   ASSIGN_OR_RETURN(const auto deleted, directory_->ListQuarantine(Folder::kDeleted));
   for (const DataDirectory::QuarantinedLog& log : deleted) {
-    DeleteAfter(deletion_delay_, Folder::kDeleted, log.name);
+    if (shard.Owns(log.id)) DeleteAfter(deletion_delay_, Folder::kDeleted, log.name);
   }
   ASSIGN_OR_RETURN(const auto damaged, directory_->ListQuarantine(Folder::kDamaged));
-  for (const DataDirectory::QuarantinedLog& log : damaged) damaged_.emplace(log.id, log.name);
+  for (const DataDirectory::QuarantinedLog& log : damaged) {
+    if (shard.Owns(log.id)) damaged_.emplace(log.id, log.name);
+  }
   return absl::OkStatus();
 }
 

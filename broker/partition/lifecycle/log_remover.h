@@ -16,6 +16,7 @@
 #include "broker/partition/disk/run_state.h"
 #include "common/executor/executor.h"
 #include "common/types/time.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::broker {
 
@@ -37,8 +38,8 @@ class LogRemover {
         executor_(executor),
         background_(background) {}
 
-  // Finds the logs that earlier processes have moved away. Call this once, at start.
-  absl::Status FindQuarantinedLogs();
+  // Finds the logs of the shard that earlier processes have moved away. Call this once, at start.
+  absl::Status FindQuarantinedLogs(const ShardScope& shard = {});
 
   // Moves the log of a partition away, after its running job in the queue. `prepare` may be
   // nullptr; see PartitionLog::PrepareRemoval().

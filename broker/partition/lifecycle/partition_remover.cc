@@ -46,7 +46,9 @@ void PartitionRemover::RemoveAllUnassigned() {
 Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
   if (image_.deleted_topics().Contains(id.topic)) return Folder::kDeleted;
   const Partition* partition = image_.FindPartition(id);
-  if (partition == nullptr) return Folder::kStray;
+  // If the broker has the replica in another directory, the controller may have taken this one for
+  // lost.
+  if (partition == nullptr || partition->HasReplica(shard_.broker)) return Folder::kStray;
   const Replica* replica = partitions_.FindReplica(id);
   const bool is_metadata_older =
       replica != nullptr && replica->log().last_epoch() > partition->leader_epoch;
@@ -66,8 +68,7 @@ Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
 }
 
 bool PartitionRemover::IsAssigned(const PartitionId& id) const {
-  const Partition* partition = image_.FindPartition(id);
-  return partition != nullptr && partition->HasReplica(self_);
+  return shard_.IsAssigned(id, image_.FindPartition(id));
 }
 
 bool PartitionRemover::HasLog(const PartitionId& id) const {

@@ -10,18 +10,19 @@
 #include "broker/partition/replica/partition_states.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
+#include "common/metadata/shard_scope.h"
 
 namespace conclave::broker {
 
-// Removes partitions from this broker. Not thread-safe; use it on the executor of the partitions.
+// Removes partitions from this shard. Not thread-safe; use it on the executor of the partitions.
 // All references must outlive this object.
 class PartitionRemover {
  public:
   // `stop_following` must end the replication from the partition's leader.
-  PartitionRemover(BrokerId self, const MetadataImage& image, PartitionStates& partitions,
+  PartitionRemover(const ShardScope& shard, const MetadataImage& image, PartitionStates& partitions,
                    Checkpointer& checkpointer, LogRemover& logs,
                    std::function<void(const PartitionId&)> stop_following)
-      : self_(self),
+      : shard_(shard),
         image_(image),
         partitions_(partitions),
         checkpointer_(checkpointer),
@@ -32,9 +33,9 @@ class PartitionRemover {
   // the partition has no log here.
   void Remove(const PartitionId& id, DataDirectory::Quarantine folder);
 
-  // Removes a partition that the metadata does not assign to this broker.
+  // Removes a partition that the metadata does not assign to this shard.
   void RemoveUnassigned(const PartitionId& id);
-  // Removes all partitions that the metadata does not assign to this broker.
+  // Removes all partitions that the metadata does not assign to this shard.
   void RemoveAllUnassigned();
 
   // Returns where to move the log of an unassigned partition.
@@ -46,7 +47,7 @@ class PartitionRemover {
   bool IsAssigned(const PartitionId& id) const;
   bool HasLog(const PartitionId& id) const;
 
-  const BrokerId self_;
+  const ShardScope shard_;
   const MetadataImage& image_;
   PartitionStates& partitions_;
   Checkpointer& checkpointer_;

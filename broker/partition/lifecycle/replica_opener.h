@@ -35,6 +35,8 @@ class ReplicaOpener {
     uint64_t free_bytes_min = 0;
     // The total size of recently appended batches that stay in memory for all partitions.
     size_t tail_bytes = 0;
+    // The number of shards of the directory.
+    int shards = 1;
   };
   enum class Origin {
     // An earlier process has written the log.
@@ -53,7 +55,7 @@ class ReplicaOpener {
         partitions_(partitions),
         pending_(pending),
         clock_(clock),
-        space_(fs, directory_->path(), options.free_bytes_min),
+        space_(fs, directory_->path(), options.free_bytes_min, options.shards),
         set_aside_(fs, directory_->set_aside_path()),
         tail_budget_(options.tail_bytes) {}
 

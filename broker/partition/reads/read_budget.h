@@ -25,16 +25,20 @@ class ReadBudget {
 
     // How many bytes from files the fetch may put into its next response.
     size_t bytes() const {
-      return std::clamp(kTotalBytes / budget_.shares_, kMinShareBytes, kMaxShareBytes);
+      return std::clamp(budget_.total_bytes_ / budget_.shares_, kMinShareBytes, kMaxShareBytes);
     }
 
    private:
     ReadBudget& budget_;
   };
 
+  // Each of the broker's `shards` has its own budget.
+  explicit ReadBudget(size_t shards = 1) : total_bytes_(kTotalBytes / shards) {}
+
   size_t shares() const { return shares_; }
 
  private:
+  const size_t total_bytes_;
   size_t shares_ = 0;
 };
 

@@ -126,6 +126,7 @@ absl::Status FollowerStream::Identify(const v1::FollowerMessage& message) {
   RETURN_IF_ERROR(CheckRegistration(follower, epoch));
   follower_ = follower;
   epoch_ = epoch;
+  shard_ = hello.shard();
   events_.on_identified();
   return absl::OkStatus();
 }
@@ -183,6 +184,7 @@ LeaderReplica::Answer FollowerStream::CheckPosition(const v1::FollowerPosition& 
 void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& position,
                             const LeaderReplica::Answer& answer) {
   if (std::holds_alternative<LeaderReplica::Agreed>(answer)) {
+    events_.on_session(id);
     sessions_[id] = {FetchSession(position.session()), Offset()};
     catch_up_.Forget(id);
     ForgetReads(id);

@@ -64,6 +64,8 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
     std::function<void()> on_identified;
     // Called when the stream has ended. May destroy this object.
     std::function<void()> on_closed;
+    // Called when a fetch session begins on this stream.
+    std::function<void(const PartitionId&)> on_session = [](const PartitionId&) {};
   };
 
   FollowerStream(const Context& context, Events events, std::unique_ptr<Stream> stream);
@@ -83,6 +85,11 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
 
   // The broker at the other end; nullopt before its first message.
   std::optional<BrokerId> follower() const { return follower_; }
+  BrokerEpoch follower_epoch() const { return epoch_; }
+  int follower_shard() const { return shard_; }
+
+  // Stops sending a partition.
+  void EndSession(const PartitionId& id);
 
  private:
   using LeaderMessage = replication_methods::LeaderMessage;
@@ -104,7 +111,6 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   void Answer(const PartitionId& id, const v1::FollowerPosition& position,
               const replication::LeaderReplica::Answer& answer);
   void HandleAcknowledgement(const v1::FollowerAck& ack);
-  void EndSession(const PartitionId& id);
   void EndSessions();
 
   void AddAnswers(LeaderMessage& message);
@@ -130,6 +136,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   const std::unique_ptr<Stream> stream_;
   std::optional<BrokerId> follower_;
   BrokerEpoch epoch_;
+  int shard_ = 0;
   bool closing_ = false;
   MonotonicTime last_received_;
   MonotonicTime last_sent_;

@@ -34,18 +34,18 @@ using replication::FollowerReplica;
 using replication_methods::LeaderMessage;
 using Stream = ReconnectingStream<v1::FollowerMessage, LeaderMessage>;
 
-// The stream to one broker, for all partitions that it leads and this broker follows.
+// The stream to one shard of a broker, for all partitions that it leads and this broker follows.
 class ReplicationReceiver::LeaderStream : private Stream::Handler {
  public:
-  LeaderStream(ReplicationReceiver& owner, BrokerId leader)
+  LeaderStream(ReplicationReceiver& owner, BrokerId leader, int shard)
       : owner_(owner),
         leader_(leader),
         appends_([this](Replica& replica, const FollowerReplica::Next& next) {
           Continue(replica, next);
         }),
-        stream_(replication_methods::kReplicate, {.silence_limit = ReplicationSender::kPeerTimeout},
+        stream_(replication_methods::kReplicate, {.silence_limit = ReplicationSender::kPeerTimeout, .call = {.shard = static_cast<uint32_t>(shard), .connection = owner.options_.shard}},
                 owner.transport_, owner.executor_,
-                owner.options_.random.Fork(absl::StrCat("leader ", leader.value())), *this) {}
+                owner.options_.random.Fork(absl::StrCat("leader ", leader.value(), " ", shard)), *this) {}
 
   void Begin(const PartitionId& id) {
     Followed& followed = followed_[id];
@@ -161,6 +161,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     hello->set_broker_id(owner_.options_.self.value());
     hello->set_broker_epoch(owner_.epoch_.value());
     hello->set_leader_id(leader_.value());
+    hello->set_shard(owner_.options_.shard);
     queued_positions_.clear();
     queued_acks_.clear();
     refused_.clear();
@@ -313,9 +314,9 @@ ReplicationReceiver::ReplicationReceiver(Options options, PartitionStates& parti
 
 ReplicationReceiver::~ReplicationReceiver() = default;
 
-ReplicationReceiver::LeaderStream& ReplicationReceiver::StreamTo(BrokerId leader) {
-  std::unique_ptr<LeaderStream>& stream = streams_[leader];
-  if (stream == nullptr) stream = std::make_unique<LeaderStream>(*this, leader);
+ReplicationReceiver::LeaderStream& ReplicationReceiver::StreamTo(BrokerId leader, int shard) {
+  std::unique_ptr<LeaderStream>& stream = streams_[{leader, shard}];
+  if (stream == nullptr) stream = std::make_unique<LeaderStream>(*this, leader, shard);
   return *stream;
 }
 
@@ -328,38 +329,31 @@ void ReplicationReceiver::SetBrokerEpoch(BrokerEpoch epoch) {
 void ReplicationReceiver::SetBrokers(std::map<BrokerId, Address> brokers) {
   const std::map<BrokerId, Address> before = std::exchange(brokers_, std::move(brokers));
   for (const auto& [leader, stream] : streams_) {
-    const auto was = before.find(leader);
-    const auto is = brokers_.find(leader);
+    const auto was = before.find(leader.first);
+    const auto is = brokers_.find(leader.first);
     if (is == brokers_.end()) continue;
     if (was == before.end() || !(was->second == is->second)) stream->Reopen();
   }
 }
 
-void ReplicationReceiver::Begin(const Replica& replica) {
-  const PartitionId id = replica.id();
-  const auto before = followed_.find(id);
-  if (before != followed_.end() && before->second != replica.following()) {
-    StreamTo(before->second).End(id);
-  }
-  followed_[id] = replica.following();
-  StreamTo(replica.following()).Begin(id);
+void ReplicationReceiver::Begin(const Replica& replica, int leader_shard) {
+  LeaderStream& stream = StreamTo(replica.following(), leader_shard);
+  LeaderStream* const before = std::exchange(followed_[replica.id()], &stream);
+  if (before != nullptr && before != &stream) before->End(replica.id());
+  stream.Begin(replica.id());
 }
 
 void ReplicationReceiver::End(const PartitionId& id) {
-  const auto it = followed_.find(id);
-  if (it == followed_.end()) return;
-  StreamTo(it->second).End(id);
-  followed_.erase(it);
+  if (LeaderStream** stream = followed_.Find(id)) (*stream)->End(id);
+  followed_.Erase(id);
 }
 
 void ReplicationReceiver::Truncated(const Replica& replica, const absl::Status& result) {
-  const auto stream = streams_.find(replica.following());
-  if (stream != streams_.end()) stream->second->Truncated(replica, result);
+  if (LeaderStream** stream = followed_.Find(replica.id())) (*stream)->Truncated(replica, result);
 }
 
 void ReplicationReceiver::Offer(const Replica& replica) {
-  const auto stream = streams_.find(replica.following());
-  if (stream != streams_.end()) stream->second->QueueAck(replica.id());
+  if (LeaderStream** stream = followed_.Find(replica.id())) (*stream)->QueueAck(replica.id());
 }
 
 void ReplicationReceiver::Flush() {
@@ -373,7 +367,7 @@ void ReplicationReceiver::Tick() {
 std::map<BrokerId, absl::Status> ReplicationReceiver::UnreachableLeaders() const {
   std::map<BrokerId, absl::Status> unreachable;
   for (const auto& [leader, stream] : streams_) {
-    if (absl::Status failure = stream->failure(); !failure.ok()) unreachable[leader] = failure;
+    if (absl::Status failure = stream->failure(); !failure.ok()) unreachable[leader.first] = failure;
   }
   return unreachable;
 }

@@ -15,10 +15,11 @@
 #include "common/random/random.h"
 #include "common/transport/transport.h"
 #include "common/types/ids.h"
+#include "broker/partition/replica/partition_table.h"
 
 namespace conclave::broker {
 
-// Receives the records of partitions that this broker follows. It has one stream to each broker
+// Receives the records of partitions that this shard follows. It has one stream to each shard of another broker
 // that leads some of them. It tells each leader where the replica's log ends, appends the batches
 // that the leader sends, and acknowledges them. While one message is being sent, acknowledgements
 // gather for the next one.
@@ -29,6 +30,8 @@ class ReplicationReceiver {
   struct Options {
     ClusterId cluster_id;
     BrokerId self;
+    // The number of this shard in the broker.
+    int shard = 0;
     // Varies the pauses between attempts to reach a leader.
     Random random;
   };
@@ -51,8 +54,8 @@ class ReplicationReceiver {
   // opened again.
   void SetBrokers(std::map<BrokerId, Address> brokers);
 
-  // Starts to follow the leader of the replica's current leader epoch.
-  void Begin(const Replica& replica);
+  // Starts to follow the leader of the replica's current leader epoch, on that shard of the leader.
+  void Begin(const Replica& replica, int leader_shard);
   // Stops replicating the partition from its leader.
   void End(const PartitionId& id);
 
@@ -72,7 +75,7 @@ class ReplicationReceiver {
  private:
   class LeaderStream;
 
-  LeaderStream& StreamTo(BrokerId leader);
+  LeaderStream& StreamTo(BrokerId leader, int shard);
 
   const Options options_;
   PartitionStates& partitions_;
@@ -83,8 +86,8 @@ class ReplicationReceiver {
   BrokerEpoch epoch_;
   std::map<BrokerId, Address> brokers_;
   // A stream is created when it is first needed, and kept until this object is destroyed.
-  std::map<BrokerId, std::unique_ptr<LeaderStream>> streams_;
-  std::map<PartitionId, BrokerId> followed_;
+  std::map<std::pair<BrokerId, int>, std::unique_ptr<LeaderStream>> streams_;
+  PartitionTable<LeaderStream*> followed_;
 };
 
 }  // namespace conclave::broker

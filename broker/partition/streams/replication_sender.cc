@@ -18,38 +18,39 @@ ReplicationSender::ReplicationSender(const Options& options, PartitionStates& pa
 void ReplicationSender::Accept(std::unique_ptr<Stream> stream) {
   const uint64_t number = ++last_number_;
   const FollowerStream::Events events = {.on_identified = [this, number] { Identified(number); },
-                                         .on_closed = [this, number] { Erase(number); }};
+                                         .on_closed = [this, number] { streams_.erase(number); },
+ .on_session = [this, number](const PartitionId& id) { OnSession(number, id); }};
   auto [it, inserted] = streams_.emplace(
       number, std::make_unique<FollowerStream>(context_, events, std::move(stream)));
   it->second->Start();
 }
 
 void ReplicationSender::Identified(uint64_t number) {
-  FollowerStream* const stream = streams_.at(number).get();
-  FollowerStream*& newest = by_follower_[*stream->follower()];
-  if (newest != nullptr) {
-    newest->Close(MakeError(v1::STALE_BROKER_EPOCH, "this broker has opened a newer stream"));
-  }
-  newest = stream;
-}
-
-void ReplicationSender::Erase(uint64_t number) {
-  const auto found = streams_.find(number);
-  if (const auto follower = found->second->follower()) {
-    const auto newest = by_follower_.find(*follower);
-    if (newest != by_follower_.end() && newest->second == found->second.get()) {
-      by_follower_.erase(newest);
+  const FollowerStream& newest = *streams_.at(number);
+  for (const auto& [other, stream] : streams_) {
+    if (other == number || stream->follower() != newest.follower()) continue;
+    if (stream->follower_epoch() != newest.follower_epoch() ||
+        stream->follower_shard() == newest.follower_shard()) {
+      stream->Close(MakeError(v1::STALE_BROKER_EPOCH, "this broker has opened a newer stream"));
     }
   }
-  streams_.erase(found);
+}
+
+// If the follower's replica was in another directory before, another stream may still have a session
+// with the same number. It must not get the records.
+void ReplicationSender::OnSession(uint64_t number, const PartitionId& id) {
+  const std::optional<BrokerId> follower = streams_.at(number)->follower();
+  for (const auto& [other, stream] : streams_) {
+    if (other != number && stream->follower() == follower) stream->EndSession(id);
+  }
 }
 
 void ReplicationSender::Offer(const Replica& replica) {
-  for (const auto& [follower, stream] : by_follower_) stream->Offer(replica.id());
+  for (const auto& [number, stream] : streams_) stream->Offer(replica.id());
 }
 
 void ReplicationSender::Flush() {
-  for (const auto& [follower, stream] : by_follower_) stream->Flush();
+  for (const auto& [number, stream] : streams_) stream->Flush();
 }
 
 void ReplicationSender::Tick() {

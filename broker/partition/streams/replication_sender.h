@@ -16,7 +16,7 @@
 
 namespace conclave::broker {
 
-// Sends the records of partitions that this broker leads to their followers. Each follower's broker
+// Sends the records of partitions that this shard leads to their followers. Each shard of a follower's broker
 // has one stream here, bound to its broker epoch (docs/semantics.md, section 3). The sender pushes
 // appended records as soon as the stream accepts them. While one message is being sent, records of
 // many partitions gather for the next one.
@@ -52,14 +52,12 @@ class ReplicationSender {
  private:
   // Called when the follower at the other end of a stream is known.
   void Identified(uint64_t number);
-  void Erase(uint64_t number);
+  void OnSession(uint64_t number, const PartitionId& id);
 
   const FollowerStream::Options options_;
   const FollowerStream::Context context_;
   uint64_t last_number_ = 0;
   std::map<uint64_t, std::unique_ptr<FollowerStream>> streams_;
-  // The newest stream of each follower.
-  std::map<BrokerId, FollowerStream*> by_follower_;
 };
 
 }  // namespace conclave::broker

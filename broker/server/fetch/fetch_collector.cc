@@ -10,7 +10,6 @@ namespace conclave::broker {
 
 namespace {
 
-constexpr int32_t kDefaultMaxBytes = 4 << 20;
 // One step takes this many bytes from memory, and looks at this many partitions.
 constexpr size_t kStepBytes = size_t{1} << 20;
 constexpr size_t kStepPartitions = 256;
@@ -27,7 +26,7 @@ FetchCollector::FetchCollector(const FetchContext& context, v1::FetchRequest req
     : context_(context),
       decode_(request.decode()),
       client_{std::move(client)},
-      max_bytes_(FetchLimit(request.max_bytes(), kDefaultMaxBytes)),
+      max_bytes_(FetchLimit(request.max_bytes(), kDefaultFetchBytes)),
       on_work_(std::move(on_work)) {
   for (v1::FetchPartition& asked : *request.mutable_partitions()) Add(std::move(asked));
   if (changed_.empty()) return;
@@ -271,7 +270,7 @@ void FetchCollector::TakeAndRewind(bool all, fetch_methods::FetchResponse& respo
 }
 
 void FetchCollector::Resume(int32_t max_bytes) {
-  max_bytes_ = FetchLimit(max_bytes, kDefaultMaxBytes);
+  max_bytes_ = FetchLimit(max_bytes, kDefaultFetchBytes);
   ignores_new_records_ = false;
   for (const size_t index : std::exchange(ignored_, {})) {
     flags_[index].is_ignored = false;

@@ -23,8 +23,8 @@ constexpr int64_t kMostSessionPartitions = 500'000;
 
 }  // namespace
 
-FetchService::FetchService(ReplicaSet& replicas, Executor& executor)
-    : replicas_(replicas), executor_(executor) {}
+FetchService::FetchService(ReplicaSet& replicas, Executor& executor, size_t shards)
+    : replicas_(replicas), executor_(executor), budget_(shards), most_session_partitions_(kMostSessionPartitions / static_cast<int64_t>(shards)) {}
 
 FetchContext FetchService::ContextOf(const RequestContext& caller) {
   return {.find_leader = [&replicas = replicas_, guard = caller.guard](
@@ -52,12 +52,12 @@ void FetchService::Start(Requests<Request>& requests, FetchContext context,
 
 void FetchService::OnSessionResized(int64_t change) {
   session_partitions_ += change;
-  while (change > 0 && session_partitions_ > kMostSessionPartitions) {
+  while (change > 0 && session_partitions_ > most_session_partitions_) {
     const auto largest = std::ranges::max_element(
         sessions_, {}, [](const auto& entry) { return entry.second.request->size(); });
     largest->second.request->End(MakeError(
         v1::OVERLOADED,
-        absl::StrCat("the fetch sessions of this broker have more than ", kMostSessionPartitions,
+        absl::StrCat("the fetch sessions of one thread of this broker have more than ", most_session_partitions_,
                      " partitions, and this one was the largest; open a new one")));
   }
 }

@@ -27,7 +27,8 @@ namespace conclave::broker {
 // Not thread-safe; use it on the executor of the partitions. All references must outlive it.
 class FetchService {
  public:
-  FetchService(ReplicaSet& replicas, Executor& executor);
+  // The service gets its part of the limits of a broker with so many `shards`.
+  FetchService(ReplicaSet& replicas, Executor& executor, size_t shards);
 
   void AddMethods(MethodTable& table);
 
@@ -55,6 +56,7 @@ class FetchService {
   ReplicaSet& replicas_;
   Executor& executor_;
   ReadBudget budget_;
+  const int64_t most_session_partitions_;
   FetchTurns turns_;
   uint64_t last_number_ = 0;
   Requests<WaitingFetch> fetches_;

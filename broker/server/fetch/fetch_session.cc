@@ -16,7 +16,7 @@ void FetchSession::OnMessage(v1::FetchSessionRequest request) {
   if (has_ended_) return;
   const bool all = !request.incremental();
   if (indexes_.empty()) return Respond(all);
-  wait_.emplace(context_.executor, request.fetch(), stream_->context().deadline,
+  wait_.emplace(context_.executor, request.fetch(), stream_->context(),
                 [this, all] { Respond(all); });
   wait_->Advance(*collector_);
 }

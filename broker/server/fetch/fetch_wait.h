@@ -3,25 +3,29 @@
 
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <optional>
 
 #include "broker/server/fetch/fetch_collector.h"
 #include "common/executor/executor.h"
 #include "common/types/time.h"
 #include "conclave/v1/fetch.pb.h"
+#include "common/rpc/joint_wait.h"
+#include "common/rpc/request_context.h"
 
 namespace conclave::broker {
 
 // Decides when a long poll is answered: when it has `min_bytes`, when a partition has an error, or
 // after `max_wait_ms`. In each case the collector first finishes its reads from the files, until
 // shortly before the deadline. Otherwise a client would never get records from a slow disk.
+// The parts of a fetch for several shards count their bytes together, and end together.
 //
 // Not thread-safe; use it on the executor of the partitions.
 class FetchWait {
  public:
   // `on_ready` is called once, when the response is due. It must destroy this object. The
   // references must outlive this object.
-  FetchWait(Executor& executor, const v1::FetchRequest& request, MonotonicTime deadline,
+  FetchWait(Executor& executor, const v1::FetchRequest& request, const RequestContext& caller,
             std::function<void()> on_ready);
   ~FetchWait();
 
@@ -31,6 +35,8 @@ class FetchWait {
 
  private:
   void OnTimer(FetchCollector& collector);
+  // Returns the bytes of all parts.
+  size_t ShareBytes(FetchCollector& collector);
 
   Executor& executor_;
   const size_t min_bytes_;
@@ -41,6 +47,11 @@ class FetchWait {
   // True if the fetch waits only for its work in progress.
   bool is_ending_ = false;
   std::optional<TimerId> timer_;
+  // Is nullptr if the fetch has no other parts.
+  const std::shared_ptr<JointWait> joint_wait_;
+  size_t shared_bytes_ = 0;
+  // Exists after the first call of Advance(). Tasks use it to find out whether this object exists.
+  std::shared_ptr<bool> is_watching_;
 };
 
 }  // namespace conclave::broker

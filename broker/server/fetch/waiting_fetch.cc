@@ -8,7 +8,7 @@ WaitingFetch::WaitingFetch(const FetchContext& context, v1::FetchRequest request
                            const RequestContext& caller, size_t& first_partition,
                            Responder<fetch_methods::FetchResponse> respond,
                            std::function<void()> on_finished)
-    : wait_(context.executor, request, caller.deadline, [this] { Respond(); }),
+    : wait_(context.executor, request, caller, [this] { Respond(); }),
       collector_(context, std::move(request), caller.peer, first_partition,
                  [this] { wait_.Advance(collector_); }),
       first_partition_(first_partition),

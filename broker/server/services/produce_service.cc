@@ -18,28 +18,33 @@ v1::ErrorCode FirstError(const v1::ProduceResponse& response) {
   return v1::NONE;
 }
 
+ProduceService::Produce ProduceTo(ReplicaSet& replicas, Executor& executor) {
+  const auto context = std::make_shared<const ProduceCall::Context>(ProduceCall::Context{
+      .find_leader =
+          [&replicas](const PartitionName& name, Permissions& permissions) {
+            return FindLeaderForUpdate(replicas, name, permissions);
+          },
+      .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
+      .executor = executor});
+  return [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
+    return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));
+  };
+}
+
 }  // namespace
 
-ProduceService::ProduceService(ReplicaSet& replicas, ProducerIds& producer_ids, Executor& executor)
-    : context_{
-          .find_leader =
-              [&replicas](const PartitionName& name, Permissions& permissions) {
-                return FindLeaderForUpdate(replicas, name, permissions);
-              },
-          .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
-          .executor = executor},
-      producer_ids_(producer_ids) {}
+ProduceService::ProduceService(ReplicaSet& replicas, Executor& executor)
+    : ProduceService(ProduceTo(replicas, executor), executor) {}
 
 void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream) {
-  const auto produce = [this, guard = stream->context().guard](ProduceRequest request,
-                                                               ProduceCall::Answer answer) {
-    return ProduceCall::Start(context_, std::move(request), *guard,
-                              [this, start = context_.executor.clock().Now(),
-                               answer = std::move(answer)](v1::ProduceResponse response) {
-                                statistics_->Finished(context_.executor.clock().Now() - start,
-                                                      FirstError(response));
-                                answer(std::move(response));
-                              });
+  const auto produce = [this, caller = stream->context()](ProduceRequest request,
+                                                          ProduceCall::Answer answer) {
+    return produce_(std::move(request), caller,
+                    [this, start = executor_.clock().Now(),
+                     answer = std::move(answer)](v1::ProduceResponse response) {
+                      statistics_->Finished(executor_.clock().Now() - start, FirstError(response));
+                      answer(std::move(response));
+                    });
   };
   const uint64_t number = ++last_stream_;
   const auto requests = std::make_shared<ProduceStream>(std::move(stream), produce,
@@ -51,25 +56,16 @@ void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream) {
 void ProduceService::AddMethods(MethodTable& table) {
   statistics_ = table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name);
   table.Unary<ProduceRequest, v1::ProduceResponse>(
-      produce_methods::kProduceWithPayloads, context_.executor,
+      produce_methods::kProduceWithPayloads, executor_,
       [this](ProduceRequest request, const RequestContext& caller,
              Responder<v1::ProduceResponse> respond) {
         auto shared = std::make_shared<Responder<v1::ProduceResponse>>(std::move(respond));
-        ProduceCall::Start(
-            context_, std::move(request), *caller.guard,
+        produce_(std::move(request), caller,
             [shared](v1::ProduceResponse response) { (*shared)(std::move(response)); });
       });
   table.Stream<ProduceRequest, v1::ProduceResponse>(
-      produce_methods::kProduceStreamWithPayloads, context_.executor,
+      produce_methods::kProduceStreamWithPayloads, executor_,
       [this](std::unique_ptr<ProduceStream::Stream> stream) { Accept(std::move(stream)); });
-  table.Unary<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
-      produce_methods::kInitProducerId, context_.executor,
-      [this](v1::InitProducerIdRequest request, const RequestContext& caller,
-             Responder<v1::InitProducerIdResponse> respond) {
-        if (absl::Status allowed = caller.guard->CheckProducer(); !allowed.ok())
-          return respond(allowed);
-        producer_ids_.Init(request, std::move(respond));
-      });
 }
 
 }  // namespace conclave::broker

@@ -5,6 +5,7 @@
 
 #include "common/error/error.h"
 #include "common/rpc/controller_methods.h"
+#include "common/rpc/produce_methods.h"
 
 namespace conclave::broker {
 namespace {
@@ -28,6 +29,17 @@ ProducerIds::ProducerIds(BrokerId self, GetBrokerEpoch broker_epoch, FailoverCal
       broker_epoch_(std::move(broker_epoch)),
       controllers_(controllers),
       executor_(executor) {}
+
+void ProducerIds::AddMethods(MethodTable& table) {
+  table.Unary<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
+      produce_methods::kInitProducerId, executor_,
+      [this](v1::InitProducerIdRequest request, const RequestContext& caller,
+             Responder<v1::InitProducerIdResponse> respond) {
+        if (absl::Status allowed = caller.guard->CheckProducer(); !allowed.ok())
+          return respond(allowed);
+        Init(request, std::move(respond));
+      });
+}
 
 void ProducerIds::Init(const v1::InitProducerIdRequest& request,
                        Responder<v1::InitProducerIdResponse> respond) {

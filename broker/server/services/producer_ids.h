@@ -13,6 +13,7 @@
 #include "common/types/ids.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/produce.pb.h"
+#include "common/rpc/server.h"
 
 namespace conclave::broker {
 
@@ -29,6 +30,8 @@ class ProducerIds {
   // `controllers` must call back on `executor`.
   ProducerIds(BrokerId self, GetBrokerEpoch broker_epoch, FailoverCaller& controllers,
               Executor& executor);
+
+  void AddMethods(MethodTable& table);
 
   // Assigns a new producer id. If the request contains a producer's id and epoch, the producer
   // keeps its id and gets the next epoch. After the last epoch, it gets a new id.

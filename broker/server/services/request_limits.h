@@ -21,6 +21,9 @@ inline constexpr Duration kDeadlineMargin = Duration::Milliseconds(50);
 // The maximum size of a fetch response, whatever the request asks for. It fits into one message.
 inline constexpr int32_t kMostFetchBytes = 32 << 20;
 
+// The size of a fetch response if the request has no `max_bytes`.
+inline constexpr int32_t kDefaultFetchBytes = 4 << 20;
+
 // Returns the limit in bytes for a field `max_bytes` of a fetch request.
 inline size_t FetchLimit(int32_t asked, int32_t by_default) {
   return static_cast<size_t>(asked <= 0 ? by_default : std::min(asked, kMostFetchBytes));

@@ -1,4 +1,4 @@
-#include "broker/partition/metadata_update.h"
+#include "broker/server/metadata_update.h"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_BROKER_PARTITION_METADATA_UPDATE_H_
-#define CONCLAVE_BROKER_PARTITION_METADATA_UPDATE_H_
+#ifndef CONCLAVE_BROKER_SERVER_METADATA_UPDATE_H_
+#define CONCLAVE_BROKER_SERVER_METADATA_UPDATE_H_
 
 #include "absl/status/status.h"
 #include "common/metadata/delta.h"
@@ -16,4 +16,4 @@ absl::Status ApplyUpdate(const v1::WatchMetadataResponse& update, MetadataImage&
 
 }  // namespace conclave::broker
 
-#endif  // CONCLAVE_BROKER_PARTITION_METADATA_UPDATE_H_
+#endif  // CONCLAVE_BROKER_SERVER_METADATA_UPDATE_H_

@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_BROKER_PARTITION_LIFECYCLE_DIRECTORY_START_H_
+#define CONCLAVE_BROKER_PARTITION_LIFECYCLE_DIRECTORY_START_H_
+
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/partition/disk/data_directory.h"
+#include "common/executor/mutex.h"
+
+namespace conclave::broker {
+
+// The last steps of a start, which concern all shards of a data directory: the new journal, the list
+// of partitions, and the boot id. Thread-safe.
+class DirectoryStart {
+ public:
+  explicit DirectoryStart(std::shared_ptr<DataDirectory> directory)
+      : directory_(std::move(directory)) {}
+
+  // Adds the partitions that a shard keeps. `has_damage` means that some log could not be opened.
+  void AddShard(std::span<const log::PartitionIdentity> partitions, bool has_damage);
+
+  // Blocks until the steps are done; they are done only once. They delete the previous journal. So
+  // call this after the logs of all shards have taken their records from it, and after the
+  // controllers have accepted this broker. OUT_OF_RESOURCES is temporary.
+  absl::Status Finish(BrokerEpoch epoch);
+
+  // Stores the id of the machine's current boot, with the broker epoch. If the broker starts again
+  // during this boot, it treats torn writes as damage, because no power loss can have caused them.
+  // Stores nothing if a damaged log may still end with a torn write. Blocks.
+  void WriteBoot(BrokerEpoch epoch);
+
+ private:
+  void WriteBootLocked(BrokerEpoch epoch) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  const std::shared_ptr<DataDirectory> directory_;
+  Mutex mutex_;
+  std::vector<log::PartitionIdentity> partitions_ ABSL_GUARDED_BY(mutex_);
+  bool has_damage_ ABSL_GUARDED_BY(mutex_) = false;
+  bool has_finished_ ABSL_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_LIFECYCLE_DIRECTORY_START_H_

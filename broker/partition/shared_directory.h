@@ -1,0 +1,25 @@
+#ifndef CONCLAVE_BROKER_PARTITION_SHARED_DIRECTORY_H_
+#define CONCLAVE_BROKER_PARTITION_SHARED_DIRECTORY_H_
+
+#include <memory>
+
+#include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/shard_barrier.h"
+#include "broker/partition/lifecycle/directory_start.h"
+
+namespace conclave::broker {
+
+// What the shards of one data directory share. Thread-safe.
+struct SharedDirectory {
+  SharedDirectory(std::shared_ptr<DataDirectory> opened, int shards)
+      : data(std::move(opened)), start(data), barrier(shards) {}
+
+  const std::shared_ptr<DataDirectory> data;
+  DirectoryStart start;
+  // See ReplicaSet::ReportProgress() for the steps.
+  ShardBarrier barrier;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_SHARED_DIRECTORY_H_
