@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/random/entropy.h"
-#include "absl/cleanup/cleanup.h"
 
 namespace conclave::journal {
 namespace {

@@ -17,8 +17,8 @@
 #include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
-#include "common/types/ids.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/ids.h"
 
 namespace conclave::journal {
 
@@ -70,9 +70,9 @@ class Journal {
   // not needed any more.
   void SegmentsSynced(const PartitionId& log, Offset end);
 
-  // Returns the next log of the shard whose segments must be synced, so that a file of the journal can be
-  // overwritten. The calls spread the syncs over the time in which the current file fills. Returns
-  // nullopt if no other log is due now.
+  // Returns the next log of the shard whose segments must be synced, so that a file of the journal
+  // can be overwritten. The calls spread the syncs over the time in which the current file fills.
+  // Returns nullopt if no other log is due now.
   std::optional<PartitionId> NextLogToSync(const ShardScope& shard = {});
 
   // Returns true if AddFile() should run soon.

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "common/metadata/partition.h"
-#include "common/types/ids.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/ids.h"
 
 namespace conclave::journal {
 
@@ -33,7 +33,8 @@ class JournalContents {
   // Returns the next log whose segments must be synced, so that the file is not needed any more.
   // Call it repeatedly while the next file fills: `share` is the part of the logs (0 to 1) that
   // should be synced by now. Returns nullopt if no other log is due. When all logs were returned
-  // and some of them still need the file, begins again with the first one. Each shard gets only its own logs.
+  // and some of them still need the file, begins again with the first one. Each shard gets only its
+  // own logs.
   std::optional<PartitionId> NextToSync(double share, const ShardScope& shard = {});
 
  private:
@@ -46,7 +47,8 @@ class JournalContents {
   std::map<PartitionId, Log> logs_;
   // The number of logs that need the file.
   size_t needed_ = 0;
-  // The logs in the order of their first records, and how many of them NextToSync() has visited for each shard.
+  // The logs in the order of their first records, and how many of them NextToSync() has visited for
+  // each shard.
   std::vector<PartitionId> order_;
   std::map<int, size_t> visited_;
 };

@@ -8,8 +8,8 @@
 #include "broker/partition/disk/set_aside_store.h"
 #include "broker/partition/replica/partition_states.h"
 #include "common/metadata/image.h"
-#include "common/types/ids.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/ids.h"
 
 namespace conclave::broker {
 
@@ -17,14 +17,16 @@ namespace conclave::broker {
 // thread-safe; use it on the executor of the partitions. All references must outlive this object.
 class ReplicaReporter {
  public:
-  ReplicaReporter(const ShardScope& shard, const MetadataImage& image, const PartitionStates& partitions,
-                  const SetAsideStore& set_aside,
+  ReplicaReporter(const ShardScope& shard, const MetadataImage& image,
+                  const PartitionStates& partitions, const SetAsideStore& set_aside,
                   std::function<void(const ReplicaReport&)> on_change)
       : shard_(shard),
         image_(image),
         partitions_(partitions),
         set_aside_(set_aside),
-        on_change_(std::move(on_change)) { current_.directory = shard.directory; }
+        on_change_(std::move(on_change)) {
+    current_.directory = shard.directory;
+  }
 
   // Call this after anything has changed that the report contains.
   void Update();

@@ -24,50 +24,56 @@ std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const Metad
     const BrokerDirectory* directory =
         partition == nullptr ? nullptr : broker.FindDirectory(partition->DirectoryOn(id));
     const bool is_online = directory != nullptr && !directory->offline;
-    brokers[id] = {broker.epoch, broker.IsEligible() && is_online, is_online && directory->cannot_write};
+    brokers[id] = {broker.epoch, broker.IsEligible() && is_online,
+                   is_online && directory->cannot_write};
   }
   return brokers;
 }
 
 }  // namespace
 
-ReplicaSet::ReplicaSet(Options options, Environment environment,
-                       SharedDirectory& directory)
+ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory& directory)
     : options_(std::move(options)),
       environment_(std::move(environment)),
       shared_(directory),
       directory_(directory.data),
-      run_state_(*directory_, [this](const absl::Status& why) {
-        environment_.on_failed(why);
-        environment_.executor.Post([this] { EndRoles(); });
-      }),
+      run_state_(*directory_,
+                 [this](const absl::Status& why) {
+                   environment_.on_failed(why);
+                   environment_.executor.Post([this] { EndRoles(); });
+                 }),
       pending_(environment_.executor,
                [this](const std::vector<PartitionId>& changed) { processor_.Process(changed); }),
       reads_(environment_.readers, environment_.executor),
-      sender_({.cluster_id = options_.cluster_id, .self = self()}, partitions_, pending_,
-              image_, reads_, environment_.executor),
+      sender_({.cluster_id = options_.cluster_id, .self = self()}, partitions_, pending_, image_,
+              reads_, environment_.executor),
       receiver_(
-          {.cluster_id = options_.cluster_id, .self = self(), .shard = options_.number, .random = environment_.random},
+          {.cluster_id = options_.cluster_id,
+           .self = self(),
+           .shard = options_.number,
+           .random = environment_.random},
           partitions_, pending_, [this](const PartitionId& id) { ReplaceDamagedLog(id); },
           environment_.transport, environment_.executor),
-      isr_changes_(self(), partitions_, pending_, environment_.controllers,
-                   environment_.executor),
+      isr_changes_(self(), partitions_, pending_, environment_.controllers, environment_.executor),
       file_work_(environment_.file_workers, environment_.executor),
       changes_(partitions_, pending_, run_state_, file_work_, disk_, environment_.executor.clock()),
       logs_(directory_, options_.file_delete_delay, run_state_, file_work_, environment_.executor,
             environment_.background),
       journal_(directory_->journal(), partitions_, pending_, logs_, environment_.syncs,
- environment_.executor, options_.shard),
+               environment_.executor, options_.shard),
       processor_(partitions_, pending_, run_state_, environment_.syncs, disk_,
                  {sender_, receiver_, isr_changes_, journal_, changes_}, environment_.executor),
       opener_({.self = self(),
                .replica_lag_time_max = options_.replica_lag_time_max,
                .free_bytes_min = options_.free_bytes_min,
-               .tail_bytes = options_.tail_bytes, .shards = options_.shard.count},
+               .tail_bytes = options_.tail_bytes,
+               .shards = options_.shard.count},
               directory_, environment_.fs, partitions_, pending_, environment_.executor.clock()),
-      recovery_(*directory_, environment_.fs, opener_, run_state_, environment_.syncs,
-                environment_.executor,
-                [this](const DataDirectory::Found& found) { return SkipUnassignedLog(found); }, options_.shard),
+      recovery_(
+          *directory_, environment_.fs, opener_, run_state_, environment_.syncs,
+          environment_.executor,
+          [this](const DataDirectory::Found& found) { return SkipUnassignedLog(found); },
+          options_.shard),
       creator_(directory_, environment_.fs,
                opener_.OptionsFor(PartitionId(), ReplicaOpener::Origin::kCreated), run_state_,
                environment_.syncs, environment_.executor, CreatorEvents()),
@@ -214,8 +220,8 @@ bool ReplicaSet::StartDirectory() {
   return false;
 }
 
-// A new topic may have the name of a deleted one, whose logs belong to other shards. So the start and
-// each update that deletes topics are steps of the barrier. A shard has reached a step when its
+// A new topic may have the name of a deleted one, whose logs belong to other shards. So the start
+// and each update that deletes topics are steps of the barrier. A shard has reached a step when its
 // outdated logs have been moved away.
 void ReplicaSet::ReportProgress() {
   if (has_roles_ && !logs_.IsMoving() && !creator_.IsCreating())
@@ -235,8 +241,10 @@ void ReplicaSet::ApplyAll() {
     compactor_.Start();
     has_roles_ = true;
   } else if (options_.shard.index == 0) {
-    file_work_.Add(PartitionId(), FileWorkQueue::Lane::kRemovals,
-                   FileWorkQueue::Job{[&start = shared_.start, epoch = *epoch_] { start.WriteBoot(epoch); }, [] {}});
+    file_work_.Add(
+        PartitionId(), FileWorkQueue::Lane::kRemovals,
+        FileWorkQueue::Job{[&start = shared_.start, epoch = *epoch_] { start.WriteBoot(epoch); },
+                           [] {}});
   }
   for (const PartitionId& id : image_.PartitionsOn(self())) ApplyPartition(id);
   repair_.DeleteReplacedLogs();
@@ -276,7 +284,8 @@ void ReplicaSet::ApplyBrokers() {
   receiver_.SetBrokers(std::move(addresses));
   partitions_.ForEachReplica([this](Replica& replica) {
     if (replica.leader() == nullptr) return;
-    replica.leader()->SetBrokers(BrokersOf(image_, image_.FindPartition(replica.id())), environment_.executor.clock().Now());
+    replica.leader()->SetBrokers(BrokersOf(image_, image_.FindPartition(replica.id())),
+                                 environment_.executor.clock().Now());
     pending_.Add(replica);
   });
 }
@@ -350,7 +359,10 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
   return {
       .identity_of = [this](const PartitionId& id) { return IdentityOfNewLog(id); },
       .must_wait =
-          [this](const PartitionId& id) { return checkpointer_.IsStale(id) || logs_.IsMoving() || !shared_.barrier.HaveAllReached(step_); },
+          [this](const PartitionId& id) {
+            return checkpointer_.IsStale(id) || logs_.IsMoving() ||
+                   !shared_.barrier.HaveAllReached(step_);
+          },
       .on_created = [this](const log::PartitionIdentity& identity,
                            LogCreator::OpenedLog log) { OnLogCreated(identity, std::move(log)); },
       .on_group_created =
@@ -473,8 +485,8 @@ void ReplicaSet::Close(OnClosed done) {
 }
 
 void ReplicaSet::CloseWhenIdle() {
-  if (!on_closed_ || run_state_.has_failed() || processor_.HasRunningSyncs() || checkpointer_.IsRunning() ||
-      creator_.IsCreating() || !file_work_.IsIdle()) {
+  if (!on_closed_ || run_state_.has_failed() || processor_.HasRunningSyncs() ||
+      checkpointer_.IsRunning() || creator_.IsCreating() || !file_work_.IsIdle()) {
     return;
   }
   auto closed = std::exchange(on_closed_, nullptr);

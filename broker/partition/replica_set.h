@@ -37,19 +37,19 @@
 #include "broker/partition/replica/replica_changes.h"
 #include "broker/partition/replica_processor.h"
 #include "broker/partition/replica_reporter.h"
+#include "broker/partition/shared_directory.h"
 #include "broker/partition/streams/replication_receiver.h"
 #include "broker/partition/streams/replication_sender.h"
 #include "common/executor/executor.h"
 #include "common/fs/file_system.h"
+#include "common/metadata/delta.h"
 #include "common/metadata/image.h"
+#include "common/metadata/shard_scope.h"
 #include "common/random/random.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/server.h"
 #include "common/transport/transport.h"
 #include "common/types/ids.h"
-#include "broker/partition/shared_directory.h"
-#include "common/metadata/shard_scope.h"
-#include "common/metadata/delta.h"
 
 namespace conclave::broker {
 
@@ -107,8 +107,8 @@ class ReplicaSet {
   // something to report. See LogRecovery::Start() for `on_journal_read`.
   void Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read);
 
-  // Applies the cluster's metadata, which has changed by `delta`. It takes effect after SetBrokerEpoch() and
-  // Recover().
+  // Applies the cluster's metadata, which has changed by `delta`. It takes effect after
+  // SetBrokerEpoch() and Recover().
   void OnMetadata(const MetadataImage& image, const MetadataDelta& delta);
   // Sets the epoch under which this broker is registered. The metadata must already contain this
   // registration.
@@ -161,8 +161,8 @@ class ReplicaSet {
   void Fail(const absl::Status& why) { run_state_.Fail(why); }
 
   // Stops cleanly. Requests that arrive from now on are refused, because no replica has a role any
-  // more. `done` gets the broker epoch for the clean-stop marker, which may be written if all shards
-  // of the directory succeed.
+  // more. `done` gets the broker epoch for the clean-stop marker, which may be written if all
+  // shards of the directory succeed.
   using OnClosed = std::function<void(const absl::StatusOr<BrokerEpoch>&)>;
   void Close(OnClosed done);
 

@@ -1,22 +1,23 @@
 #include "broker/server/broker_description.h"
 
-#include <filesystem>
+#include <memory>
 #include <string>
 #include <system_error>
+#include <utility>
+#include <vector>
 
 #include "broker/partition/replica/replica.h"
+#include "broker/server/shards/shard_survey.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {
 
-v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_logs,
-                                          MonotonicTime now) {
+namespace {
+
+v1::DescribeBrokerResponse DescribeShard(const ReplicaSet& replicas, int directory, bool with_logs,
+                                         MonotonicTime now) {
   v1::DescribeBrokerResponse response;
-  response.set_broker_id(replicas.self().value());
-  response.set_disk_free_bytes(replicas.space().free_bytes());
-  response.set_disk_problem(std::string(replicas.space().Check().message()));
-  response.set_write_problem(ToValidUtf8(std::string(replicas.write_failures().Check().message())));
   for (const auto& [leader, why] : replicas.UnreachableLeaders()) {
     v1::UnreachableLeader& unreachable = *response.add_unreachable_leaders();
     unreachable.set_broker_id(leader.value());
@@ -36,6 +37,7 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
     v1::LogDescription& log = *response.add_logs();
     log.set_topic_id(replica.id().topic.ToBytes());
     log.set_partition(replica.id().index.value());
+    log.set_directory(directory);
     log.set_size_bytes(replica.log().size_bytes());
     log.set_log_start_offset(replica.log().log_start().value());
     log.set_high_watermark(replica.high_watermark().value());
@@ -45,13 +47,51 @@ v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_
   return response;
 }
 
+void AddDirectories(ShardSet& shards, const std::vector<int>& answers,
+                    v1::DescribeBrokerResponse& response) {
+  for (const ServedDirectory& directory : shards.directories()) {
+    const int answered = answers[static_cast<size_t>(response.directories_size())];
+    v1::DirectoryDescription& described = *response.add_directories() = directory.Describe();
+    if (!directory.failure().ok() || answered == directory.shard_count()) continue;
+    described.set_state(v1::DIRECTORY_STATE_HANGS);
+    described.set_problem("a thread of the directory does not answer");
+  }
+  for (const v1::LogDescription& log : response.logs()) {
+    v1::DirectoryDescription& described = *response.mutable_directories(log.directory());
+    described.set_logs(described.logs() + 1);
+    described.set_log_bytes(described.log_bytes() + log.size_bytes());
+  }
+}
+
+}  // namespace
+
+void DescribeBroker(ShardSet& shards, bool with_logs,
+                    std::function<void(v1::DescribeBrokerResponse)> done) {
+  const auto response = std::make_shared<v1::DescribeBrokerResponse>();
+  // The number of shards of each directory that have answered.
+  const auto answers = std::make_shared<std::vector<int>>(shards.directories().size());
+  SurveyShards(
+      shards, Duration::Seconds(1),
+      [=](ServedDirectory::Member& member, int directory, const ReportFinding& report) {
+        Shard& shard = *member.shard;
+        report([=, &member, condition = shard.CurrentCondition(),
+                part = DescribeShard(shard.replicas(), directory, with_logs,
+                                     shard.executor().clock().Now())] {
+          member.condition = condition;
+          response->MergeFrom(part);
+          ++(*answers)[static_cast<size_t>(directory)];
+        });
+      },
+      [&shards, response, answers, done = std::move(done)] {
+        AddDirectories(shards, *answers, *response);
+        done(std::move(*response));
+      });
+}
+
 void AddConfiguration(const BrokerConfig& config, bool with_settings,
                       v1::DescribeBrokerResponse& response) {
   for (const Endpoint& controller : config.controllers)
     response.add_controllers(ToString(controller));
-  std::error_code unknown;
-  const std::filesystem::path absolute = std::filesystem::absolute(config.data_dir, unknown);
-  response.set_data_dir(ToValidUtf8(unknown ? config.data_dir : absolute.string()));
   if (!with_settings || !config.settings) return;
   for (const SettingDefinition& definition : config.settings->schema().definitions()) {
     v1::BrokerSetting& setting = *response.add_settings();

@@ -1,16 +1,20 @@
 #ifndef CONCLAVE_BROKER_SERVER_BROKER_DESCRIPTION_H_
 #define CONCLAVE_BROKER_SERVER_BROKER_DESCRIPTION_H_
 
-#include "broker/partition/replica_set.h"
+#include <functional>
+
+#include "broker/server/shards/shard_set.h"
 #include "common/config/broker_config.h"
 #include "common/types/time.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {
 
-// Describes this broker for DescribeBroker. Must be called on the executor of the partitions.
-v1::DescribeBrokerResponse DescribeBroker(const ReplicaSet& replicas, bool with_logs,
-                                          MonotonicTime now);
+// Describes the directories of this broker, and the problems that only it knows of. With
+// `with_logs`, it also describes each log. Call this on the executor of the node, where `done`
+// runs, too.
+void DescribeBroker(ShardSet& shards, bool with_logs,
+                    std::function<void(v1::DescribeBrokerResponse)> done);
 
 // Adds the parts of the description that come from the configuration.
 void AddConfiguration(const BrokerConfig& config, bool with_settings,

@@ -39,18 +39,6 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   return texts;
 }
 
-v1::RegisterBrokerRequest FoundAtStart(const DataDirectory& directory) {
-  v1::RegisterBrokerRequest request;
-  request.set_clean_stop_epoch(directory.clean_stop().value_or(BrokerEpoch()).value());
-  request.set_lost_power(directory.lost_power());
-  request.set_previous_epoch(directory.previous_epoch().value());
-  std::set<TopicId> topics;
-  for (const DataDirectory::Found& found : directory.found())
-    topics.insert(found.identity.topic_id);
-  for (const TopicId topic : topics) request.add_topic_ids(topic.ToBytes());
-  return request;
-}
-
 // Replaces the addresses of brokers in a controller's response by those for a client's listener.
 void UseListener(const std::string&, google::protobuf::Message&) {}
 void UseListener(const std::string& name, v1::DescribeClusterResponse& response) {
@@ -74,114 +62,83 @@ std::string SerializeHistory(const HistoryMark& applied, const MetadataImage& im
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfig& config,
-                                                               const Identity& identity,
+                                                               ClusterId cluster_id,
                                                                Environment environment) {
-  ASSIGN_OR_RETURN(auto directory,
-                   DataDirectory::Open(environment.fs, config.data_dir, environment.journal));
-  std::unique_ptr<BrokerNode> node(
-      new BrokerNode(config, identity, std::move(environment), std::move(directory)));
-  RETURN_IF_ERROR(node->stored_metadata_.Load());
-  const std::vector<std::string>& voters = node->stored_metadata_.controllers();
+  std::unique_ptr<BrokerNode> node(new BrokerNode(config, cluster_id, std::move(environment)));
+  RETURN_IF_ERROR(node->shards_.Open(node->ShardContext(), node->environment_.shards));
+  const std::vector<std::string>& voters = node->shards_.controllers();
   if (!voters.empty()) node->active_controller_->SetLearned(voters);
   return node;
 }
 
-BrokerNode::BrokerNode(const BrokerConfig& config, const Identity& identity,
-                       Environment environment, std::unique_ptr<DataDirectory> directory)
+BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environment environment)
     : config_(config),
-      identity_(identity),
+      cluster_id_(cluster_id),
       environment_(std::move(environment)),
       executor_(environment_.executor),
       gate_(environment_.gate != nullptr ? environment_.gate : security::OpenGate(executor_)),
       active_controller_(std::make_shared<EndpointChooser>(EndpointTexts(config.controllers))),
-      controllers_(ControllerCaller(
-          executor_, kForwardAttemptTimeout,
-          [this] { return SerializeHistory(stored_metadata_.history(), image()); })),
-      partition_controllers_(ControllerCaller(
-          environment_.partitions, kAttemptTimeout,
-          [this] { return SerializeHistory(replicas_.image().history(), replicas_.image()); })),
-      metadata_(
-          {.cluster_id = identity.cluster_id,
-           .broker_id = config.broker_id,
-           .controllers = active_controller_->endpoints()},
-          {.on_change = [this](const v1::WatchMetadataResponse& update) { OnMetadata(update); },
-           .on_corrupt = [this](const absl::Status& why) { Fail(why); },
-           .on_voters = [this] { OnVoters(); }},
-          environment_.transport, executor_, environment_.random.Fork("metadata")),
-      stored_metadata_(metadata_.image(), environment_.fs, config.data_dir, executor_,
-                       environment_.background),
-      found_at_start_(FoundAtStart(*directory)),
-      replicas_(ReplicaOptions(), ReplicaEnvironment(), std::move(directory)),
+      controllers_(
+          ControllerCaller(executor_, kForwardAttemptTimeout,
+                           [this] { return SerializeHistory(shards_.history(), image()); })),
+      own_requests_(
+          ControllerCaller(executor_, kAttemptTimeout,
+                           [this] { return SerializeHistory(image().history(), image()); })),
+      metadata_({.cluster_id = cluster_id,
+                 .broker_id = config.broker_id,
+                 .controllers = active_controller_->endpoints()},
+                {.on_change = [this](const MetadataDelta& delta) { OnMetadata(delta); },
+                 .on_corrupt = [this](const absl::Status& why) { Fail(why); },
+                 .on_voters = [this] { OnVoters(); }},
+                environment_.transport, executor_, environment_.random.Fork("metadata")),
+      shards_(metadata_.image(), executor_, ShardEvents()),
       producer_ids_(
-          config.broker_id, [this] { return replicas_.broker_epoch(); }, partition_controllers_,
-          environment_.partitions),
-      produce_(replicas_, producer_ids_, environment_.partitions),
-      fetch_(replicas_, environment_.partitions),
-      delete_records_(replicas_, environment_.partitions),
-      groups_(identity.cluster_id, config.broker_id, config.offsets_retention,
-              environment_.random.Fork("groups"), replicas_, partition_controllers_,
-              environment_.partitions),
+          config.broker_id,
+          [this] { return image_has_registration_ ? session_->epoch() : std::nullopt; },
+          *own_requests_, executor_),
       unreachable_(std::bind_front(&BrokerNode::Probe, this)),
       auto_creator_(config.default_partitions, [this](v1::CreateTopicsRequest request,
                                                       const RequestContext& caller,
                                                       TopicAutoCreator::Done done) {
-        controllers_.Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
+        controllers_->Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
             admin_methods::kCreateTopics, std::move(request), Repeatable::kYes,
             executor_.clock().Now() + kForwardTimeout, std::move(done), SerializeCaller(caller));
       }) {
   gate_->policy().SetOutdated(
       MakeError(v1::NOT_READY, "this broker has not received the users and ACLs yet; try again"));
-  replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
 }
 
-FailoverCaller BrokerNode::ControllerCaller(Executor& executor, Duration attempt_timeout,
-                                            std::function<std::string()> history) const {
-  return {environment_.transport,
-          executor,
-          active_controller_,
-          {.attempt_timeout = attempt_timeout,
-           .cluster_id = identity_.cluster_id.ToBytes(),
-           .broker_history = std::move(history)}};
+std::unique_ptr<FailoverCaller> BrokerNode::ControllerCaller(
+    Executor& executor, Duration attempt_timeout, std::function<std::string()> history) const {
+  return std::make_unique<FailoverCaller>(
+      environment_.transport, executor, active_controller_,
+      FailoverCaller::Options{.attempt_timeout = attempt_timeout,
+                              .cluster_id = cluster_id_.ToBytes(),
+                              .broker_history = std::move(history)});
 }
 
-ReplicaSet::Options BrokerNode::ReplicaOptions() const {
-  ReplicaSet::Options options;
-  options.cluster_id = identity_.cluster_id;
-  options.self = config_.broker_id;
-  options.replica_lag_time_max = config_.replica_lag_time_max;
-  options.file_delete_delay = config_.file_delete_delay;
-  options.free_bytes_min = config_.free_bytes_min;
-  options.tail_bytes = config_.tail_bytes;
-  options.retention_check_interval = config_.retention_check_interval;
-  options.compaction = {.check_interval = config_.compaction_check_interval,
-                        .key_bytes = config_.compaction_key_bytes,
-                        .bytes_per_second = config_.compaction_bytes_per_second};
-  return options;
-}
-
-ReplicaSet::Environment BrokerNode::ReplicaEnvironment() {
-  return {
-      .transport = environment_.transport,
-      .executor = environment_.partitions,
-      .background = environment_.background,
-      .fs = environment_.fs,
-      .syncs = environment_.syncs,
-      .readers = environment_.readers,
-      .file_workers = environment_.file_workers,
-      .random = environment_.random.Fork("replicas"),
-      .controllers = partition_controllers_,
-      .on_fatal = [this](const absl::Status& why) { executor_.Post([this, why] { Fail(why); }); },
-      .on_report =
-          [this](const ReplicaReport& report) {
-            executor_.Post([this, report] { session_->SetReport(report); });
-          },
-      .on_unconfirmed =
-          [this](const std::set<PartitionId>& unconfirmed) {
-            executor_.Post([this, unconfirmed] {
-              contact_.unconfirmed = unconfirmed;
-              UpdateServing();
+Shard::Context BrokerNode::ShardContext() const {
+  return {.config = config_,
+          .cluster_id = cluster_id_,
+          .transport = environment_.transport,
+          .random = environment_.random.Fork("shards"),
+          .controllers = [this](Executor& executor, std::function<const MetadataImage&()> image) {
+            return ControllerCaller(executor, kAttemptTimeout, [image] {
+              return SerializeHistory(image().history(), image());
             });
           }};
+}
+
+ShardSet::Events BrokerNode::ShardEvents() {
+  return {.on_described = [this] { session_->Start(); },
+          .on_recovered = [this] { session_->SetReady(); },
+          .on_report = [this] { session_->SendHeartbeat(); },
+          .on_unconfirmed =
+              [this] {
+                contact_.unconfirmed = shards_.Unconfirmed();
+                UpdateServing();
+              },
+          .on_fatal = [this](const absl::Status& why) { Fail(why); }};
 }
 
 BrokerNode::~BrokerNode() = default;
@@ -189,11 +146,8 @@ BrokerNode::~BrokerNode() = default;
 void BrokerNode::AddMethods(MethodTable& table) {
   table.SetGate(gate_);
   AddAdminMethods(table);
-  replicas_.AddMethods(table);
-  produce_.AddMethods(table);
-  fetch_.AddMethods(table);
-  delete_records_.AddMethods(table);
-  groups_.AddMethods(table);
+  shards_.AddMethods(table, gate_);
+  producer_ids_.AddMethods(table);
   table.Unary<v1::GetMetadataRequest, v1::GetMetadataResponse>(
       metadata_methods::kGetMetadata, executor_,
       [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
@@ -222,56 +176,39 @@ void BrokerNode::Start(const std::string& endpoint,
                                  .heartbeat_interval = config_.heartbeat_interval},
       ControllerSession::Events{
           .metadata_index = [this] { return image().position().index; },
-          .disk_hangs = [this] { return !replicas_.disk().IsHealthy(executor_.clock().Now()); },
+          .add_directories = std::bind_front(&ShardSet::DescribeAtStart, &shards_),
+          .add_reports = std::bind_front(&ShardSet::AddReports, &shards_),
           .on_registered = [this](BrokerEpoch) { OnRegistered(); },
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
           .on_refused = [this](const absl::Status& why) { Fail(why); },
-          .history = [this] { return stored_metadata_.history().ToProto(); },
-          .on_other_history = [this](const std::string& why) { OnOtherHistory(why); },
-          .disk_hangs_now = [this] { return replicas_.disk().HangsNow(executor_.clock().Now()); }},
+          .history = [this] { return shards_.history().ToProto(); },
+          .on_other_history = [this](const std::string& why) { OnOtherHistory(why); }},
       *active_controller_, environment_.transport, executor_,
       environment_.random.Fork("controller session"));
-  // After an unclean stop, the registration must report whether the journal is damaged, because the
-  // broker replaces the journal as soon as it is registered.
-  const bool stopped_cleanly = found_at_start_.clean_stop_epoch() != 0;
-  if (stopped_cleanly) session_->Start();
-  environment_.partitions.Post([this, stopped_cleanly] {
-    replicas_.Recover([this] { executor_.Post([this] { session_->SetReady(); }); },
-                      [this, stopped_cleanly](const std::string& damage) {
-                        if (stopped_cleanly) return;
-                        executor_.Post([this, damage] { session_->Start(damage); });
-                      });
-  });
-  environment_.partitions.Post([this] { ReportProblems(); });
+  shards_.Start();
+  ReportProblems();
 }
 
 void BrokerNode::ReportProblems() {
-  const MonotonicTime now = environment_.partitions.clock().Now();
-  for (const auto& [leader, why] : replicas_.UnreachableLeaders())
-    unreachable_.Suspect(leader, now);
+  const MonotonicTime now = executor_.clock().Now();
+  for (const BrokerId leader : shards_.UnreachableLeaders()) unreachable_.Suspect(leader, now);
   std::set<BrokerId> active;
-  for (const auto& [id, broker] : replicas_.image().brokers()) {
+  for (const auto& [id, broker] : image().brokers()) {
     if (!broker.fenced) active.insert(id);
   }
-  const bool stores_records =
-      replicas_.space().Check().ok() && replicas_.write_failures().Check().ok();
-  executor_.Post([this, stores_records, unreachable = unreachable_.Check(active, now),
-                  is_current = replicas_.lease().IsMetadataCurrent()] {
-    session_->SetProblems(!stores_records, unreachable);
-    contact_.misses_leaders = !is_current && !unreachable.empty();
-    UpdateServing();
-  });
-  environment_.partitions.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
+  const std::set<BrokerId> unreachable = unreachable_.Check(active, now);
+  session_->SetUnreachable(unreachable);
+  contact_.misses_leaders = now > metadata_current_until_ && !unreachable.empty();
+  UpdateServing();
+  executor_.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
 }
 
 void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
   v1::DescribeBrokerRequest request;
-  request.set_cluster_id(identity_.cluster_id.ToBytes());
+  request.set_cluster_id(cluster_id_.ToBytes());
   CallMethod<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
-      environment_.transport, replicas_.image().FindBroker(id)->endpoint,
-      admin_methods::kDescribeBroker, request,
-      {.deadline = environment_.partitions.clock().Now() + kAttemptTimeout},
-      environment_.partitions,
+      environment_.transport, image().FindBroker(id)->endpoint, admin_methods::kDescribeBroker,
+      request, {.deadline = executor_.clock().Now() + kAttemptTimeout}, executor_,
       [id, done = std::move(done)](const absl::StatusOr<v1::DescribeBrokerResponse>& response) {
         // Another broker may answer at a wrong address.
         done(response.ok() && response->broker_id() == id.value());
@@ -280,15 +217,14 @@ void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
 
 v1::RegisterBrokerRequest BrokerNode::Registration(
     const std::string& endpoint, const std::vector<v1::BrokerListener>& listeners) {
-  v1::RegisterBrokerRequest registration = found_at_start_;
-  registration.set_cluster_id(identity_.cluster_id.ToBytes());
+  v1::RegisterBrokerRequest registration;
+  registration.set_cluster_id(cluster_id_.ToBytes());
   registration.set_broker_id(config_.broker_id.value());
   const uint64_t high = environment_.random.Next();
   registration.set_incarnation_id(
       IncarnationId::FromRandom(high, environment_.random.Next()).ToBytes());
   registration.set_endpoint(endpoint);
   registration.mutable_listeners()->Add(listeners.begin(), listeners.end());
-  registration.add_directory_ids(identity_.directory_id.ToBytes());
   registration.set_rack(config_.rack);
   return registration;
 }
@@ -300,18 +236,15 @@ void BrokerNode::Shutdown(std::function<void()> done) {
 }
 
 void BrokerNode::Close(std::function<void(const absl::Status&)> done) {
-  executor_.Post([this, done = std::move(done)] {
-    stored_metadata_.Flush(
-        [this, done] { environment_.partitions.Post([this, done] { replicas_.Close(done); }); });
-  });
+  executor_.Post([this, done = std::move(done)] { shards_.Close(done); });
 }
 
 absl::Status BrokerNode::CheckCluster(const std::string& bytes) const {
-  if (bytes.empty() || bytes == identity_.cluster_id.ToBytes()) return absl::OkStatus();
+  if (bytes.empty() || bytes == cluster_id_.ToBytes()) return absl::OkStatus();
   return MakeError(
       v1::INCONSISTENT_CLUSTER_ID,
       absl::StrCat("broker ", config_.broker_id.value(), " belongs to cluster ",
-                   identity_.cluster_id.ToString(), ", but the request is for another cluster"));
+                   cluster_id_.ToString(), ", but the request is for another cluster"));
 }
 
 template <class Request, class Response>
@@ -326,7 +259,7 @@ void BrokerNode::Forward(MethodTable& table, const Method<Request, Response>& me
         }
         const MonotonicTime deadline =
             std::min(context.deadline - kForwardMargin, executor_.clock().Now() + kForwardTimeout);
-        controllers_.Call<Request, Response>(
+        controllers_->Call<Request, Response>(
             method, std::move(request), repeatable, deadline,
             [respond = std::move(respond),
              listener = context.listener](absl::StatusOr<Response> response) mutable {
@@ -364,39 +297,42 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   Forward(table, security_methods::kAlterQuotas, Repeatable::kYes);
   Forward(table, security_methods::kDescribeQuotas, Repeatable::kYes);
   table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
-      admin_methods::kDescribeBroker, environment_.partitions,
+      admin_methods::kDescribeBroker, executor_,
       [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
              Responder<v1::DescribeBrokerResponse> respond) {
-        respond(DescribeSelf(request, *caller.guard));
+        DescribeSelf(request, *caller.guard, std::move(respond));
       });
 }
 
-absl::StatusOr<v1::DescribeBrokerResponse> BrokerNode::DescribeSelf(
-    const v1::DescribeBrokerRequest& request, Permissions& permissions) {
-  const auto check = [&](v1::AclOperation operation) {
-    return permissions.Check(operation, v1::RESOURCE_TYPE_CLUSTER, "");
-  };
-  RETURN_IF_ERROR(check(request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS
-                                                : v1::ACL_OPERATION_DESCRIBE));
-  RETURN_IF_ERROR(CheckCluster(request.cluster_id()));
-  v1::DescribeBrokerResponse response;
-  response.set_broker_id(config_.broker_id.value());
-  // A client that may only read the settings gets nothing else.
-  if (permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "")) {
-    response =
-        DescribeBroker(replicas_, request.with_logs(), environment_.partitions.clock().Now());
-    response.set_disk_total_bytes(environment_.disk_total_bytes);
-    if (environment_.describe_security)
+void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissions& permissions,
+                              Responder<v1::DescribeBrokerResponse> respond) {
+  absl::Status allowed = permissions.Check(
+      request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS : v1::ACL_OPERATION_DESCRIBE,
+      v1::RESOURCE_TYPE_CLUSTER, "");
+  if (allowed.ok()) allowed = CheckCluster(request.cluster_id());
+  if (!allowed.ok()) return respond(allowed);
+  const bool sees_state =
+      permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
+  auto finish = [this, respond, sees_state, with_settings = request.with_settings()](
+                    v1::DescribeBrokerResponse response) mutable {
+    response.set_broker_id(config_.broker_id.value());
+    if (sees_state && environment_.describe_security)
       environment_.describe_security(*response.mutable_security());
-  }
-  AddConfiguration(config_, request.with_settings(), response);
-  return response;
+    AddConfiguration(config_, with_settings, response);
+    respond(std::move(response));
+  };
+  if (sees_state) return DescribeBroker(shards_, request.with_logs(), finish);
+  // A client that may only read the settings gets nothing else.
+  v1::DescribeBrokerResponse paths;
+  for (const ServedDirectory& directory : shards_.directories())
+    paths.add_directories()->set_path(directory.Describe().path());
+  finish(std::move(paths));
 }
 
 void BrokerNode::OnRegistered() {
   // The registration has confirmed that the controllers continue the history of this broker.
   if (!std::exchange(follows_metadata_, true))
-    metadata_.Start(stored_metadata_.history(), stored_metadata_.controllers());
+    metadata_.Start(shards_.history(), shards_.controllers());
   image_has_registration_ = false;
   UpdateBrokerEpoch();
 }
@@ -409,16 +345,15 @@ void BrokerNode::OnOtherHistory(const std::string& why) {
 
 void BrokerNode::OnVoters() {
   active_controller_->SetLearned(metadata_.voters());
-  stored_metadata_.Update(metadata_.voters());
+  shards_.StoreMetadata(metadata_.voters());
 }
 
-void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
-  stored_metadata_.Update(metadata_.voters());
+void BrokerNode::OnMetadata(const MetadataDelta& delta) {
+  shards_.StoreMetadata(metadata_.voters());
   addresses_.Update(image());
   gate_->policy().Publish(image().security());
   if (image().position().index != LogIndex()) gate_->policy().SetOutdated(absl::OkStatus());
-  // The partitions have their own copy of the image, because they run on another executor.
-  environment_.partitions.Post([this, update] { replicas_.OnMetadata(update); });
+  shards_.OnMetadata(delta);
   RenewLease();
   UpdateBrokerEpoch();
   // The reply makes the broker ready. It must not lead for a heartbeat interval and deny that.
@@ -431,8 +366,9 @@ void BrokerNode::OnMetadata(const v1::WatchMetadataResponse& update) {
 void BrokerNode::RenewLease() {
   const auto confirmed_at = confirmations_.Take(image().position().index);
   if (!confirmed_at) return;
-  environment_.partitions.Post([this, at = *confirmed_at, timeout = session_timeout_] {
-    replicas_.lease().Renew(at, timeout);
+  metadata_current_until_ = *confirmed_at + session_timeout_;
+  shards_.PostToAll([at = *confirmed_at, timeout = session_timeout_](ReplicaSet& replicas) {
+    replicas.lease().Renew(at, timeout);
   });
 }
 
@@ -442,7 +378,7 @@ void BrokerNode::UpdateBrokerEpoch() {
   const Broker* self = image().FindBroker(config_.broker_id);
   if (self == nullptr || self->epoch != *epoch) return;
   image_has_registration_ = true;
-  environment_.partitions.Post([this, epoch = *epoch] { replicas_.SetBrokerEpoch(epoch); });
+  shards_.PostToAll([epoch = *epoch](ReplicaSet& replicas) { replicas.SetBrokerEpoch(epoch); });
   // This heartbeat contains the new metadata index, so the controller can unfence the broker.
   session_->SendHeartbeat();
 }

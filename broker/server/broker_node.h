@@ -10,28 +10,17 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/listener/advertised_addresses.h"
-#include "broker/partition/disk/data_directory.h"
-#include "broker/partition/disk/file_work_queue.h"
-#include "broker/partition/disk/sync_runner.h"
-#include "broker/partition/replica_set.h"
 #include "broker/server/controller_session.h"
-#include "broker/server/fetch/fetch_service.h"
-#include "broker/server/groups/group_service.h"
 #include "broker/server/metadata_confirmations.h"
 #include "broker/server/metadata_follower.h"
-#include "broker/server/metadata_store.h"
 #include "broker/server/metrics/broker_metrics.h"
-#include "broker/server/metrics/group_lag.h"
 #include "broker/server/services/cluster_metadata.h"
-#include "broker/server/services/delete_records_service.h"
-#include "broker/server/services/produce_service.h"
 #include "broker/server/services/producer_ids.h"
 #include "broker/server/services/topic_auto_creator.h"
+#include "broker/server/shards/shard_set.h"
 #include "broker/server/unreachable_brokers.h"
 #include "common/config/broker_config.h"
 #include "common/executor/executor.h"
-#include "common/fs/file_system.h"
-#include "common/identity/identity.h"
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/failover_caller.h"
@@ -44,9 +33,9 @@ namespace conclave::broker {
 // One broker. It creates and connects the session with the controllers, the metadata, the
 // partitions, and the services for clients and administrators.
 //
-// Two executors share the work, so that the broker keeps its session while a log is slow. The
-// session, the metadata and the administrative requests run on `executor`. The partitions and
-// everything that reads or writes them run on `partitions`.
+// The session, the metadata and the administrative requests run on `executor`, so that the broker
+// keeps its session while a log is slow. The partitions and everything that reads or writes them
+// run on the executors of the shards.
 //
 // All references must outlive the node. Destroy it only after all executors have stopped.
 class BrokerNode {
@@ -54,33 +43,21 @@ class BrokerNode {
   struct Environment {
     Transport& transport;
     Executor& executor;
-    Executor& partitions;
-    // Runs blocking work that does not belong to a partition, such as writing checkpoints.
-    Executor& background;
-    FileSystem& fs;
-    SyncRunner& syncs;
-    // The threads that read records from files; at least one.
-    std::vector<Executor*> readers;
-    // The threads that create, truncate and delete the files of partitions.
-    FileWorkQueue::Workers file_workers;
+    ShardSet::Setup shards;
     Random random;
     // Called on `executor`, at most once, when the process must end.
     std::function<void(const absl::Status&)> on_fatal;
     // Called on `executor` when the broker becomes active (true), or fenced or cut off (false).
     std::function<void(bool)> on_serving;
-    journal::Journal::Options journal = journal::Journal::Options();
-    // The size of the disk of the data directory, for clients that ask.
-    uint64_t disk_total_bytes = 0;
     // Checks all requests. If it is nullptr, the node uses one that needs no logins.
     std::shared_ptr<security::NodeGate> gate = nullptr;
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
   };
 
-  // Opens the data directory. The caller must have checked its identity and locked it. Returns
-  // STORAGE_ERROR with the cause if the directory cannot be used.
+  // Opens the data directories. Returns the error of the first one if none can be used.
   static absl::StatusOr<std::unique_ptr<BrokerNode>> Create(const BrokerConfig& config,
-                                                            const Identity& identity,
+                                                            ClusterId cluster_id,
                                                             Environment environment);
   ~BrokerNode();
 
@@ -95,38 +72,31 @@ class BrokerNode {
   // time limit. Must be called on `executor`.
   void Shutdown(std::function<void()> done);
 
-  // Closes the logs for a clean stop. Thread-safe. `done` is called on `partitions`.
+  // Closes the logs for a clean stop. Thread-safe. `done` is called on `executor`.
   void Close(std::function<void(const absl::Status&)> done);
 
   // Must be used on `executor`.
   const MetadataImage& image() const { return metadata_.image(); }
   // Thread-safe.
   const AdvertisedAddresses& addresses() const { return addresses_; }
-  // Must be used on `partitions`.
-  ReplicaSet& replicas() { return replicas_; }
+  // Must be used on `executor`.
+  ShardSet& shards() { return shards_; }
   // Adds the metrics of the broker's session. Must be called on `executor`.
   void AddMetrics(MetricSamples& samples) const {
     AddSessionMetrics(serving_, image().position().index, samples);
-  }
-  // Adds the metrics of the groups that this broker coordinates; see group_lag.h. Must be called on
-  // `partitions`.
-  void AddGroupMetrics(MetricSamples& samples, std::function<void()> done) const {
-    broker::AddGroupMetrics(groups_.Images(), replicas_, environment_.transport,
-                            environment_.partitions, samples, std::move(done));
   }
   // Returns the reason why this broker does not serve clients; empty if it does. With `in_sync`,
   // all its replicas must also be in sync. Must be called on `executor`.
   std::string WhyNotReady(bool in_sync) const;
 
  private:
-  BrokerNode(const BrokerConfig& config, const Identity& identity, Environment environment,
-             std::unique_ptr<DataDirectory> directory);
+  BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environment environment);
 
   absl::StatusOr<v1::GetMetadataResponse> GetMetadata(const v1::GetMetadataRequest& request,
                                                       const RequestContext& caller);
   void AddAdminMethods(MethodTable& table);
-  absl::StatusOr<v1::DescribeBrokerResponse> DescribeSelf(const v1::DescribeBrokerRequest& request,
-                                                          Permissions& permissions);
+  void DescribeSelf(const v1::DescribeBrokerRequest& request, Permissions& permissions,
+                    Responder<v1::DescribeBrokerResponse> respond);
   // Returns INCONSISTENT_CLUSTER_ID if a request is for another cluster. Requests without a cluster
   // id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
@@ -135,17 +105,17 @@ class BrokerNode {
   void Forward(MethodTable& table, const Method<Request, Response>& method, Repeatable repeatable);
 
   // `history` returns Caller.broker_history, and is called on `executor`.
-  FailoverCaller ControllerCaller(Executor& executor, Duration attempt_timeout,
-                                  std::function<std::string()> history) const;
-  ReplicaSet::Options ReplicaOptions() const;
-  ReplicaSet::Environment ReplicaEnvironment();
+  std::unique_ptr<FailoverCaller> ControllerCaller(Executor& executor, Duration attempt_timeout,
+                                                   std::function<std::string()> history) const;
+  Shard::Context ShardContext() const;
+  ShardSet::Events ShardEvents();
   v1::RegisterBrokerRequest Registration(const std::string& endpoint,
                                          const std::vector<v1::BrokerListener>& listeners);
   void OnRegistered();
   void OnOtherHistory(const std::string& why);
   void OnVoters();
   void OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply);
-  void OnMetadata(const v1::WatchMetadataResponse& update);
+  void OnMetadata(const MetadataDelta& delta);
   // Passes a new broker epoch to the partitions as soon as the image contains the registration.
   void UpdateBrokerEpoch();
   // Renews the LeadershipLease if a heartbeat has confirmed the metadata that is applied by now.
@@ -153,34 +123,26 @@ class BrokerNode {
   // Returns why clients should prefer other brokers; empty if this one seems to be connected.
   std::string WhyCutOff() const;
   void UpdateServing();
-  // Reports problems of the disk and unreachable brokers to the session every second. Runs on
-  // `partitions`.
+  // Reports unreachable brokers to the session every second.
   void ReportProblems();
-  // Implements UnreachableBrokers::Probe. Runs on `partitions`.
+  // Implements UnreachableBrokers::Probe.
   void Probe(BrokerId id, std::function<void(bool)> done);
   void Fail(const absl::Status& why);
 
   const BrokerConfig config_;
-  const Identity identity_;
+  const ClusterId cluster_id_;
   Environment environment_;
   Executor& executor_;
   const std::shared_ptr<security::NodeGate> gate_;
   // Knows which controller is active. The session and all requests that need the active controller
   // share it. `metadata_` does not use it, because it may watch any controller.
   const std::shared_ptr<EndpointChooser> active_controller_;
-  // Send requests to the active controller, with answers on `executor` and on `partitions`.
-  FailoverCaller controllers_;
-  FailoverCaller partition_controllers_;
+  // Send requests to the active controller: those of clients, and those of the broker itself.
+  const std::unique_ptr<FailoverCaller> controllers_;
+  const std::unique_ptr<FailoverCaller> own_requests_;
   MetadataFollower metadata_;
-  MetadataStore stored_metadata_;
-  // The fields of the registration that describe the data directory at the start.
-  const v1::RegisterBrokerRequest found_at_start_;
-  ReplicaSet replicas_;
+  ShardSet shards_;
   ProducerIds producer_ids_;
-  ProduceService produce_;
-  FetchService fetch_;
-  DeleteRecordsService delete_records_;
-  GroupService groups_;
   UnreachableBrokers unreachable_;
   AdvertisedAddresses addresses_;
   TopicAutoCreator auto_creator_;
@@ -190,6 +152,8 @@ class BrokerNode {
   bool follows_metadata_ = false;
   MetadataConfirmations confirmations_;
   Duration session_timeout_;
+  // Until then, the active controller has confirmed that the metadata is up to date.
+  MonotonicTime metadata_current_until_;
   BrokerContact contact_{config_.broker_id, {}, false};
   // True if the last reply of a controller showed that the broker is not fenced.
   bool is_unfenced_ = false;

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/rpc/controller_methods.h"
 
@@ -37,47 +36,13 @@ ControllerSession::ControllerSession(Options options, Events events, EndpointCho
 
 ControllerSession::~ControllerSession() = default;
 
-void ControllerSession::Start(const std::string& journal_damage) {
-  if (options_.registration.lost_power()) {
-    options_.registration.set_journal_damage(ToValidUtf8(journal_damage));
-  } else if (!journal_damage.empty()) {
-    // The segments should be complete, but whatever has damaged the journal may have cut them.
-    options_.registration.set_lost_power(true);
-  }
+void ControllerSession::Start() {
   Register();
   ScheduleHeartbeat();
 }
 
 void ControllerSession::SetReady() {
   ready_ = true;
-  SendHeartbeat();
-}
-
-void ControllerSession::SetReport(const ReplicaReport& report) {
-  report_.Clear();
-  for (const auto& [id, damage] : report.damaged) {
-    v1::DamagedReplica* damaged = report_.add_damaged();
-    damaged->set_topic_id(id.topic.ToBytes());
-    damaged->set_partition(id.index.value());
-    // The description contains paths, which may be invalid UTF-8.
-    damaged->set_what(ToValidUtf8(damage.what));
-    damaged->set_open(damage.open);
-  }
-  for (const auto& [id, end] : report.ends) {
-    v1::ReplicaEnd* replica_end = report_.add_replica_ends();
-    replica_end->set_topic_id(id.topic.ToBytes());
-    replica_end->set_partition(id.index.value());
-    replica_end->set_last_epoch(end.last_epoch.value());
-    replica_end->set_log_end_offset(end.log_end.value());
-  }
-  for (const ReplicaReport::SetAside& records : report.set_aside) {
-    v1::SetAsideRecords* set_aside = report_.add_set_aside();
-    set_aside->set_topic_id(records.partition.topic.ToBytes());
-    set_aside->set_partition(records.partition.index.value());
-    set_aside->set_first_offset(records.first.value());
-    set_aside->set_end_offset(records.end.value());
-    set_aside->set_directory(ToValidUtf8(records.directory));
-  }
   SendHeartbeat();
 }
 
@@ -91,6 +56,17 @@ void ControllerSession::RequestShutdown() {
 void ControllerSession::Register() {
   v1::RegisterBrokerRequest request = options_.registration;
   *request.mutable_history() = events_.history();
+  events_.add_directories(request);
+  // Later registrations do not repeat what the broker has found at its start. Once it follows the
+  // metadata, its history accounts for all its logs.
+  if (was_registered_) {
+    request.clear_topic_ids();
+    for (v1::DirectoryAtStart& directory : *request.mutable_directories()) {
+      directory.clear_lost_power();
+      directory.clear_previous_epoch();
+      directory.clear_journal_damage();
+    }
+  }
   CallMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
       transport_, endpoint_, controller_methods::kRegisterBroker, request,
       {.deadline = executor_.clock().Now() + kRegistrationTimeout}, executor_,
@@ -110,12 +86,6 @@ void ControllerSession::OnRegistered(absl::StatusOr<v1::RegisterBrokerResponse> 
   }
   epoch_ = BrokerEpoch(response->broker_epoch());
   was_registered_ = true;
-  // Later registrations do not repeat what the broker has found at its start. Once it follows the
-  // metadata, its history accounts for all its logs.
-  options_.registration.clear_topic_ids();
-  options_.registration.clear_lost_power();
-  options_.registration.clear_previous_epoch();
-  options_.registration.clear_journal_damage();
   has_other_history_ = false;
   logged_failure_.clear();
   LOG(INFO) << "registered with the controller at " << endpoint_ << "; the broker epoch is "
@@ -188,29 +158,25 @@ void ControllerSession::HandleFailure(const absl::Status& why) {
 
 // --- Heartbeats
 
-void ControllerSession::SetProblems(bool disk_refuses_records,
-                                    const std::set<BrokerId>& unreachable_brokers) {
+void ControllerSession::SetUnreachable(const std::set<BrokerId>& unreachable_brokers) {
   for (const BrokerId id : unreachable_brokers) {
     LOG_IF(WARNING, !unreachable_brokers_.contains(id))
         << "this broker cannot reach broker " << id
         << "; check the network and the advertised.listener of that broker";
   }
-  disk_refuses_records_ = disk_refuses_records;
   unreachable_brokers_ = unreachable_brokers;
 }
 
 void ControllerSession::SendHeartbeat() {
   if (!stream_.is_open()) return;
-  v1::BrokerHeartbeat heartbeat = report_;
+  v1::BrokerHeartbeat heartbeat;
+  events_.add_reports(heartbeat);
   heartbeat.set_cluster_id(options_.registration.cluster_id());
   heartbeat.set_broker_id(options_.registration.broker_id());
   heartbeat.set_broker_epoch(epoch_->value());
   heartbeat.set_metadata_index(events_.metadata_index().value());
   *heartbeat.mutable_history() = events_.history();
   heartbeat.set_ready(ready_);
-  heartbeat.set_disk_hangs(events_.disk_hangs());
-  heartbeat.set_disk_hangs_now(events_.disk_hangs_now());
-  heartbeat.set_disk_refuses_records(disk_refuses_records_);
   for (const BrokerId id : unreachable_brokers_) heartbeat.add_unreachable_brokers(id.value());
   heartbeat.set_wants_shutdown(wants_shutdown_);
   unanswered_.push_back(executor_.clock().Now());

@@ -9,7 +9,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/partition/disk/replica_report.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"
@@ -38,8 +37,9 @@ class ControllerSession : private SessionStream::Handler {
   struct Events {
     // Returns the index of the last metadata batch that the broker has applied, for heartbeats.
     std::function<LogIndex()> metadata_index;
-    // Returns true if the disk hangs or has recently hung, for heartbeats.
-    std::function<bool()> disk_hangs;
+    // Add the data directories to a registration, and the reports about them to a heartbeat.
+    std::function<void(v1::RegisterBrokerRequest&)> add_directories;
+    std::function<void(v1::BrokerHeartbeat&)> add_reports;
     // Called after each registration, with its broker epoch.
     std::function<void(BrokerEpoch)> on_registered;
     std::function<void(const v1::BrokerHeartbeatReply&)> on_reply;
@@ -50,8 +50,6 @@ class ControllerSession : private SessionStream::Handler {
     // Called with the reason when the controllers refuse the registration because they have another
     // history. The session keeps trying.
     std::function<void(const std::string&)> on_other_history = [](const std::string&) {};
-    // Returns true if the disk hangs at this moment, for heartbeats.
-    std::function<bool()> disk_hangs_now = [] { return false; };
   };
 
   // `controllers` chooses the controller. Other callers may share it. `random` varies the pauses
@@ -60,21 +58,18 @@ class ControllerSession : private SessionStream::Handler {
                     Transport& transport, Executor& executor, const Random& random);
   ~ControllerSession() override;
 
-  // See RegisterBrokerRequest.journal_damage.
-  void Start(const std::string& journal_damage = "");
+  void Start();
 
   // Sends a heartbeat now, in addition to the regular ones. Does nothing while no stream is open.
   void SendHeartbeat();
   // These methods change what all following heartbeats contain, and send one at once. SetReady()
   // reports that the broker has recovered its logs and its producer state.
   void SetReady();
-  // Reports damaged replicas, the log ends of partitions without a leader, and records set aside.
-  void SetReport(const ReplicaReport& report);
   // Asks the controller to move the leadership of all partitions to other brokers.
   void RequestShutdown();
 
-  // Sets the problems that the following heartbeats report. Does not send a heartbeat.
-  void SetProblems(bool disk_refuses_records, const std::set<BrokerId>& unreachable_brokers);
+  // Sets the brokers that the following heartbeats report. Does not send a heartbeat.
+  void SetUnreachable(const std::set<BrokerId>& unreachable_brokers);
 
   // Returns the epoch of the current registration; nullopt if there is none.
   std::optional<BrokerEpoch> epoch() const { return epoch_; }
@@ -120,10 +115,7 @@ class ControllerSession : private SessionStream::Handler {
 
   bool ready_ = false;
   bool wants_shutdown_ = false;
-  bool disk_refuses_records_ = false;
   std::set<BrokerId> unreachable_brokers_;
-  // Contains only the fields that describe replicas.
-  v1::BrokerHeartbeat report_;
 };
 
 }  // namespace conclave::broker

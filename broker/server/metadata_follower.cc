@@ -56,7 +56,7 @@ void MetadataFollower::OnMessage(v1::WatchMetadataResponse response) {
   UpdateBehindTimer();
   if (image_.position().index != before) {
     applied_ = image_.history();
-    events_.on_change(response);
+    events_.on_change(delta);
   }
   if (response.controllers().empty() || std::ranges::equal(response.controllers(), voters_)) return;
   voters_.assign(response.controllers().begin(), response.controllers().end());

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "common/executor/executor.h"
+#include "common/metadata/delta.h"
 #include "common/metadata/history_mark.h"
 #include "common/metadata/image.h"
 #include "common/random/random.h"
@@ -40,8 +41,8 @@ class MetadataFollower : private MetadataWatch::Handler {
   };
 
   struct Events {
-    // Called after this update has changed the image.
-    std::function<void(const v1::WatchMetadataResponse&)> on_change;
+    // Called after the image has changed.
+    std::function<void(const MetadataDelta&)> on_change;
     // Called when an update is malformed, contradicts the image, or has a record type that this
     // version does not know. The process must end.
     std::function<void(const absl::Status&)> on_corrupt;

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <map>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
 #include "common/config/definitions.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_split.h"
 
 namespace conclave {
 namespace {
@@ -63,12 +63,14 @@ absl::StatusOr<std::vector<std::string>> DataDirectories(const Settings& setting
   const auto list = settings.Text("data.dirs");
   if (one && !list) return std::vector{*one};
   if (one || !list) {
-    return MakeError(v1::INVALID_CONFIG,
-                     one ? "data.dir and data.dirs are both set; name all directories in data.dirs"
-                         : "the setting data.dir is missing; set it, or data.dirs for several disks");
+    return MakeError(
+        v1::INVALID_CONFIG,
+        one ? "data.dir and data.dirs are both set; name all directories in data.dirs"
+            : "the setting data.dir is missing; set it, or data.dirs for several disks");
   }
   std::vector<std::string> paths;
-  for (const auto path : absl::StrSplit(*list, ',')) paths.emplace_back(absl::StripAsciiWhitespace(path));
+  for (const auto path : absl::StrSplit(*list, ','))
+    paths.emplace_back(absl::StripAsciiWhitespace(path));
   if (paths.size() <= kMaxDirectories && std::ranges::count(paths, "") == 0) return paths;
   return MakeError(v1::INVALID_CONFIG,
                    absl::StrCat("data.dirs must have 1 to ", kMaxDirectories,
@@ -90,9 +92,9 @@ const SettingsSchema& BrokerSettings() {
     auto* schema = new SettingsSchema(
         "broker",
         WithSecuritySettings({
-            RequiredId(
-                "broker.id",
-                "The id of this broker. It must be the id for which its directories were formatted."),
+            RequiredId("broker.id",
+                       "The id of this broker. It must be the id for which its directories were "
+                       "formatted."),
             EndpointSetting("listener", "localhost:7400",
                             "Address on which the broker listens. With port 0, the system chooses "
                             "a port, and the broker prints it."),
@@ -115,9 +117,15 @@ const SettingsSchema& BrokerSettings() {
                 "Address on which the broker serves /metrics, /livez and /readyz to "
                 "monitoring systems. Without this setting, the broker also starts if the port "
                 "is in use, and then serves none of them."),
-            OptionalPath("data.dir", "(required without data.dirs)", "Directory for the logs of the partitions."),
-            OptionalText("data.dirs", "data.dir", "Directories for the logs, one on each disk, separated by commas. The broker keeps working if some of them fail."),
-            IntegerSetting("broker.threads", 0, 0, 128, "Number of threads that work on partitions; at least one for each directory. The threads for the network follow it. 0: three quarters of the CPUs that the broker may use."),
+            OptionalPath("data.dir", "(required without data.dirs)",
+                         "Directory for the logs of the partitions."),
+            OptionalText("data.dirs", "data.dir",
+                         "Directories for the logs, one on each disk, separated by commas. The "
+                         "broker keeps working if some of them fail."),
+            IntegerSetting("broker.threads", 0, 0, 128,
+                           "Number of threads that work on partitions; at least one for each "
+                           "directory. The threads for the network follow it. 0: three quarters of "
+                           "the CPUs that the broker may use."),
             RequiredEndpointList("controllers",
                                  "Controllers at which the broker registers. Name all of them: the "
                                  "broker needs another one when one is down."),
@@ -142,18 +150,22 @@ const SettingsSchema& BrokerSettings() {
             BytesSetting("log.tail.bytes", 32 * 1024 * 1024, 0, int64_t{1} << 40,
                          "Memory in bytes for the newest records of all partitions that this "
                          "broker leads. Followers and consumers that keep up read from it. 0: "
-                         "they read everything from the files. The default grows by 16 MiB for each of the broker.threads beyond two."),
+                         "they read everything from the files. The default grows by 16 MiB for "
+                         "each of the broker.threads beyond two."),
             IntegerSetting("log.read.threads", 4, 2, 64,
-                           "Number of threads that read records from the files of a directory, with at least two for each of the broker.threads. One of them serves "
+                           "Number of threads that read records from the files of a directory, "
+                           "with at least two for each of the broker.threads. One of them serves "
                            "only followers and group coordinators. Increase it for disks "
                            "that need many parallel reads."),
             IntegerSetting("log.sync.threads", 4, 1, 64,
-                           "Number of threads for each directory that open logs at startup and sync them to disk, with at least one for each of its broker.threads. "
+                           "Number of threads for each directory that open logs at startup and "
+                           "sync them to disk, with at least one for each of its broker.threads. "
                            "With several threads, a slow sync does not delay the others."),
             MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
                                 "How often the broker looks for logs to compact."),
             BytesSetting("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
-                         "Memory in bytes for the keys of the logs that are being compacted. The broker.threads share it equally. A key "
+                         "Memory in bytes for the keys of the logs that are being compacted. The "
+                         "broker.threads share it equally. A key "
                          "needs its own size and about 20 bytes. A log with more new keys is "
                          "compacted in several passes."),
             BytesSetting("log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
@@ -207,7 +219,8 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.replica_lag_time_max = settings.Milliseconds("replica.lag.time.max.ms");
   config.file_delete_delay = settings.Milliseconds("file.delete.delay.ms");
   config.retention_check_interval = settings.Milliseconds("log.retention.check.interval.ms");
-  if (settings.IsGiven("log.tail.bytes")) config.tail_bytes = static_cast<size_t>(settings.Integer("log.tail.bytes"));
+  if (settings.IsGiven("log.tail.bytes"))
+    config.tail_bytes = static_cast<size_t>(settings.Integer("log.tail.bytes"));
   config.free_bytes_min = static_cast<uint64_t>(settings.Integer("log.dir.free.bytes.min"));
   config.sync_threads = static_cast<int>(settings.Integer("log.sync.threads"));
   config.read_threads = static_cast<int>(settings.Integer("log.read.threads"));

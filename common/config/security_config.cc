@@ -83,10 +83,10 @@ absl::StatusOr<SecurityConfig> MakeSecurityConfig(const Settings& settings) {
   config.client_ca_file = settings.Text("tls.client.ca.file").value_or("");
   config.connections_per_second =
       static_cast<int>(settings.Integer("security.connections.per.second"));
-  config.audit_file =
-      settings.Text("audit.file")
-          .value_or(config.tls_dir.empty() ? ""
-                                           : settings.Text("data.dir").value_or("") + "/audit/audit.jsonl");
+  config.audit_file = settings.Text("audit.file")
+                          .value_or(config.tls_dir.empty()
+                                        ? ""
+                                        : DefaultAuditFile(settings.Text("data.dir").value_or("")));
   ASSIGN_OR_RETURN(config.listener_tls_dirs,
                    ParseListenerDirs(settings.Text("tls.listener.dirs").value_or("")));
   ASSIGN_OR_RETURN(config.oidc, OidcConfigOf(settings));

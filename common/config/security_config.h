@@ -53,7 +53,11 @@ struct SecurityConfig {
 // Returns `definitions`, followed by the security settings.
 std::vector<SettingDefinition> WithSecuritySettings(std::vector<SettingDefinition> definitions);
 
-// Returns INVALID_CONFIG if the settings contradict each other. They must include `data.dir`.
+inline std::string DefaultAuditFile(const std::string& data_dir) {
+  return data_dir + "/audit/audit.jsonl";
+}
+
+// Returns INVALID_CONFIG if the settings contradict each other.
 absl::StatusOr<SecurityConfig> MakeSecurityConfig(const Settings& settings);
 
 }  // namespace conclave

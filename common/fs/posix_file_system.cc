@@ -19,6 +19,7 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -30,6 +31,8 @@
 
 namespace conclave {
 namespace {
+
+constexpr char kLockedByAnother[] = " is locked: another process uses this directory";
 
 // ReleaseReserved() does nothing if less than this much space is reserved.
 constexpr uint64_t kMuchReserved = 256 << 10;
@@ -305,6 +308,16 @@ PosixFileSystem::PosixFileSystem() : PosixFileSystem(MaxLogDescriptors()) {}
 PosixFileSystem::PosixFileSystem(size_t max_descriptors)
     : descriptors_(std::make_shared<DescriptorCache>(max_descriptors)) {}
 
+std::shared_ptr<PosixFileSystem> PosixFileSystem::ForOneOf(size_t disks) const {
+  auto fs = std::make_shared<PosixFileSystem>(std::max<size_t>(MaxLogDescriptors() / disks, 8));
+  fs->sync_durations_ = sync_durations_;
+  return fs;
+}
+
+bool PosixFileSystem::IsLockedByAnother(const absl::Status& error) {
+  return absl::StrContains(error.message(), kLockedByAnother);
+}
+
 absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& path,
                                                             OpenMode mode) {
   if (IsLongLived(mode)) descriptors_->MakeRoom();
@@ -433,11 +446,9 @@ absl::StatusOr<std::unique_ptr<FileLock>> PosixFileSystem::Lock(const std::strin
   // too.
   if (flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK) {
-      return MakeError(v1::STORAGE_ERROR,
-                       absl::StrCat(path,
-                                    " is locked: another process uses this directory; stop "
-                                    "it first (fuser ",
-                                    path, " names it)"));
+      return MakeError(
+          v1::STORAGE_ERROR,
+          absl::StrCat(path, kLockedByAnother, "; stop it first (fuser ", path, " names it)"));
     }
     return IoError("lock", path, errno);
   }

@@ -26,6 +26,14 @@ class PosixFileSystem : public FileSystem {
   // Long-lived files keep at most `max_descriptors` descriptors open.
   explicit PosixFileSystem(size_t max_descriptors);
 
+  // Returns a file system for one of so many `disks`. It has its part of the descriptors of a
+  // process and no thread in common with the others. Its syncs count in sync_durations() of this
+  // object.
+  std::shared_ptr<PosixFileSystem> ForOneOf(size_t disks) const;
+
+  // Returns true for the error of Lock() that means that another process has the lock.
+  static bool IsLockedByAnother(const absl::Status& error);
+
   // Includes the creation time of `directory` in BootId(). If somebody replaces the directory by a
   // copy, which may lack earlier writes, the id then changes as after a reboot. This needs a file
   // system that stores creation times. Call it before other threads use this object.
@@ -50,7 +58,7 @@ class PosixFileSystem : public FileSystem {
 
  private:
   const std::shared_ptr<DescriptorCache> descriptors_;
-  const std::shared_ptr<DurationHistogram> sync_durations_ = std::make_shared<DurationHistogram>();
+  std::shared_ptr<DurationHistogram> sync_durations_ = std::make_shared<DurationHistogram>();
   std::string boot_id_suffix_;
 };
 

@@ -19,7 +19,8 @@ absl::Status ReadDirectories(const v1::RegisterBrokerRecord& record, Broker& bro
   const auto id_of = [](const std::string& bytes) {
     return DirectoryId::FromBytes(bytes).value_or(DirectoryId());
   };
-  for (const std::string& bytes : record.directory_ids()) broker.directories.push_back({id_of(bytes)});
+  for (const std::string& bytes : record.directory_ids())
+    broker.directories.push_back({id_of(bytes)});
   for (const v1::BrokerDirectory& each : record.directories()) {
     broker.directories.push_back({id_of(each.id()), each.path(), each.shards(), each.offline(),
                                   each.cannot_write(), BrokerEpoch(each.last_epoch())});

@@ -9,8 +9,7 @@ namespace {
 
 using PartitionSets = std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>>;
 
-const std::set<PartitionId>& FindSet(const PartitionSets& sets,
-                                     BrokerId broker) {
+const std::set<PartitionId>& FindSet(const PartitionSets& sets, BrokerId broker) {
   static const auto* const kEmpty = new std::set<PartitionId>();
   const auto found = sets.find(broker);
   return found == sets.end() ? *kEmpty : *found->second;
@@ -18,8 +17,7 @@ const std::set<PartitionId>& FindSet(const PartitionSets& sets,
 
 // Removes the partition from the broker's set. Also removes an empty set, so that the map does not
 // keep brokers that are gone.
-void EraseFrom(PartitionSets& sets, BrokerId broker,
-               const PartitionId& id) {
+void EraseFrom(PartitionSets& sets, BrokerId broker, const PartitionId& id) {
   const auto found = sets.find(broker);
   if (found == sets.end()) return;
   found->second.Edit().erase(id);

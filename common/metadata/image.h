@@ -12,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "common/metadata/broker.h"
 #include "common/metadata/contents.h"
+#include "common/metadata/copy_on_write.h"
 #include "common/metadata/deleted_topics.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/history_mark.h"
@@ -20,7 +21,6 @@
 #include "common/metadata/topic.h"
 #include "common/types/ids.h"
 #include "conclave/v1/metadata_records.pb.h"
-#include "common/metadata/copy_on_write.h"
 
 namespace conclave {
 

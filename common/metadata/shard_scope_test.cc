@@ -13,7 +13,8 @@ TEST(ShardScopeTest, TheLeadersOfABrokerAreSpreadEvenly) {
     for (const int brokers : {1, 2, 3, 6}) {
       std::vector<int> counts(static_cast<size_t>(shards));
       for (int i = 0; i < 24 * shards; ++i)
-        ++counts.at(static_cast<size_t>(ShardInDirectory({topic, PartitionIndex(i * brokers)}, shards)));
+        ++counts.at(
+            static_cast<size_t>(ShardInDirectory({topic, PartitionIndex(i * brokers)}, shards)));
       for (const int count : counts) EXPECT_NEAR(count, 24, 3) << shards << " " << brokers;
     }
   }
@@ -23,7 +24,8 @@ TEST(ShardScopeTest, ShardsAreNumberedInTheOrderOfTheDirectories) {
   const auto directory = [](uint64_t number) { return DirectoryId::FromRandom(1, number); };
   Broker broker;
   broker.id = BrokerId(1);
-  broker.directories = {{directory(1), "a", 3}, {directory(2), "b", 0, true}, {directory(3), "c", 1}};
+  broker.directories = {
+      {directory(1), "a", 3}, {directory(2), "b", 0, true}, {directory(3), "c", 1}};
   const PartitionId id{TopicId::FromRandom(7, 9), PartitionIndex(0)};
   Partition partition;
   EXPECT_EQ(ShardOfReplica(broker, id, partition), std::nullopt);

@@ -34,7 +34,8 @@ int CpuLimitOfContainer(const std::string& root) {
                                               std::getline(groups, path);) {
     // The limits of the parents apply, too. A container may see only the last of these directories.
     for (std::filesystem::path group = path;; group = group.parent_path()) {
-      const int64_t limit = CpuLimitOfGroup(root + "/sys/fs/cgroup/" + controllers + group.string());
+      const int64_t limit =
+          CpuLimitOfGroup(root + "/sys/fs/cgroup/" + controllers + group.string());
       if (limit > 0) least = std::min(least, limit);
       if (group == group.parent_path()) break;
     }

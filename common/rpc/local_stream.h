@@ -35,7 +35,8 @@ class LocalStream {
   // `handler` is called on `executor`, and must outlive this object. It may destroy this object.
   LocalStream(const MethodTable& methods, const Method<In, Out>& method, RequestContext context,
               Executor& executor, MessageHandler<Out>& handler, Pacing pacing = Pacing::kNone)
-      : pipe_(std::make_shared<Pipe>(executor, methods.ExecutorOf(method.name, context), &handler, pacing)) {
+      : pipe_(std::make_shared<Pipe>(executor, methods.ExecutorOf(method.name, context), &handler,
+                                     pacing)) {
     methods.Open<In, Out>(method, std::make_unique<ServerEnd>(pipe_, std::move(context)));
   }
   ~LocalStream() {

@@ -1,12 +1,12 @@
 #include "common/rpc/server.h"
 
 #include <glog/logging.h>
-
-#include <algorithm>
 #include <google/protobuf/descriptor.h>
 
-#include "common/config/listener.h"
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
+#include "common/config/listener.h"
 
 namespace conclave {
 

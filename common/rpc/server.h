@@ -93,17 +93,21 @@ class MethodTable {
     };
     auto operation = std::make_shared<Handler<Request, Response>>(
         Counted(executor.clock(), StatisticsOf(method.name), std::move(guarded)));
-    Add(method.name,
-        {operation, &executor, rule, [operation, name = method.name, max_bytes = MaxRequestBytes(method.name)](const Listener& listener) {
-           return UnaryAcceptor([operation, name, max_bytes, listener](Buffer bytes, RequestContext context,
-                                                            std::shared_ptr<UnaryAnswer> answer) {
-             if (bytes.size() > max_bytes) return answer->Finish(RequestTooLarge(name, max_bytes));
-             Request request;
-             if (!ParseFromBuffer(bytes, &request)) return answer->Finish(MalformedMessage(name));
-             (*operation)(std::move(request), std::move(context),
-                          AnswerWith<Response>(std::move(answer), listener.hints));
-           });
-         }});
+    Add(method.name, {operation, &executor, rule,
+                      [operation, name = method.name,
+                       max_bytes = MaxRequestBytes(method.name)](const Listener& listener) {
+                        return UnaryAcceptor([operation, name, max_bytes, listener](
+                                                 Buffer bytes, RequestContext context,
+                                                 std::shared_ptr<UnaryAnswer> answer) {
+                          if (bytes.size() > max_bytes)
+                            return answer->Finish(RequestTooLarge(name, max_bytes));
+                          Request request;
+                          if (!ParseFromBuffer(bytes, &request))
+                            return answer->Finish(MalformedMessage(name));
+                          (*operation)(std::move(request), std::move(context),
+                                       AnswerWith<Response>(std::move(answer), listener.hints));
+                        });
+                      }});
   }
 
   template <class In, class Out>
@@ -140,9 +144,11 @@ class MethodTable {
     const LendingScope lending(*entry.executor);
     Responder<Response> respond(std::move(done));
     if (scope_ == Scope::kRequests) {
-      return entry.executor->Post(TaskOf(operation, std::move(request), std::move(context), std::move(respond)));
+      return entry.executor->Post(
+          TaskOf(operation, std::move(request), std::move(context), std::move(respond)));
     }
-    if (!entry.executor->TryPost(TaskOf(operation, std::move(request), std::move(context), respond)))
+    if (!entry.executor->TryPost(
+            TaskOf(operation, std::move(request), std::move(context), respond)))
       respond(MakeError(v1::OVERLOADED, "too many requests are waiting; try again later"));
   }
 
@@ -271,7 +277,8 @@ class MethodTable {
   StreamAcceptor Admitting(std::shared_ptr<const MethodRule> rule, const std::string& listener,
                            Executor& executor, AdmittedAcceptor accept) const;
   std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by) const;
-  // Parsing a request can take fifty times its size in memory, so administrative requests are limited.
+  // Parsing a request can take fifty times its size in memory, so administrative requests are
+  // limited.
   static size_t MaxRequestBytes(const std::string& method);
   static absl::Status RequestTooLarge(const char* method, size_t max_bytes);
 

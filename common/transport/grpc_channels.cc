@@ -50,10 +50,10 @@ Route Channels::Get(const std::string& endpoint, int connection) {
   std::shared_ptr<grpc::Channel>& channel = route.channels[connection];
   if (channel == nullptr) {
     channel = grpc::CreateCustomChannel(endpoint,
-                                              route.kind == Route::Kind::kTls
-                                                  ? ClientCredentials(*security_.tls->material())
-                                                  : grpc::InsecureChannelCredentials(),
-                                              ClientChannelArguments());
+                                        route.kind == Route::Kind::kTls
+                                            ? ClientCredentials(*security_.tls->material())
+                                            : grpc::InsecureChannelCredentials(),
+                                        ClientChannelArguments());
   }
   return {channel, route.kind};
 }

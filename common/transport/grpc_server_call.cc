@@ -10,13 +10,13 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/transport/completion.h"
 #include "common/transport/grpc_convert.h"
 #include "common/transport/grpc_options.h"
 #include "common/transport/grpc_stream_end.h"
-#include "absl/strings/numbers.h"
 
 namespace conclave::grpc_transport {
 namespace {

@@ -12,7 +12,8 @@
 namespace conclave {
 
 struct GrpcTransport::State {
-  State(ClientSecurity security, size_t threads) : poller(std::make_shared<grpc_transport::Poller>(threads)), channels(std::move(security)) {}
+  State(ClientSecurity security, size_t threads)
+      : poller(std::make_shared<grpc_transport::Poller>(threads)), channels(std::move(security)) {}
 
   grpc_transport::CallPath PathTo(const std::string& endpoint, const CallOptions& options) {
     return {channels.Get(endpoint, options.connection), channels, poller->queue(), calls, endpoint};
@@ -25,7 +26,8 @@ struct GrpcTransport::State {
 };
 
 GrpcTransport::GrpcTransport(ClientSecurity security, size_t threads)
-    : state_(std::make_unique<State>(std::move(security), threads > 0 ? threads : grpc_transport::Poller::UsualCount())) {
+    : state_(std::make_unique<State>(
+          std::move(security), threads > 0 ? threads : grpc_transport::Poller::UsualCount())) {
   // Debian builds Abseil with deadlock detection, which would check every lock that gRPC takes,
   // even in production.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
@@ -44,14 +46,14 @@ std::unique_ptr<ClientStream> GrpcTransport::OpenStream(const std::string& endpo
                                                         const CallOptions& options,
                                                         Executor& executor,
                                                         StreamHandler* handler) {
-  return grpc_transport::OpenGrpcStream(state_->PathTo(endpoint, options), method, options, executor,
-                                        handler);
+  return grpc_transport::OpenGrpcStream(state_->PathTo(endpoint, options), method, options,
+                                        executor, handler);
 }
 
 void GrpcTransport::Call(const std::string& endpoint, const std::string& method, Buffer request,
                          const CallOptions& options, Executor& executor, CallDone done) {
-  grpc_transport::StartGrpcCall(state_->PathTo(endpoint, options), method, request, options, executor,
-                                std::move(done));
+  grpc_transport::StartGrpcCall(state_->PathTo(endpoint, options), method, request, options,
+                                executor, std::move(done));
 }
 
 }  // namespace conclave

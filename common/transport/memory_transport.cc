@@ -82,7 +82,8 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
     const ServerMethod* target = nullptr;
     if (connected) {
       const auto found = server->methods.find(method);
-      if (found != server->methods.end()) target = &found->second[ChooseExecutor(found->second.size(), options.shard, node)];
+      if (found != server->methods.end())
+        target = &found->second[ChooseExecutor(found->second.size(), options.shard, node)];
     }
     const std::string peer = server == nullptr ? endpoint : server->node;
     Executor* far = target == nullptr ? &executor : target->executor;

@@ -10,6 +10,7 @@
 #include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
+#include "controller/core/directory_changes.h"
 #include "controller/core/history_check.h"
 #include "controller/core/isr_changes.h"
 #include "controller/core/leader_election.h"
@@ -19,7 +20,6 @@
 #include "controller/core/reassign_partitions.h"
 #include "controller/core/registration.h"
 #include "controller/core/topic_changes.h"
-#include "controller/core/directory_changes.h"
 
 namespace conclave::controller {
 
@@ -192,7 +192,8 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
     fenced_reasons_[id] = why_fenced;
     change.batches = Fence({{id, broker.epoch, now.time, why_fenced}}, now);
   } else {
-    const bool was_impaired = std::ranges::any_of(broker.directories, &BrokerDirectory::cannot_write);
+    const bool was_impaired =
+        std::ranges::any_of(broker.directories, &BrokerDirectory::cannot_write);
     if (reports || was_impaired) change.batches = ActOnReports(broker, now);
     if (change.batches.empty()) change.batches = GrowOffsetsTopicIfDue(now);
   }

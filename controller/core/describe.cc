@@ -126,7 +126,8 @@ v1::DescribeClusterResponse DescribeCluster(const MetadataImage& image) {
     out.set_replicas(static_cast<int32_t>(image.PartitionsOn(id).size()));
     out.set_rack(broker.rack);
     *out.mutable_listeners() = ToRegistration(broker).listeners();
-    for (const BrokerDirectory& directory : broker.directories) out.add_directory_ids(directory.id.ToBytes());
+    for (const BrokerDirectory& directory : broker.directories)
+      out.add_directory_ids(directory.id.ToBytes());
   }
   response.mutable_position()->set_index(image.position().index.value());
   response.mutable_position()->set_term(image.position().term.value());

@@ -13,9 +13,9 @@ namespace conclave::controller {
 // Compares the data directories with which a broker registers with those of its previous
 // registration (docs/semantics.md, "Directories").
 //
-// A directory that is not among them is *offline* if the broker has an offline directory whose id it
-// cannot read, because that may be the same one. It is *lost* if there is none, or if a new directory
-// has taken its path.
+// A directory that is not among them is *offline* if the broker has an offline directory whose id
+// it cannot read, because that may be the same one. It is *lost* if there is none, or if a new
+// directory has taken its path.
 //
 // The references must outlive this object.
 class DirectoriesAtStart {

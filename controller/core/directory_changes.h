@@ -11,11 +11,13 @@ namespace conclave::controller {
 
 // Returns the new state of each directory of `broker` that its reports change. The last directory
 // never goes offline, because the broker ends instead.
-std::vector<BrokerDirectory> ChangedDirectories(const Broker& broker, const ReplicaReports& reports);
+std::vector<BrokerDirectory> ChangedDirectories(const Broker& broker,
+                                                const ReplicaReports& reports);
 
-// Adds the records for these changes. Call this after the elections, because a replica in an offline
-// directory must not lead.
-void AddDirectoryRecords(const Broker& broker, const ReplicaReports& reports, BatchBuilder& builder);
+// Adds the records for these changes. Call this after the elections, because a replica in an
+// offline directory must not lead.
+void AddDirectoryRecords(const Broker& broker, const ReplicaReports& reports,
+                         BatchBuilder& builder);
 
 }  // namespace conclave::controller
 

@@ -10,9 +10,9 @@
 
 namespace conclave::controller {
 
-// Chooses the data directories of new replicas. A replica goes where there is most room. Directories
-// with at least 80 % of the greatest free space count as equal, and the one with the fewest replicas
-// wins; otherwise all partitions of a new topic would share one disk.
+// Chooses the data directories of new replicas. A replica goes where there is most room.
+// Directories with at least 80 % of the greatest free space count as equal, and the one with the
+// fewest replicas wins; otherwise all partitions of a new topic would share one disk.
 //
 // Use one object for all replicas of a request. The references must outlive it.
 class DirectoryChooser {

@@ -31,11 +31,11 @@ v1::HealthFinding FullDisk(const MetadataImage& image, const Broker& broker,
     return image.FindPartition(id)->DirectoryOn(broker.id).ToBytes() == directory.id();
   });
   const std::string where = InDirectory(broker, directory.path());
-  return DiskFinding(broker,
-                     absl::StrCat("has a full disk and refuses new records", where, "; it leads ",
-                                  led, led == 1 ? " partition" : " partitions",
-                                  where.empty() ? "" : " there"),
-                     directory.problem(), FullDiskAdvice(image, broker.id));
+  return DiskFinding(
+      broker,
+      absl::StrCat("has a full disk and refuses new records", where, "; it leads ", led,
+                   led == 1 ? " partition" : " partitions", where.empty() ? "" : " there"),
+      directory.problem(), FullDiskAdvice(image, broker.id));
 }
 
 }  // namespace
@@ -70,7 +70,8 @@ std::vector<v1::HealthFinding> FindDirectoryProblems(const MetadataImage& image,
           "its partitions where possible, and the broker keeps trying"));
     } else if (directory.state() == v1::DIRECTORY_STATE_OFFLINE) {
       findings.push_back(DiskFinding(
-          broker, absl::StrCat("works without its directory ", directory.path(), ", which is offline"),
+          broker,
+          absl::StrCat("works without its directory ", directory.path(), ", which is offline"),
           directory.problem(),
           "Repair or mount the disk, and restart the broker. If the data is lost, follow 'Replace "
           "a disk' in docs/operations.md"));

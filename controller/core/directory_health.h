@@ -10,11 +10,13 @@
 namespace conclave::controller {
 
 // Returns a finding for each directory of the broker that has hung within the last minute.
-std::vector<v1::HealthFinding> FindHangingDisks(const Broker& broker, const ReplicaReports& reports);
+std::vector<v1::HealthFinding> FindHangingDisks(const Broker& broker,
+                                                const ReplicaReports& reports);
 
-// Returns a finding for each directory in the broker's answer that is offline or full, or that fails
-// to write.
-std::vector<v1::HealthFinding> FindDirectoryProblems(const MetadataImage& image, const Broker& broker,
+// Returns a finding for each directory in the broker's answer that is offline or full, or that
+// fails to write.
+std::vector<v1::HealthFinding> FindDirectoryProblems(const MetadataImage& image,
+                                                     const Broker& broker,
                                                      const v1::DescribeBrokerResponse& answer);
 
 }  // namespace conclave::controller

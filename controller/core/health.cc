@@ -133,7 +133,8 @@ class HealthAssessment {
     return Group{problem, cause, next};
   }
 
-  Reason WhyNotInSync(BrokerId id, DirectoryId directory, const PartitionId& partition, BrokerId leader) const {
+  Reason WhyNotInSync(BrokerId id, DirectoryId directory, const PartitionId& partition,
+                      BrokerId leader) const {
     const std::string name = absl::StrCat("broker ", id.value());
     const Broker* broker = in_.image.FindBroker(id);
     if (broker == nullptr || broker->fenced) return {Reason::Step::kSeeBroker, name + " is down"};

@@ -449,7 +449,8 @@ void LeadershipPlan::HandlePowerLoss(BrokerId broker, DirectoryId directory) {
   }
 }
 
-void LeadershipPlan::HandleJournalDamage(BrokerId broker, DirectoryId directory, const std::string& what) {
+void LeadershipPlan::HandleJournalDamage(BrokerId broker, DirectoryId directory,
+                                         const std::string& what) {
   const std::string note = absl::StrCat(
       "possible loss of acknowledged records: broker ", broker.value(),
       " lost power, and its journal is damaged: ", what,
@@ -525,8 +526,7 @@ void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
     if (partition.leader != broker) continue;
     const Condition condition = ConditionOf(broker, partition);
     const ReplicaReports::Disk disk = DiskOf(broker, partition);
-    if (condition != Condition::kUnresponsive && !disk.hangs && !disk.full.StaysFull())
-      continue;
+    if (condition != Condition::kUnresponsive && !disk.hangs && !disk.full.StaysFull()) continue;
     const auto candidate = CleanCandidate(partition);
     if (!candidate || ConditionOf(*candidate, partition) >= condition) continue;
     Elect(id, "");
@@ -534,7 +534,8 @@ void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
   }
   for (const BrokerDirectory& directory : image_.FindBroker(broker)->directories) {
     if (!reports_.DiskOf(broker, directory.id).CannotWrite()) continue;
-    for (const PartitionId& id : PartitionsIn(broker, directory.id)) RemoveImpairedFollower(id, broker);
+    for (const PartitionId& id : PartitionsIn(broker, directory.id))
+      RemoveImpairedFollower(id, broker);
   }
 }
 
@@ -569,7 +570,8 @@ void LeadershipPlan::ElectUncleanly(const PartitionId& id) {
 void LeadershipPlan::ElectPreferred(const PartitionId& id) {
   const Partition& partition = Current(id);
   const BrokerId preferred = partition.replicas.front().broker;
-  if (partition.leader == preferred || !partition.InIsr(preferred) || !IsEligible(preferred, partition) ||
+  if (partition.leader == preferred || !partition.InIsr(preferred) ||
+      !IsEligible(preferred, partition) ||
       ConditionOf(preferred, partition) != Condition::kHealthy) {
     return;
   }

@@ -26,8 +26,8 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 // for leaders and in-sync replicas are in this class:
 //
 // - An election chooses the first eligible member of the ISR in assignment order. Eligible brokers
-//   are neither fenced nor stopping, and the directory of their replica is online. If the ISR has no eligible member, the new leader comes from
-//   the ELR.
+//   are neither fenced nor stopping, and the directory of their replica is online. If the ISR has
+//   no eligible member, the new leader comes from the ELR.
 // - A broker whose disk hangs leads only if no other member of ISR and ELR can. A broker that
 //   cannot write leaves each ISR that keeps its minimum size without it.
 // - If ISR and ELR are empty because of unclean stops, the controller waits until all replicas that

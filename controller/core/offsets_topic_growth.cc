@@ -15,7 +15,8 @@
 
 namespace conclave::controller {
 
-OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now) {
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports,
+                                    Random& random, Now now) {
   OffsetsTopicGrowth growth;
   const Topic* topic = image.FindTopic(std::string_view(kConsumerOffsetsTopic));
   if (topic == nullptr) return growth;

@@ -17,7 +17,8 @@ struct OffsetsTopicGrowth {
 // Starts reassignments that give each partition of __consumer_offsets kDefaultReplicationFactor
 // replicas, as far as there are active brokers. The topic has fewer if a group has used the cluster
 // before all brokers were registered.
-OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now);
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports,
+                                    Random& random, Now now);
 
 }  // namespace conclave::controller
 

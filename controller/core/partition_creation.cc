@@ -86,8 +86,8 @@ absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
 }
 
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
-    const MetadataImage& image, const ReplicaReports& reports, const v1::CreatePartitionsRequest& request, Random& random,
-    Now now) {
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::CreatePartitionsRequest& request, Random& random, Now now) {
   const Topic* topic = image.FindTopic(request.topic());
   if (topic == nullptr) return UnknownTopic(request.topic());
   if (IsInternalTopicName(topic->name)) {

@@ -29,8 +29,8 @@ absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
 // Adds partitions to a topic until it has the requested number (KIP-195). They get as many replicas
 // as the existing partitions.
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
-    const MetadataImage& image, const ReplicaReports& reports, const v1::CreatePartitionsRequest& request, Random& random,
-    Now now);
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::CreatePartitionsRequest& request, Random& random, Now now);
 
 }  // namespace conclave::controller
 

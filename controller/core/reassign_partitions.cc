@@ -10,21 +10,22 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
+#include "controller/core/directory_chooser.h"
 #include "controller/core/named_partitions.h"
 #include "controller/core/placement.h"
 #include "controller/core/reassignment.h"
-#include "controller/core/directory_chooser.h"
 
 namespace conclave::controller {
 namespace {
 
 class Reassigner {
  public:
-  Reassigner(const MetadataImage& image, const ReplicaReports& reports, const v1::ReassignPartitionsRequest& request,
-             Random& random)
+  Reassigner(const MetadataImage& image, const ReplicaReports& reports,
+             const v1::ReassignPartitionsRequest& request, Random& random)
       : image_(image),
         request_(request),
-        random_(random), directories_(image, reports),
+        random_(random),
+        directories_(image, reports),
         topic_(*image.FindTopic(request.topic())),
         placement_(image) {
     placement_.BeginTopic(&topic_);
@@ -160,8 +161,8 @@ void FillReassignment(const PartitionId& id, const Partition& before, const Part
 }  // namespace
 
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
-    const MetadataImage& image, const ReplicaReports& reports, const v1::ReassignPartitionsRequest& request, Random& random,
-    Now now) {
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::ReassignPartitionsRequest& request, Random& random, Now now) {
   ASSIGN_OR_RETURN(const auto ids,
                    FindPartitions(image, request.topic(),
                                   {request.partitions().begin(), request.partitions().end()}));

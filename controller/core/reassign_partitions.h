@@ -14,8 +14,8 @@ namespace conclave::controller {
 // request take effect or none. The reassignment of a partition ends once all replicas that should
 // remain are in the ISR, which may be at once.
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
-    const MetadataImage& image, const ReplicaReports& reports, const v1::ReassignPartitionsRequest& request, Random& random,
-    Now now);
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::ReassignPartitionsRequest& request, Random& random, Now now);
 
 }  // namespace conclave::controller
 

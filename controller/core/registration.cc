@@ -10,8 +10,8 @@
 #include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
-#include "controller/core/leadership_plan.h"
 #include "controller/core/directories_at_start.h"
+#include "controller/core/leadership_plan.h"
 
 namespace conclave::controller {
 namespace {
@@ -93,8 +93,9 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
 // Returns true if both processes have used the same data directory. A process locks its
 // directories, so the old one has normally ended. It may still run if the directory was copied.
 bool SharesDirectory(const Broker& a, const Broker& b) {
-  return std::any_of(a.directories.begin(), a.directories.end(),
-                     [&b](const BrokerDirectory& each) { return b.FindDirectory(each.id) != nullptr; });
+  return std::any_of(a.directories.begin(), a.directories.end(), [&b](const BrokerDirectory& each) {
+    return b.FindDirectory(each.id) != nullptr;
+  });
 }
 
 // A directory id must belong to one broker only. If two brokers have the same one, a data directory

@@ -43,8 +43,8 @@ std::string ShortenedReport(std::string what) {
 }
 
 bool ReplicaReports::BrokerReports::IsEmpty() const {
-  return damages.empty() && ends.empty() && disks.empty() &&
-         unreachable.empty() && set_aside.empty();
+  return damages.empty() && ends.empty() && disks.empty() && unreachable.empty() &&
+         set_aside.empty();
 }
 
 const ReplicaReports::BrokerReports& ReplicaReports::Of(BrokerId broker) const {
@@ -65,8 +65,8 @@ void ReplicaReports::ReadDisks(BrokerId broker, const v1::BrokerHeartbeat& heart
   }
 }
 
-bool ReplicaReports::Update(const MetadataImage& image, BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
-                            MonotonicTime now) {
+bool ReplicaReports::Update(const MetadataImage& image, BrokerId broker,
+                            const v1::BrokerHeartbeat& heartbeat, MonotonicTime now) {
   const BrokerReports& before = Of(broker);
   BrokerReports reported;
   reported.reported_at = now;

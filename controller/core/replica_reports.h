@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
+#include "common/metadata/image.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/full_disk_timer.h"
-#include "common/metadata/image.h"
 
 namespace conclave::controller {
 
@@ -69,7 +69,7 @@ class ReplicaReports {
   // any now or were any before, or if another broker cannot reach this one. The caller then has to
   // act on the reports.
   bool Update(const MetadataImage& image, BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
- MonotonicTime now);
+              MonotonicTime now);
   // Removes the reports of a broker whose session has ended.
   void Forget(BrokerId broker) { brokers_.erase(broker); }
   void Clear() { brokers_.clear(); }

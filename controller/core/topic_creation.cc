@@ -26,12 +26,13 @@ constexpr int32_t kDefaultPartitions = 1;
 // Creates the topics of one request, one after another.
 class TopicCreation {
  public:
-  TopicCreation(const MetadataImage& image, const ReplicaReports& reports, const v1::CreateTopicsRequest& request,
-                Requester requester, Random& random)
+  TopicCreation(const MetadataImage& image, const ReplicaReports& reports,
+                const v1::CreateTopicsRequest& request, Requester requester, Random& random)
       : image_(image),
         request_(request),
         requester_(requester),
-        random_(random), directories_(image, reports),
+        random_(random),
+        directories_(image, reports),
         placement_(image) {
     for (const v1::NewTopic& topic : request.topics()) {
       ++times_named_[topic.name()];
@@ -267,7 +268,8 @@ class TopicCreation {
 
 }  // namespace
 
-Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image, const ReplicaReports& reports,
+Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image,
+                                              const ReplicaReports& reports,
                                               const v1::CreateTopicsRequest& request,
                                               Requester requester, Random& random, Now now) {
   Change<v1::CreateTopicsResponse> change;

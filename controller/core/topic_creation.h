@@ -22,7 +22,8 @@ enum class Requester { kUser, kCluster };
 
 // Creates topics. Each topic gets its own result, in the order of the request. All valid topics are
 // created in one batch, so they appear at the same time.
-Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image, const ReplicaReports& reports,
+Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image,
+                                              const ReplicaReports& reports,
                                               const v1::CreateTopicsRequest& request,
                                               Requester requester, Random& random, Now now);
 

@@ -64,8 +64,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security, name, ListenersOf(config)));
 
   const SystemClock clock;
-  ASSIGN_OR_RETURN(const auto guard,
-                   security::SecurityRuntime::Start(config.security, name, config.data_dir, clock));
+  ASSIGN_OR_RETURN(const auto guard, security::SecurityRuntime::Start(config.security, name,
+                                                                      {config.data_dir}, clock));
   ThreadExecutor executor(clock, {.name = "controller", .takes_lent_threads = true});
   ThreadExecutor storage_executor(clock, {.name = "raft-storage"});
   ThreadExecutor snapshot_executor(clock, {.name = "snapshots"});

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "broker/kafka/admin/config_resources.h"
 #include "broker/kafka/admin/topic_settings.h"
 #include "broker/kafka/exchange/conversions.h"
@@ -18,7 +19,6 @@
 #include "common/metadata/topic_name.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/metadata_methods.h"
-#include "absl/strings/str_join.h"
 
 namespace conclave::kafka {
 namespace {

@@ -17,8 +17,9 @@ namespace conclave::kafka {
 namespace {
 
 std::vector<DescribeLogDirsResponse::Topic> LogsByTopic(const DescribeLogDirsRequest& request,
-                                                        const v1::DescribeBrokerResponse& broker, int directory,
- const v1::GetMetadataResponse& metadata) {
+                                                        const v1::DescribeBrokerResponse& broker,
+                                                        int directory,
+                                                        const v1::GetMetadataResponse& metadata) {
   std::map<std::string, std::string> names;
   for (const v1::TopicMetadata& topic : metadata.topics()) names[topic.topic_id()] = topic.name();
   std::map<std::string, std::set<int32_t>> wanted;

@@ -8,10 +8,10 @@
 #include "absl/status/statusor.h"
 #include "broker/kafka/exchange/environment.h"
 #include "broker/kafka/exchange/future.h"
-#include "common/rpc/local_stream.h"
 #include "common/kafka/error_code.h"
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
+#include "common/rpc/local_stream.h"
 #include "common/rpc/request_context.h"
 #include "conclave/v1/fetch.pb.h"
 

@@ -392,7 +392,8 @@ absl::Status DataDirectory::RemoveFromQuarantine(Quarantine folder, const std::s
   return RemoveTree(fs_, JoinPath(JoinPath(path_, NameOf(folder)), name));
 }
 
-absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> DataDirectory::ReadOldJournal() const {
+absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> DataDirectory::ReadOldJournal()
+    const {
   const MutexLock lock(start_mutex_);
   if (auto known = old_journal_.lock()) return known;
   ASSIGN_OR_RETURN(auto records, journal::JournaledRecords::Read(fs_, journal_path()));

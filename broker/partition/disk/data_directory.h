@@ -12,15 +12,15 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
+#include "broker/journal/journaled_records.h"
 #include "broker/log/small_files/offset_checkpoint.h"
 #include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/partition_list.h"
+#include "broker/partition/disk/shared_checkpoint.h"
 #include "common/executor/mutex.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
-#include "broker/partition/disk/shared_checkpoint.h"
-#include "broker/journal/journaled_records.h"
 
 namespace conclave::broker {
 

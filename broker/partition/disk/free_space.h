@@ -16,13 +16,18 @@ namespace conclave::broker {
 // Not thread-safe. `fs` must outlive this object.
 class FreeSpace {
  public:
-  // Records are refused while less than `min_bytes` are free. Each of the directory's `shards` has its own object.
+  // Records are refused while less than `min_bytes` are free. Each of the directory's `shards` has
+  // its own object.
   FreeSpace(FileSystem& fs, std::string directory, uint64_t min_bytes, int shards = 1)
-      : fs_(fs), directory_(std::move(directory)), min_bytes_(min_bytes), refresh_bytes_(min_bytes / 8 / static_cast<uint64_t>(shards)) {}
+      : fs_(fs),
+        directory_(std::move(directory)),
+        min_bytes_(min_bytes),
+        refresh_bytes_(min_bytes / 8 / static_cast<uint64_t>(shards)) {}
 
   // Reads the free space from the file system. Call this about once a second.
   void Refresh();
-  // Call this before writing `bytes`. It refreshes the free space before all shards together have written an eighth of the reserve.
+  // Call this before writing `bytes`. It refreshes the free space before all shards together have
+  // written an eighth of the reserve.
   void AboutToWrite(uint64_t bytes);
 
   // The free bytes at the last call of Refresh().

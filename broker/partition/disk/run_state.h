@@ -15,8 +15,8 @@ namespace conclave::broker {
 // error. Not thread-safe; use it on the executor of the partitions.
 class RunState {
  public:
-  // `on_fatal` must take the data directory offline. It is called at most once. `directory` must outlive this
-  // object.
+  // `on_fatal` must take the data directory offline. It is called at most once. `directory` must
+  // outlive this object.
   RunState(const DataDirectory& directory, std::function<void(const absl::Status&)> on_fatal)
       : directory_(directory), on_fatal_(std::move(on_fatal)) {}
 

@@ -16,7 +16,8 @@ TEST(SharedCheckpointTest, AShardReplacesOnlyItsOwnOffsets) {
   SharedCheckpoint::Offsets of_second;
   for (int i = 0; i < 10; ++i) {
     stored[{topic, PartitionIndex(i)}] = Offset(i);
-    if (ShardInDirectory({topic, PartitionIndex(i)}, 2) == 1) of_second[{topic, PartitionIndex(i)}] = Offset(i);
+    if (ShardInDirectory({topic, PartitionIndex(i)}, 2) == 1)
+      of_second[{topic, PartitionIndex(i)}] = Offset(i);
   }
   SharedCheckpoint checkpoint(fs, "data", "offsets", stored, 2);
   fs.FailAppend(1);

@@ -41,7 +41,8 @@ class Checkpointer {
         pending_(pending),
         run_state_(run_state),
         executor_(executor),
-        background_(background), shard_(shard) {}
+        background_(background),
+        shard_(shard) {}
 
   // `callback` is called after each checkpoint, also after a failed one.
   void SetOnFinished(std::function<void()> callback) { on_finished_ = std::move(callback); }

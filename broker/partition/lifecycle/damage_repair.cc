@@ -27,7 +27,8 @@ void DamageRepair::FindMissingLogs() {
   }
   for (const auto& [key, high_watermark] : parts_.directory->high_watermarks()) {
     const PartitionId id{key.topic_id, key.partition};
-    if (high_watermark == Offset(0) || !shard_.Owns(id) || parts_.partitions.FindReplica(id) != nullptr ||
+    if (high_watermark == Offset(0) || !shard_.Owns(id) ||
+        parts_.partitions.FindReplica(id) != nullptr ||
         parts_.partitions.FindDamagedLog(id) != nullptr) {
       continue;
     }

@@ -18,8 +18,8 @@
 #include "broker/partition/replica/partition_states.h"
 #include "common/fs/file_system.h"
 #include "common/metadata/image.h"
-#include "common/types/ids.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/ids.h"
 
 namespace conclave::broker {
 

@@ -11,8 +11,8 @@
 
 namespace conclave::broker {
 
-// The last steps of a start, which concern all shards of a data directory: the new journal, the list
-// of partitions, and the boot id. Thread-safe.
+// The last steps of a start, which concern all shards of a data directory: the new journal, the
+// list of partitions, and the boot id. Thread-safe.
 class DirectoryStart {
  public:
   explicit DirectoryStart(std::shared_ptr<DataDirectory> directory)

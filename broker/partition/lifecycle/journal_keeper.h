@@ -13,8 +13,8 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "common/executor/executor.h"
 #include "common/metadata/partition.h"
-#include "common/types/time.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/time.h"
 
 namespace conclave::broker {
 
@@ -29,13 +29,14 @@ class JournalKeeper {
 
   JournalKeeper(std::shared_ptr<journal::Journal> journal, PartitionStates& partitions,
                 PendingReplicas& pending, const LogRemover& logs, SyncRunner& workers,
- Executor& executor, const ShardScope& shard)
+                Executor& executor, const ShardScope& shard)
       : journal_(std::move(journal)),
         partitions_(partitions),
         pending_(pending),
         logs_(logs),
         workers_(workers),
-        executor_(executor), shard_(shard) {}
+        executor_(executor),
+        shard_(shard) {}
 
   // Call this regularly, also while only other shards write records.
   void Update();

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <map>
 
-#include "common/error/status_macros.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave::broker {
 namespace {

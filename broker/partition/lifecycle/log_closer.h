@@ -42,8 +42,8 @@ class LogCloser {
   // OK means that the clean-stop marker may be written. If damage has prevented a log from being
   // opened, the result is NOT_READY, so that the next start checks all logs.
   //
-  // If a log cannot be closed, this still closes the others. It then does not write the checkpoints,
-  // and returns the error.
+  // If a log cannot be closed, this still closes the others. It then does not write the
+  // checkpoints, and returns the error.
   void Close(Done done);
 
  private:

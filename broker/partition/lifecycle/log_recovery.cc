@@ -73,7 +73,8 @@ void LogRecovery::ReadJournal() {
   });
 }
 
-void LogRecovery::OpenAll(absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> journaled) {
+void LogRecovery::OpenAll(
+    absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> journaled) {
   if (!run_state_.IsRunning()) return;
   absl::Status status = journaled.status();
   if (status.ok()) {

@@ -9,8 +9,8 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <vector>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -25,9 +25,9 @@
 
 namespace conclave::broker {
 
-// Opens all logs of a shard that the data directory had when the broker started. Workers open them in
-// parallel. After an unclean stop, they check the records, which can take minutes, and append the
-// records that only the journal has.
+// Opens all logs of a shard that the data directory had when the broker started. Workers open them
+// in parallel. After an unclean stop, they check the records, which can take minutes, and append
+// the records that only the journal has.
 //
 // Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
 // the executors have stopped.
@@ -38,7 +38,8 @@ class LogRecovery {
   using Skip = std::function<bool(const DataDirectory::Found&)>;
 
   LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
-              RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip, const ShardScope& shard = {});
+              RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip,
+              const ShardScope& shard = {});
 
   // `on_finished` is called once, when every log is open, known to be damaged, or skipped. Before
   // that, `on_journal_read` is called once. Its argument is empty, or describes damage of the

@@ -15,8 +15,8 @@
 #include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/run_state.h"
 #include "common/executor/executor.h"
-#include "common/types/time.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/time.h"
 
 namespace conclave::broker {
 

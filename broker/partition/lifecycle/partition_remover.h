@@ -9,8 +9,8 @@
 #include "broker/partition/lifecycle/log_remover.h"
 #include "broker/partition/replica/partition_states.h"
 #include "common/metadata/image.h"
-#include "common/types/ids.h"
 #include "common/metadata/shard_scope.h"
+#include "common/types/ids.h"
 
 namespace conclave::broker {
 

@@ -43,9 +43,13 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
         appends_([this](Replica& replica, const FollowerReplica::Next& next) {
           Continue(replica, next);
         }),
-        stream_(replication_methods::kReplicate, {.silence_limit = ReplicationSender::kPeerTimeout, .call = {.shard = static_cast<uint32_t>(shard), .connection = owner.options_.shard}},
-                owner.transport_, owner.executor_,
-                owner.options_.random.Fork(absl::StrCat("leader ", leader.value(), " ", shard)), *this) {}
+        stream_(
+            replication_methods::kReplicate,
+            {.silence_limit = ReplicationSender::kPeerTimeout,
+             .call = {.shard = static_cast<uint32_t>(shard), .connection = owner.options_.shard}},
+            owner.transport_, owner.executor_,
+            owner.options_.random.Fork(absl::StrCat("leader ", leader.value(), " ", shard)),
+            *this) {}
 
   void Begin(const PartitionId& id) {
     Followed& followed = followed_[id];
@@ -367,7 +371,8 @@ void ReplicationReceiver::Tick() {
 std::map<BrokerId, absl::Status> ReplicationReceiver::UnreachableLeaders() const {
   std::map<BrokerId, absl::Status> unreachable;
   for (const auto& [leader, stream] : streams_) {
-    if (absl::Status failure = stream->failure(); !failure.ok()) unreachable[leader.first] = failure;
+    if (absl::Status failure = stream->failure(); !failure.ok())
+      unreachable[leader.first] = failure;
   }
   return unreachable;
 }

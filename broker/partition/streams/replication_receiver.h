@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "common/executor/executor.h"
@@ -15,14 +16,13 @@
 #include "common/random/random.h"
 #include "common/transport/transport.h"
 #include "common/types/ids.h"
-#include "broker/partition/replica/partition_table.h"
 
 namespace conclave::broker {
 
-// Receives the records of partitions that this shard follows. It has one stream to each shard of another broker
-// that leads some of them. It tells each leader where the replica's log ends, appends the batches
-// that the leader sends, and acknowledges them. While one message is being sent, acknowledgements
-// gather for the next one.
+// Receives the records of partitions that this shard follows. It has one stream to each shard of
+// another broker that leads some of them. It tells each leader where the replica's log ends,
+// appends the batches that the leader sends, and acknowledges them. While one message is being
+// sent, acknowledgements gather for the next one.
 //
 // Not thread-safe; used on the executor of the partitions, and destroyed after that has stopped.
 class ReplicationReceiver {

@@ -17,9 +17,10 @@ ReplicationSender::ReplicationSender(const Options& options, PartitionStates& pa
 
 void ReplicationSender::Accept(std::unique_ptr<Stream> stream) {
   const uint64_t number = ++last_number_;
-  const FollowerStream::Events events = {.on_identified = [this, number] { Identified(number); },
-                                         .on_closed = [this, number] { streams_.erase(number); },
- .on_session = [this, number](const PartitionId& id) { OnSession(number, id); }};
+  const FollowerStream::Events events = {
+      .on_identified = [this, number] { Identified(number); },
+      .on_closed = [this, number] { streams_.erase(number); },
+      .on_session = [this, number](const PartitionId& id) { OnSession(number, id); }};
   auto [it, inserted] = streams_.emplace(
       number, std::make_unique<FollowerStream>(context_, events, std::move(stream)));
   it->second->Start();
@@ -36,8 +37,8 @@ void ReplicationSender::Identified(uint64_t number) {
   }
 }
 
-// If the follower's replica was in another directory before, another stream may still have a session
-// with the same number. It must not get the records.
+// If the follower's replica was in another directory before, another stream may still have a
+// session with the same number. It must not get the records.
 void ReplicationSender::OnSession(uint64_t number, const PartitionId& id) {
   const std::optional<BrokerId> follower = streams_.at(number)->follower();
   for (const auto& [other, stream] : streams_) {

@@ -16,10 +16,10 @@
 
 namespace conclave::broker {
 
-// Sends the records of partitions that this shard leads to their followers. Each shard of a follower's broker
-// has one stream here, bound to its broker epoch (docs/semantics.md, section 3). The sender pushes
-// appended records as soon as the stream accepts them. While one message is being sent, records of
-// many partitions gather for the next one.
+// Sends the records of partitions that this shard leads to their followers. Each shard of a
+// follower's broker has one stream here, bound to its broker epoch (docs/semantics.md, section 3).
+// The sender pushes appended records as soon as the stream accepts them. While one message is being
+// sent, records of many partitions gather for the next one.
 //
 // Not thread-safe; use it on `executor`, the executor of the partitions. All references must
 // outlive this object.

@@ -24,7 +24,10 @@ constexpr int64_t kMostSessionPartitions = 500'000;
 }  // namespace
 
 FetchService::FetchService(ReplicaSet& replicas, Executor& executor, size_t shards)
-    : replicas_(replicas), executor_(executor), budget_(shards), most_session_partitions_(kMostSessionPartitions / static_cast<int64_t>(shards)) {}
+    : replicas_(replicas),
+      executor_(executor),
+      budget_(shards),
+      most_session_partitions_(kMostSessionPartitions / static_cast<int64_t>(shards)) {}
 
 FetchContext FetchService::ContextOf(const RequestContext& caller) {
   return {.find_leader = [&replicas = replicas_, guard = caller.guard](
@@ -55,10 +58,11 @@ void FetchService::OnSessionResized(int64_t change) {
   while (change > 0 && session_partitions_ > most_session_partitions_) {
     const auto largest = std::ranges::max_element(
         sessions_, {}, [](const auto& entry) { return entry.second.request->size(); });
-    largest->second.request->End(MakeError(
-        v1::OVERLOADED,
-        absl::StrCat("the fetch sessions of one thread of this broker have more than ", most_session_partitions_,
-                     " partitions, and this one was the largest; open a new one")));
+    largest->second.request->End(
+        MakeError(v1::OVERLOADED,
+                  absl::StrCat("the fetch sessions of one thread of this broker have more than ",
+                               most_session_partitions_,
+                               " partitions, and this one was the largest; open a new one")));
   }
 }
 

@@ -13,11 +13,12 @@ constexpr Duration kLongestWait = Duration::Seconds(5 * 60);
 
 }  // namespace
 
-FetchWait::FetchWait(Executor& executor, const v1::FetchRequest& request, const RequestContext& caller,
-                     std::function<void()> on_ready)
+FetchWait::FetchWait(Executor& executor, const v1::FetchRequest& request,
+                     const RequestContext& caller, std::function<void()> on_ready)
     : executor_(executor),
       min_bytes_(static_cast<size_t>(std::max(request.min_bytes(), 1))),
-      on_ready_(std::move(on_ready)), joint_wait_(caller.joint_wait) {
+      on_ready_(std::move(on_ready)),
+      joint_wait_(caller.joint_wait) {
   const MonotonicTime now = executor_.clock().Now();
   const int32_t wait_ms = request.max_wait_ms();
   const Duration time_left = std::min(now + kLongestWait + kDeadlineMargin, caller.deadline) - now;
@@ -35,11 +36,12 @@ size_t FetchWait::ShareBytes(FetchCollector& collector) {
   if (joint_wait_ == nullptr) return collector.bytes();
   if (is_watching_ == nullptr) {
     is_watching_ = std::make_shared<bool>(true);
-    joint_wait_->Watch([this, &collector, &executor = executor_, exists = std::weak_ptr(is_watching_)] {
-      executor.Post([this, &collector, exists] {
-        if (!exists.expired() && !std::exchange(is_ending_, true)) Advance(collector);
-      });
-    });
+    joint_wait_->Watch(
+        [this, &collector, &executor = executor_, exists = std::weak_ptr(is_watching_)] {
+          executor.Post([this, &collector, exists] {
+            if (!exists.expired() && !std::exchange(is_ending_, true)) Advance(collector);
+          });
+        });
   }
   const auto before = static_cast<int64_t>(std::exchange(shared_bytes_, collector.bytes()));
   return joint_wait_->AddBytes(static_cast<int64_t>(shared_bytes_) - before);

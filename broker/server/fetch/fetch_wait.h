@@ -8,10 +8,10 @@
 
 #include "broker/server/fetch/fetch_collector.h"
 #include "common/executor/executor.h"
-#include "common/types/time.h"
-#include "conclave/v1/fetch.pb.h"
 #include "common/rpc/joint_wait.h"
 #include "common/rpc/request_context.h"
+#include "common/types/time.h"
+#include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {
 

@@ -14,14 +14,6 @@
 namespace conclave::broker {
 namespace {
 
-constexpr Metric kFull{"conclave_disk_full", MetricType::kGauge,
-                       "1 if the broker refuses new records because the disk is almost full."};
-constexpr Metric kHangs{"conclave_disk_hangs", MetricType::kGauge,
-                        "1 if the disk does not finish its writes, or has hung within the last "
-                        "minute."};
-constexpr Metric kWritesFail{"conclave_disk_writes_fail", MetricType::kGauge,
-                             "1 if a write to a log has failed within the last 10 s and has not "
-                             "succeeded since."};
 constexpr Metric kSetAside{
     "conclave_set_aside_directories", MetricType::kGauge,
     "The number of directories with records that the broker has truncated although they may have "
@@ -81,16 +73,13 @@ constexpr Metric kCompactionFailures{"conclave_compaction_failing_replicas", Met
 constexpr Metric kCompactionFailsFor{
     "conclave_compaction_failing_seconds", MetricType::kGauge,
     "The time since compaction of a replica first failed, by topic, partition and error code. At "
-    "most 100 replicas have a series."};
+    "most 100 replicas of each shard have a series."};
 constexpr size_t kMaxFailureSeries = 100;
 
 constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
 
 constexpr const Metric* kBrokerMetrics[] = {&kActive,
-                                            &kFull,
-                                            &kHangs,
-                                            &kWritesFail,
                                             &kSetAside,
                                             &kUnconfirmed,
                                             &kReplicas,
@@ -122,18 +111,12 @@ void AddTopic(const std::string& topic, const TopicSeries::Values& values, Metri
   samples.Add(kSentBytes, values.sent_bytes, {{"topic", topic}});
 }
 
-// Reads the counters and updates `series` in one task, so that concurrent scrapes cannot apply
-// their values out of order.
-void AddTopics(ReplicaSet& replicas, TopicSeries::ByTopic topics, TopicSeries& series,
-               MetricSamples& samples) {
+void AddTraffic(ReplicaSet& replicas, TopicSeries::ByTopic& topics) {
   for (const auto& [topic, traffic] : replicas.traffic().All()) {
     TopicSeries::Values& values = topics[topic];
     values.received_bytes = static_cast<double>(traffic->received_bytes);
     values.received_records = static_cast<double>(traffic->received_records);
     values.sent_bytes = static_cast<double>(traffic->sent_bytes);
-  }
-  for (const auto& [topic, values] : series.Update(std::move(topics))) {
-    AddTopic(topic, values, samples);
   }
 }
 
@@ -194,15 +177,11 @@ void AddPartitions(const ReplicaSet& replicas, Executor& executor, const Partiti
 
 }  // namespace
 
-void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
-                      MetricSamples& samples, std::function<void()> done) {
-  AddFreeDiskSpace(replicas.space().free_bytes(), samples);
-  samples.Add(kFull, replicas.space().Check().ok() ? 0 : 1);
-  samples.Add(kHangs, replicas.disk().IsHealthy(executor.clock().Now()) ? 0 : 1);
-  samples.Add(kWritesFail, replicas.write_failures().Check().ok() ? 0 : 1);
-  samples.Add(kSetAside, static_cast<double>(replicas.set_aside().entries().size()));
+void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& result,
+                     std::function<void()> done) {
+  MetricSamples& samples = result.samples;
+  samples.Add(kSetAside, static_cast<double>(replicas.report().set_aside.size()));
   samples.Add(kUnconfirmed, static_cast<double>(replicas.lease().unconfirmed().size()));
-  samples.Add(kUnreachable, static_cast<double>(replicas.UnreachableLeaders().size()));
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   samples.Add(kFileReads, static_cast<double>(replicas.reads().finished()));
   samples.Add(kWaitingReads, static_cast<double>(replicas.reads().waiting()));
@@ -210,14 +189,23 @@ void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& execu
   AddCompaction(replicas, executor.clock().Now(), samples);
   const auto sums = std::make_shared<PartitionSums>();
   AddPartitions(replicas, executor, PartitionId(), sums,
-                [&replicas, &series, &samples, sums, done = std::move(done)] {
+                [&replicas, &result, &samples, sums, done = std::move(done)] {
                   samples.Add(kReplicas, sums->replicas);
                   samples.Add(kLed, sums->led);
                   samples.Add(kUncommitted, sums->uncommitted);
                   samples.Add(kReplicationLag, sums->replication_lag);
-                  AddTopics(replicas, std::move(sums->topics), series, samples);
+                  result.topics = std::move(sums->topics);
+                  AddTraffic(replicas, result.topics);
                   done();
                 });
+}
+
+void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples) {
+  for (const auto& [topic, values] : topics) AddTopic(topic, values, samples);
+}
+
+void AddUnreachableLeaders(size_t count, MetricSamples& samples) {
+  samples.Add(kUnreachable, static_cast<double>(count));
 }
 
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {

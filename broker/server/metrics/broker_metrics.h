@@ -16,10 +16,21 @@ namespace conclave::broker {
 // The maximum number of topics with their own series. The others are summed up as "(other)".
 inline constexpr size_t kMaxTopicSeries = 1000;
 
-// Adds the metrics of the broker's partitions and disk. Must be called on `executor`, the executor
-// of the partitions. `done` is called there, too; the references must stay valid until then.
-void AddBrokerMetrics(ReplicaSet& replicas, TopicSeries& series, Executor& executor,
-                      MetricSamples& samples, std::function<void()> done);
+// The metrics of one shard. Those of topics are separate, because their limit applies to the
+// broker.
+struct ShardSamples {
+  MetricSamples samples;
+  TopicSeries::ByTopic topics;
+};
+
+// Adds the metrics of a shard's partitions. Must be called on `executor`, the executor of the
+// shard. `done` is called there, too; the references must stay valid until then.
+void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& result,
+                     std::function<void()> done);
+
+// Adds the metrics of topics, whose values are the sums of all shards.
+void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples);
+void AddUnreachableLeaders(size_t count, MetricSamples& samples);
 
 // Adds the metrics of the broker's session with the active controller.
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples);

@@ -32,7 +32,8 @@ constexpr Metric kLag{"conclave_group_lag_records", MetricType::kGauge,
                       "group and topic. Partitions without a committed offset do not count."};
 constexpr Metric kLagSeconds{"conclave_group_lag_seconds", MetricType::kGauge,
                              "The age of the oldest batch that a consumer group has to read next, "
-                             "in seconds, by group and topic. 0 if the group has read everything."};
+                             "in seconds, by group and topic. 0 if the group has read everything.",
+                             /*is_maximum=*/true};
 constexpr Metric kDeleted{"conclave_group_unread_deleted_records", MetricType::kGauge,
                           "The number of records after the committed offsets of a consumer group "
                           "that have already been deleted, by group and topic."};
@@ -46,9 +47,11 @@ constexpr const Metric* kGroupMetrics[] = {&kMembers, &kLag, &kLagSeconds, &kDel
 // first unread batches, and adds the metrics.
 class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
  public:
-  GroupSurvey(const ReplicaSet& replicas, Transport& transport, Executor& executor,
+  GroupSurvey(const ReplicaSet& replicas, Transport& transport, Executor& executor, size_t shards,
               MetricSamples& samples, std::function<void()> done)
-      : replicas_(replicas),
+      : max_series_(kMaxGroupSeries / shards),
+        max_reads_(kTimestampReads / shards),
+        replicas_(replicas),
         transport_(transport),
         executor_(executor),
         samples_(samples),
@@ -95,7 +98,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
       }
       groups_.push_back(name);
       const auto members = static_cast<double>(group->MemberCount());
-      if (groups_.size() > kMaxGroupSeries) {
+      if (groups_.size() > max_series_) {
         other_members += members;
         continue;
       }
@@ -104,7 +107,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
       samples_.Add(kLastCommit, static_cast<double>(last_commit.unix_millis()) / 1000,
                    {{"group", name}});
     }
-    if (sorted.size() > kMaxGroupSeries) samples_.Add(kMembers, other_members, {{"group", kOther}});
+    if (sorted.size() > max_series_) samples_.Add(kMembers, other_members, {{"group", kOther}});
   }
 
   // Calls `visit` for the commits from index `from` on, in short tasks. Then calls `next`.
@@ -155,7 +158,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   Requests TimestampQueries() {
     size_t lagging = 0;
     for (const auto& [labels, lag] : lags_) lagging += lag.records() > 0 ? 1 : 0;
-    const size_t share = std::max<size_t>(kTimestampReads / std::max<size_t>(lagging, 1), 1);
+    const size_t share = std::max<size_t>(max_reads_ / std::max<size_t>(lagging, 1), 1);
     std::set<TopicLag::Position> positions;
     for (auto& [labels, lag] : lags_) positions.merge(lag.SelectPositions(share));
     Requests requests;
@@ -206,8 +209,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   void AddToLag(const Commit& commit) {
     const Topic* topic = replicas_.image().FindTopic(commit.id.topic);
     if (topic == nullptr || unknown_.contains({commit.group, commit.id.topic})) return;
-    TopicLag& lag = commit.group < kMaxGroupSeries ? lags_[{groups_[commit.group], topic->name}]
-                                                   : lags_[{kOther, kOther}];
+    TopicLag& lag = commit.group < max_series_ ? lags_[{groups_[commit.group], topic->name}]
+                                               : lags_[{kOther, kOther}];
     const Range& range = *ranges_.at(commit.id);
     lag.Add(commit.id, commit.offset, range.start, range.end);
   }
@@ -223,6 +226,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     }
   }
 
+  const size_t max_series_;
+  const size_t max_reads_;
   const ReplicaSet& replicas_;
   Transport& transport_;
   Executor& executor_;
@@ -246,8 +251,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
 
 void AddGroupMetrics(const std::vector<const group::GroupImage*>& images,
                      const ReplicaSet& replicas, Transport& transport, Executor& executor,
-                     MetricSamples& samples, std::function<void()> done) {
-  std::make_shared<GroupSurvey>(replicas, transport, executor, samples, std::move(done))
+                     size_t shards, MetricSamples& samples, std::function<void()> done) {
+  std::make_shared<GroupSurvey>(replicas, transport, executor, shards, samples, std::move(done))
       ->Run(images);
 }
 

@@ -26,11 +26,13 @@ inline constexpr size_t kMaxGroupSeries = 1000;
 // For the lag in seconds, a second request asks each leader for the timestamps of the first unread
 // batches, and waits as long. docs/metrics.md describes the limit of these reads.
 //
+// Each of the `shards` of a broker has its part of these limits.
+//
 // Must be called on `executor`, the executor of the partitions. `done` is called there, too;
 // `samples` and all other references must stay valid until then.
 void AddGroupMetrics(const std::vector<const group::GroupImage*>& images,
                      const ReplicaSet& replicas, Transport& transport, Executor& executor,
-                     MetricSamples& samples, std::function<void()> done);
+                     size_t shards, MetricSamples& samples, std::function<void()> done);
 
 // The definitions of these metrics, for docs/metrics.md.
 std::span<const Metric* const> GroupMetrics();

@@ -26,9 +26,10 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, Executor& executor) {
           },
       .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
       .executor = executor});
-  return [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
-    return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));
-  };
+  return
+      [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
+        return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));
+      };
 }
 
 }  // namespace
@@ -61,7 +62,7 @@ void ProduceService::AddMethods(MethodTable& table) {
              Responder<v1::ProduceResponse> respond) {
         auto shared = std::make_shared<Responder<v1::ProduceResponse>>(std::move(respond));
         produce_(std::move(request), caller,
-            [shared](v1::ProduceResponse response) { (*shared)(std::move(response)); });
+                 [shared](v1::ProduceResponse response) { (*shared)(std::move(response)); });
       });
   table.Stream<ProduceRequest, v1::ProduceResponse>(
       produce_methods::kProduceStreamWithPayloads, executor_,

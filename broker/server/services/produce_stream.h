@@ -29,7 +29,8 @@ class ProduceStream : public MessageHandler<produce_methods::ProduceRequest>,
 
   // The broker stops reading requests from a stream while this many of them have no response yet.
   static constexpr int kMaxUnanswered = 256;
-  // The stream also stops reading while this many bytes of its requests wait for new segments or for other shards.
+  // The stream also stops reading while this many bytes of its requests wait for new segments or
+  // for other shards.
   static constexpr size_t kMaxUnappendedBytes = size_t{8} << 20;
 
   // `on_closed` may destroy this object.

@@ -10,10 +10,10 @@
 #include "common/executor/executor.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/responder.h"
+#include "common/rpc/server.h"
 #include "common/types/ids.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/produce.pb.h"
-#include "common/rpc/server.h"
 
 namespace conclave::broker {
 

@@ -66,10 +66,12 @@ SecurityRuntime::SecurityRuntime(const SecurityConfig& config, const NodeName& n
 }
 
 absl::StatusOr<std::unique_ptr<SecurityRuntime>> SecurityRuntime::Start(
-    const SecurityConfig& config, const NodeName& node, const std::string& data_dir,
+    const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
     const Clock& clock) {
   std::unique_ptr<SecurityRuntime> runtime(new SecurityRuntime(config, node, clock));
-  if (!config.tls_dir.empty()) CloseToOthers(data_dir);
+  for (const std::string& data_dir : data_dirs) {
+    if (!config.tls_dir.empty()) CloseToOthers(data_dir);
+  }
   if (runtime->audit_file_) {
     RETURN_IF_ERROR(runtime->audit_file_->Open());
     runtime->EndPeriodLater();

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
@@ -32,11 +33,10 @@ namespace conclave::security {
 class SecurityRuntime {
  public:
   // Returns an error that names the file if the audit log or the keys cannot be used. With TLS, it
-  // also closes `data_dir` to other users of the machine.
-  static absl::StatusOr<std::unique_ptr<SecurityRuntime>> Start(const SecurityConfig& config,
-                                                                const NodeName& node,
-                                                                const std::string& data_dir,
-                                                                const Clock& clock);
+  // also closes `data_dirs` to other users of the machine.
+  static absl::StatusOr<std::unique_ptr<SecurityRuntime>> Start(
+      const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
+      const Clock& clock);
   ~SecurityRuntime();
 
   // Ends the threads.

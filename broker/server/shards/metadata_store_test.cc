@@ -1,4 +1,4 @@
-#include "broker/server/metadata_store.h"
+#include "broker/server/shards/metadata_store.h"
 
 #include <gtest/gtest.h>
 

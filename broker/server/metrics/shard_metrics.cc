@@ -1,0 +1,87 @@
+#include "broker/server/metrics/shard_metrics.h"
+
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/metrics/directory_metrics.h"
+#include "broker/server/metrics/group_lag.h"
+#include "broker/server/metrics/partition_metrics.h"
+#include "broker/server/shards/shard_survey.h"
+
+namespace conclave::broker {
+namespace {
+
+// The lag of groups may take four seconds.
+constexpr Duration kShardMetricsTimeout = Duration::Seconds(5);
+
+}  // namespace
+
+struct ShardMetrics::Sums {
+  // The size of the logs, by the index of their directory.
+  std::map<int, double> log_bytes;
+};
+
+ShardMetrics::ShardMetrics(ShardSet& shards, Transport& transport)
+    : shards_(shards), transport_(transport), series_(kMaxTopicSeries) {}
+
+void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
+  const auto sums = std::make_shared<Sums>();
+  const auto ask = [this, &samples, sums](ServedDirectory::Member& member, int directory,
+                                          const ReportFinding& report) {
+    Shard& shard = *member.shard;
+    const auto part = std::make_shared<ShardSamples>();
+    const auto add = [this, &samples, sums, part, directory, number = shard.number()] {
+      samples.Merge(part->samples);
+      for (const auto& [topic, values] : part->topics)
+        sums->log_bytes[directory] += values.log_bytes;
+      topics_of_shards_[number] = std::move(part->topics);
+    };
+    AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport_, shard.executor(),
+                    shards_.shards().size(), part->samples, [&shard, part, report, add] {
+                      AddShardMetrics(shard.replicas(), shard.executor(), *part,
+                                      [report, add] { report(add); });
+                    });
+  };
+  SurveyShards(shards_, kShardMetricsTimeout, ask, [this, &samples, sums, done = std::move(done)] {
+    Finish(*sums, samples);
+    done();
+  });
+}
+
+void ShardMetrics::Finish(const Sums& sums, MetricSamples& samples) {
+  TopicSeries::ByTopic topics;
+  for (const auto& [shard, of_shard] : topics_of_shards_) {
+    for (const auto& [topic, values] : of_shard) {
+      TopicSeries::Values& sum = topics[topic];
+      sum.log_bytes += values.log_bytes;
+      sum.received_bytes += values.received_bytes;
+      sum.received_records += values.received_records;
+      sum.sent_bytes += values.sent_bytes;
+    }
+  }
+  AddTopicMetrics(series_.Update(std::move(topics)), samples);
+  AddUnreachableLeaders(shards_.UnreachableLeaders().size(), samples);
+  std::vector<v1::DirectoryDescription> directories;
+  for (const ServedDirectory& directory : shards_.directories())
+    directories.push_back(directory.Describe());
+  for (const auto& [index, bytes] : sums.log_bytes)
+    directories[static_cast<size_t>(index)].set_log_bytes(static_cast<uint64_t>(bytes));
+  AddDirectoryMetrics(directories, samples);
+}
+
+void ShardMetrics::AddPartitions(const std::string& topic, MetricSamples& samples,
+                                 std::function<void()> done) {
+  SurveyShards(
+      shards_, kShardMetricsTimeout,
+      [topic, &samples](ServedDirectory::Member& member, int, const ReportFinding& report) {
+        const auto part = std::make_shared<MetricSamples>();
+        AddPartitionMetrics(
+            member.shard->replicas(), topic, member.shard->executor(), *part,
+            [&samples, part, report] { report([&samples, part] { samples.Merge(*part); }); });
+      },
+      std::move(done));
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,51 @@
+#ifndef CONCLAVE_BROKER_SERVER_PROCESS_BROKER_THREADS_H_
+#define CONCLAVE_BROKER_SERVER_PROCESS_BROKER_THREADS_H_
+
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "broker/partition/disk/sync_pool.h"
+#include "broker/server/process/directory_claims.h"
+#include "broker/server/process/thread_plan.h"
+#include "broker/server/shards/shard_set.h"
+#include "common/clock/clock.h"
+#include "common/executor/thread_executor.h"
+#include "common/metrics/metric_samples.h"
+
+namespace conclave::broker {
+
+// The threads of a broker's process. Call Stop() before anything that they use is destroyed.
+class BrokerThreads {
+ public:
+  // `clock` and the file systems of the directories must outlive this object.
+  BrokerThreads(const BrokerConfig& config, const std::vector<DirectoryClaim>& directories,
+                const Clock& clock);
+
+  const ThreadPlan& plan() const { return plan_; }
+  Executor& node() { return executors_.front(); }
+  Executor& kafka() { return *kafka_; }
+  const ShardSet::Setup& shards() const { return setup_; }
+
+  // Thread-safe.
+  void AddMetrics(MetricSamples& samples) const;
+  // Waits for the running tasks, and drops the others.
+  void Stop();
+
+ private:
+  ThreadExecutor& Add(const std::string& name, bool takes_lent_threads = false);
+  ShardExecutors AddShard(int readers);
+
+  const Clock& clock_;
+  const ThreadPlan plan_;
+  std::deque<ThreadExecutor> executors_;
+  // Declared after the executors, because they post to them.
+  std::deque<SyncPool> syncs_;
+  Executor* kafka_ = nullptr;
+  std::vector<const ThreadExecutor*> shards_;
+  ShardSet::Setup setup_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_PROCESS_BROKER_THREADS_H_

@@ -1,0 +1,101 @@
+#include "broker/server/process/directory_claims.h"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <future>
+#include <thread>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::broker {
+namespace {
+
+absl::StatusOr<DirectoryClaim> Claim(DirectoryClaim claim, BrokerId broker) {
+  PosixFileSystem& fs = *claim.fs;
+  claim.identity = OpenIdentity(fs, claim.path, NodeRole::kBroker, broker.value());
+  if (!claim.identity.ok()) {
+    const bool is_foreign = ReadIdentity(fs, claim.path).ok();
+    return is_foreign ? absl::StatusOr<DirectoryClaim>(claim.identity.status()) : claim;
+  }
+  auto lock = LockDirectory(fs, claim.path);
+  if (!lock.ok() && PosixFileSystem::IsLockedByAnother(lock.status())) return lock.status();
+  // The sync shows whether the disk works.
+  if (const absl::Status works = lock.ok() ? fs.SyncDirectory(claim.path) : lock.status();
+      !works.ok()) {
+    claim.identity = works;
+    return claim;
+  }
+  claim.lock = *std::move(lock);
+  fs.TieBootIdTo(claim.path);
+  std::error_code error;
+  const std::filesystem::space_info space = std::filesystem::space(claim.path, error);
+  claim.total_bytes = error ? 0 : space.capacity;
+  return claim;
+}
+
+absl::Status CheckPair(const DirectoryClaim& first, const DirectoryClaim& second) {
+  if (!first.identity.ok() || !second.identity.ok()) return absl::OkStatus();
+  const std::string both = absl::StrCat("data.dirs: ", first.path, " and ", second.path);
+  if (first.identity->cluster_id != second.identity->cluster_id) {
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat(both, " were formatted for different clusters, ",
+                                  first.identity->cluster_id.ToString(), " and ",
+                                  second.identity->cluster_id.ToString(), ". Nothing was changed"));
+  }
+  if (first.identity->directory_id != second.identity->directory_id) return absl::OkStatus();
+  return MakeError(v1::INVALID_CONFIG,
+                   both +
+                       " have the same id, so one is a copy of the other. Remove the copy from "
+                       "the setting, and format each directory with 'conclave storage format'");
+}
+
+absl::Status CheckDistinctPaths(const std::vector<std::string>& paths) {
+  std::vector<std::string> normal;
+  for (const std::string& path : paths)
+    normal.push_back((std::filesystem::absolute(path) / "").lexically_normal().string());
+  for (size_t i = 0; i < paths.size(); ++i) {
+    for (size_t other = 0; other < paths.size(); ++other) {
+      if (other == i || !normal[i].starts_with(normal[other])) continue;
+      return MakeError(v1::INVALID_CONFIG,
+                       absl::StrCat("data.dirs: ", paths[i], " is the same directory as ",
+                                    paths[other], ", or inside it. Name each disk once"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(const BrokerConfig& config,
+                                                             const PosixFileSystem& fs,
+                                                             Duration timeout) {
+  RETURN_IF_ERROR(CheckDistinctPaths(config.data_dirs));
+  std::vector<DirectoryClaim> claims;
+  std::vector<std::future<absl::StatusOr<DirectoryClaim>>> results;
+  for (const std::string& path : config.data_dirs) {
+    const absl::Status hangs =
+        MakeError(v1::STORAGE_ERROR, absl::StrCat("the disk of ", path, " does not answer"));
+    claims.push_back({path, hangs, fs.ForOneOf(config.data_dirs.size()), nullptr});
+    std::packaged_task<absl::StatusOr<DirectoryClaim>(DirectoryClaim, BrokerId)> task(&Claim);
+    results.push_back(task.get_future());
+    // Nobody can end a thread that waits for a disk.
+    std::thread(std::move(task), claims.back(), config.broker_id).detach();
+  }
+  const auto deadline =
+      std::chrono::steady_clock::now() + std::chrono::nanoseconds(timeout.nanoseconds());
+  for (size_t i = 0; i < claims.size(); ++i) {
+    if (claims.size() > 1 && results[i].wait_until(deadline) != std::future_status::ready) continue;
+    ASSIGN_OR_RETURN(claims[i], results[i].get());
+    for (size_t other = 0; other < i; ++other) RETURN_IF_ERROR(CheckPair(claims[other], claims[i]));
+  }
+  const bool is_any_online =
+      std::ranges::any_of(claims, [](const auto& each) { return each.identity.ok(); });
+  if (!is_any_online) return claims.front().identity.status();
+  return claims;
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,38 @@
+#ifndef CONCLAVE_BROKER_SERVER_PROCESS_DIRECTORY_CLAIMS_H_
+#define CONCLAVE_BROKER_SERVER_PROCESS_DIRECTORY_CLAIMS_H_
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/config/broker_config.h"
+#include "common/fs/posix_file_system.h"
+#include "common/identity/identity.h"
+
+namespace conclave::broker {
+
+// A data directory that this process has checked and locked.
+struct DirectoryClaim {
+  std::string path;
+  // The identity, or why the directory is offline.
+  absl::StatusOr<Identity> identity;
+  std::shared_ptr<PosixFileSystem> fs;
+  std::shared_ptr<FileLock> lock;
+  uint64_t total_bytes = 0;
+};
+
+// Checks and locks the data directories of a broker. Nothing is written into one that is not
+// formatted, such as an empty mount point. A directory that is missing or cannot be read is
+// offline. So is one of several that does not answer within `timeout`.
+//
+// Returns an error if all are offline, or if the settings name a directory wrongly: twice, one of
+// another node or cluster, or one that another process uses. See PosixFileSystem::ForOneOf() for
+// `fs`.
+absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(
+    const BrokerConfig& config, const PosixFileSystem& fs,
+    Duration timeout = Duration::Seconds(30));
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_PROCESS_DIRECTORY_CLAIMS_H_

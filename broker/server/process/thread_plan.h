@@ -1,0 +1,24 @@
+#ifndef CONCLAVE_BROKER_SERVER_PROCESS_THREAD_PLAN_H_
+#define CONCLAVE_BROKER_SERVER_PROCESS_THREAD_PLAN_H_
+
+#include <vector>
+
+#include "common/config/broker_config.h"
+
+namespace conclave::broker {
+
+// How many threads of each kind a broker has (docs/decisions/0052-shards-and-directories.md).
+struct ThreadPlan {
+  // The number of shards of each directory that is online.
+  std::vector<int> shards;
+  // The threads that wait for gRPC, and likewise those that serve Kafka's protocol.
+  int network = 1;
+
+  // `cpus` is the number of CPUs that the broker may use.
+  static ThreadPlan For(const BrokerConfig& config, int directories, int cpus);
+  int TotalShards() const;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_PROCESS_THREAD_PLAN_H_

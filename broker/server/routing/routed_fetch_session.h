@@ -1,0 +1,51 @@
+#ifndef CONCLAVE_BROKER_SERVER_ROUTING_ROUTED_FETCH_SESSION_H_
+#define CONCLAVE_BROKER_SERVER_ROUTING_ROUTED_FETCH_SESSION_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+
+#include "broker/server/routing/routed_stream.h"
+#include "broker/server/routing/session_routes.h"
+#include "broker/server/routing/shard_stream.h"
+#include "common/rpc/joint_wait.h"
+
+namespace conclave::broker {
+
+// A FetchSession for the partitions of several shards. Each of them has a session of its own, and
+// answers each request. If one of these sessions ends, the client's session ends, too.
+class RoutedFetchSession
+    : public RoutedStream<v1::FetchSessionRequest, fetch_methods::FetchResponse> {
+ public:
+  using RoutedStream::RoutedStream;
+
+ private:
+  using Part = ShardStream<v1::FetchSessionRequest, fetch_methods::FetchResponse>;
+
+  void OnMessage(v1::FetchSessionRequest request) override;
+  void OnHalfClose() override;
+  void OnDrained() override { stream_->SetReading(true); }
+  void CloseParts() override { parts_.clear(); }
+  Part& PartOf(int shard);
+  void OnResponse(fetch_methods::FetchResponse response);
+  void Respond();
+
+  const std::shared_ptr<JointWait> joint_wait_ = std::make_shared<JointWait>();
+  SessionRoutes routes_;
+  std::map<int, Part> parts_;
+  bool has_begun_ = false;
+  // The first request decides this for the whole session.
+  bool decodes_ = false;
+  // These describe the request in progress.
+  size_t unanswered_ = 0;
+  bool is_incremental_ = false;
+  int32_t max_bytes_ = 0;
+  fetch_methods::FetchResponse response_;
+  size_t turn_ = 0;
+  bool is_half_closed_ = false;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_ROUTING_ROUTED_FETCH_SESSION_H_

@@ -1,0 +1,61 @@
+#ifndef CONCLAVE_BROKER_SERVER_ROUTING_ROUTED_STREAM_H_
+#define CONCLAVE_BROKER_SERVER_ROUTING_ROUTED_STREAM_H_
+
+#include <functional>
+#include <memory>
+#include <utility>
+
+#include "broker/server/routing/shard_caller.h"
+#include "broker/server/routing/shard_finder.h"
+#include "common/rpc/server_stream.h"
+
+namespace conclave::broker {
+
+// The base of the classes that connect the stream of a client with streams to shards.
+//
+// Not thread-safe; use it on the executor of the ShardCaller.
+template <class In, class Out>
+class RoutedStream : protected MessageHandler<In> {
+ public:
+  using Stream = TypedServerStream<In, Out>;
+  // The references must outlive the stream.
+  struct Setup {
+    ShardCaller& shards;
+    const ShardFinder& finder;
+    std::unique_ptr<Stream> stream;
+    // Must destroy this object.
+    std::function<void()> on_closed;
+  };
+
+  explicit RoutedStream(Setup setup)
+      : shards_(setup.shards),
+        finder_(setup.finder),
+        stream_(std::move(setup.stream)),
+        on_closed_(std::move(setup.on_closed)) {}
+
+  void Start() { stream_->Start(this); }
+
+ protected:
+  // Ends the client's stream.
+  void End(const absl::Status& why) {
+    if (std::exchange(has_ended_, true)) return;
+    stream_->Finish(why);
+    CloseParts();
+  }
+  // Destroys the streams to the shards.
+  virtual void CloseParts() = 0;
+
+  ShardCaller& shards_;
+  const ShardFinder& finder_;
+  const std::unique_ptr<Stream> stream_;
+  bool has_ended_ = false;
+
+ private:
+  void OnClosed(absl::Status) override { std::exchange(on_closed_, nullptr)(); }
+
+  std::function<void()> on_closed_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_ROUTING_ROUTED_STREAM_H_

@@ -1,0 +1,134 @@
+#include "broker/server/routing/router.h"
+
+#include <utility>
+
+#include "broker/server/routing/fetch_limits.h"
+#include "broker/server/routing/routed_fetch_session.h"
+#include "broker/server/routing/routed_fetch_stream.h"
+#include "broker/server/routing/routed_member.h"
+#include "broker/server/routing/split_request.h"
+#include "broker/server/services/request_limits.h"
+#include "common/error/error.h"
+#include "common/rpc/admin_methods.h"
+#include "common/rpc/group_methods.h"
+#include "common/rpc/joint_wait.h"
+
+namespace conclave::broker {
+
+Router::Router(BrokerId self, std::vector<const MethodTable*> shards, Executor& executor)
+    : shards_(std::move(shards), executor),
+      finder_(self, shards_),
+      produce_(std::bind_front(&Router::Produce, this), executor) {}
+
+size_t Router::Produce(produce_methods::ProduceRequest request, const RequestContext& caller,
+                       ProduceCall::Answer answer) {
+  size_t bytes = request.message.ByteSizeLong();
+  for (const Buffer& batch : request.payloads) bytes += batch.size();
+  SplitRequest<produce_methods::ProduceRequest, v1::ProduceResponse>(std::move(request), finder_)
+      .Send(shards_, produce_methods::kProduceWithPayloads, caller, std::move(answer));
+  return bytes;
+}
+
+void Router::Fetch(v1::FetchRequest request, RequestContext caller,
+                   Responder<fetch_methods::FetchResponse> respond) {
+  if (absl::Status valid = CheckFetchRequest(request); !valid.ok()) return respond(valid);
+  std::vector<int64_t> offsets;
+  for (const v1::FetchPartition& asked : request.partitions()) offsets.push_back(asked.offset());
+  const int32_t max_bytes = request.max_bytes();
+  size_t& turn = turns_.FirstPartition(caller.peer, request);
+  SplitRequest<v1::FetchRequest, fetch_methods::FetchResponse> split(std::move(request), finder_);
+  for (auto& [shard, part] : split.parts())
+    part.set_max_bytes(MaxBytesOfPart(max_bytes, split.parts().size()));
+  caller.joint_wait = std::make_shared<JointWait>();
+  split.Send(shards_, fetch_methods::kFetchWithPayloads, caller,
+             [respond, offsets = std::move(offsets), max_bytes,
+              &turn](fetch_methods::FetchResponse response) mutable {
+               DropExcess(response, max_bytes, turn,
+                          [&](int index) { return offsets[static_cast<size_t>(index)]; });
+               respond(std::move(response));
+             });
+}
+
+// An incomplete list would look like a complete one, so the error of one shard fails the request.
+// The groups of a stuck shard are moving to other brokers.
+void Router::ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
+                        Responder<v1::ListGroupsResponse> respond) {
+  using Result = absl::StatusOr<v1::ListGroupsResponse>;
+  const auto joined = std::make_shared<Result>(v1::ListGroupsResponse());
+  const auto unanswered = std::make_shared<int>(0);
+  for (int shard = 0; shard < shards_.count(); ++shard) {
+    if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
+    ++*unanswered;
+    shards_.Call<v1::ListGroupsRequest, v1::ListGroupsResponse>(
+        shard, group_methods::kListGroups, request, caller,
+        [joined, unanswered, respond](const Result& part) mutable {
+          if (!part.ok()) *joined = part;
+          if (joined->ok()) (*joined)->MergeFrom(*part);
+          if (--*unanswered == 0) respond(std::move(*joined));
+        });
+  }
+}
+
+template <class Request, class Response>
+void Router::AddSplit(MethodTable& table, const Method<Request, Response>& method) {
+  table.Unary<Request, Response>(
+      method, executor(),
+      [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
+        // A shard explains why such a request is not valid.
+        if (ItemsOf(request).empty() || ItemsOf(request).size() > kMostPartitionsPerRequest) {
+          return shards_.Call<Request, Response>(finder_.AnyShard(), method, std::move(request),
+                                                 caller, respond);
+        }
+        SplitRequest<Request, Response>(std::move(request), finder_)
+            .Send(shards_, method, caller, respond);
+      });
+}
+
+template <class Request, class Response>
+void Router::AddForGroup(MethodTable& table, const Method<Request, Response>& method) {
+  table.Unary<Request, Response>(
+      method, executor(),
+      [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
+        const int shard = finder_.ShardOf(request.group());
+        shards_.Call<Request, Response>(shard, method, std::move(request), caller, respond);
+      });
+}
+
+template <class Routed, class In, class Out>
+void Router::AddStream(MethodTable& table, const Method<In, Out>& method) {
+  table.Stream<In, Out>(
+      method, executor(), [this](std::unique_ptr<TypedServerStream<In, Out>> stream) {
+        const uint64_t number = ++last_stream_;
+        const auto routed = std::make_shared<Routed>(typename Routed::Setup{
+            shards_, finder_, std::move(stream), [this, number] { streams_.erase(number); }});
+        streams_.emplace(number, routed);
+        routed->Start();
+      });
+}
+
+void Router::AddMethods(MethodTable& table) {
+  produce_.AddMethods(table);
+  table.Unary<v1::FetchRequest, fetch_methods::FetchResponse>(
+      fetch_methods::kFetchWithPayloads, executor(), std::bind_front(&Router::Fetch, this));
+  AddStream<RoutedFetchStream>(table, fetch_methods::kFetchStreamWithPayloads);
+  AddStream<RoutedFetchSession>(table, fetch_methods::kFetchSession);
+  AddSplit(table, fetch_methods::kListOffsets);
+  AddSplit(table, fetch_methods::kOffsetsForLeaderEpoch);
+  AddSplit(table, admin_methods::kDeleteRecords);
+  AddSplit(table, group_methods::kDescribeGroups);
+  table.Unary<v1::ListGroupsRequest, v1::ListGroupsResponse>(
+      group_methods::kListGroups, executor(), std::bind_front(&Router::ListGroups, this));
+  AddStream<RoutedMember>(table, group_methods::kMember);
+  AddForGroup(table, group_methods::kFindCoordinator);
+  AddForGroup(table, group_methods::kConsumerHeartbeat);
+  AddForGroup(table, group_methods::kJoinGroup);
+  AddForGroup(table, group_methods::kSyncGroup);
+  AddForGroup(table, group_methods::kClassicHeartbeat);
+  AddForGroup(table, group_methods::kLeaveGroup);
+  AddForGroup(table, group_methods::kCommitOffsets);
+  AddForGroup(table, group_methods::kFetchOffsets);
+  AddForGroup(table, group_methods::kDeleteGroup);
+  AddForGroup(table, group_methods::kDeleteOffsets);
+}
+
+}  // namespace conclave::broker

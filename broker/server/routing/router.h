@@ -1,0 +1,60 @@
+#ifndef CONCLAVE_BROKER_SERVER_ROUTING_ROUTER_H_
+#define CONCLAVE_BROKER_SERVER_ROUTING_ROUTER_H_
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "broker/server/fetch/fetch_turns.h"
+#include "broker/server/routing/shard_caller.h"
+#include "broker/server/routing/shard_finder.h"
+#include "broker/server/services/produce_service.h"
+#include "common/rpc/fetch_methods.h"
+#include "common/rpc/server.h"
+
+namespace conclave::broker {
+
+// Serves the requests of clients on a broker with several shards, for both protocols. It splits
+// each request by shard, and joins the responses. A connection always uses the same router, so the
+// records of a partition keep their order. A router never waits for a disk.
+//
+// Not thread-safe; use it on `executor`. All references must outlive it. Destroy it after all
+// executors have stopped.
+class Router {
+ public:
+  // `shards` has the operations of each shard.
+  Router(BrokerId self, std::vector<const MethodTable*> shards, Executor& executor);
+
+  void AddMethods(MethodTable& table);
+  void SetImage(const MetadataImage& image) { finder_.SetImage(image); }
+  void SetStuck(int shard, bool is_stuck) { shards_.SetStuck(shard, is_stuck); }
+  Executor& executor() const { return shards_.executor(); }
+
+ private:
+  size_t Produce(produce_methods::ProduceRequest request, const RequestContext& caller,
+                 ProduceCall::Answer answer);
+  void Fetch(v1::FetchRequest request, RequestContext caller,
+             Responder<fetch_methods::FetchResponse> respond);
+  void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
+                  Responder<v1::ListGroupsResponse> respond);
+
+  // Add a method whose items go to their shards, one that concerns a single group, and a stream.
+  template <class Request, class Response>
+  void AddSplit(MethodTable& table, const Method<Request, Response>& method);
+  template <class Request, class Response>
+  void AddForGroup(MethodTable& table, const Method<Request, Response>& method);
+  template <class Routed, class In, class Out>
+  void AddStream(MethodTable& table, const Method<In, Out>& method);
+
+  ShardCaller shards_;
+  ShardFinder finder_;
+  ProduceService produce_;
+  FetchTurns turns_;
+  uint64_t last_stream_ = 0;
+  std::map<uint64_t, std::shared_ptr<void>> streams_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_ROUTING_ROUTER_H_

@@ -1,0 +1,62 @@
+#ifndef CONCLAVE_BROKER_SERVER_ROUTING_SESSION_ROUTES_H_
+#define CONCLAVE_BROKER_SERVER_ROUTING_SESSION_ROUTES_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+
+#include "absl/status/statusor.h"
+#include "broker/server/routing/shard_finder.h"
+#include "common/rpc/fetch_methods.h"
+
+namespace conclave::broker {
+
+// Remembers which shard has each partition of a fetch session, and splits the session's requests. A
+// partition that had an error is routed again, because it may have come to this broker since.
+// Not thread-safe.
+class SessionRoutes {
+ public:
+  using Parts = std::map<int, v1::FetchSessionRequest>;
+
+  // Returns a request for each shard that has partitions now. It is not incremental if the shard
+  // had none before. Returns INVALID_REQUEST if the session gets too large.
+  absl::StatusOr<Parts> Split(v1::FetchSessionRequest request, const ShardFinder& finder);
+
+  // Takes note of the errors in a joined response. With `has_all`, the response has all partitions,
+  // and this sorts them into the order of the request.
+  void Finish(fetch_methods::FetchResponse& response, bool has_all);
+
+  // Returns the offset that the client has asked for.
+  int64_t OffsetOf(const v1::FetchPartitionResult& result) const {
+    return routes_.at(KeyOf(result)).asked.offset();
+  }
+
+ private:
+  // The topic's name, its id, and the partition.
+  using Key = std::tuple<std::string, std::string, int32_t>;
+  struct Route {
+    v1::FetchPartition asked;
+    int shard = 0;
+    // The number of partitions that the session had before this one.
+    size_t place = 0;
+  };
+
+  template <class Item>
+  static Key KeyOf(const Item& item) {
+    return {item.topic(), item.topic_id(), item.partition()};
+  }
+  void Remove(const Route& route, Parts& parts);
+  void Add(const Route& route, Parts& parts);
+
+  std::map<Key, Route> routes_;
+  std::set<Key> failed_;
+  // The number of partitions of each shard.
+  std::map<int, size_t> counts_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_ROUTING_SESSION_ROUTES_H_

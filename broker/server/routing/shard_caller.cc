@@ -1,0 +1,28 @@
+#include "broker/server/routing/shard_caller.h"
+
+#include "common/error/error.h"
+
+namespace conclave::broker {
+
+uint64_t ShardCaller::Watch(int shard, OnStuck on_stuck) {
+  watches_.emplace(++last_watch_, std::pair(shard, std::move(on_stuck)));
+  return last_watch_;
+}
+
+void ShardCaller::SetStuck(int shard, bool is_stuck) {
+  is_stuck_[static_cast<size_t>(shard)] = is_stuck;
+  if (!is_stuck) return;
+  std::vector<uint64_t> ended;
+  for (const auto& [watch, entry] : watches_) {
+    if (entry.first == shard) ended.push_back(watch);
+  }
+  const absl::Status why =
+      MakeError(v1::REQUEST_TIMED_OUT,
+                "a disk of the broker hangs. The request may still take effect; try again");
+  for (const uint64_t watch : ended) {
+    // A callback may have ended other watches.
+    if (const auto entry = watches_.extract(watch)) entry.mapped().second(why);
+  }
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,68 @@
+#ifndef CONCLAVE_BROKER_SERVER_ROUTING_SHARD_CALLER_H_
+#define CONCLAVE_BROKER_SERVER_ROUTING_SHARD_CALLER_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/rpc/server.h"
+
+namespace conclave::broker {
+
+// Passes requests to the shards of this broker. A shard is *stuck* while its thread waits for a
+// disk that hangs. Its requests then end with an error, so that they delay no others.
+//
+// Not thread-safe; use it on `executor`. All references must outlive it. Destroy it after all
+// executors have stopped.
+class ShardCaller {
+ public:
+  using OnStuck = std::function<void(const absl::Status&)>;
+
+  // `shards` has the operations of each shard.
+  ShardCaller(std::vector<const MethodTable*> shards, Executor& executor)
+      : shards_(std::move(shards)), is_stuck_(shards_.size()), executor_(executor) {}
+
+  int count() const { return static_cast<int>(shards_.size()); }
+  const MethodTable& MethodsOf(int shard) const { return *shards_[static_cast<size_t>(shard)]; }
+  Executor& executor() const { return executor_; }
+  bool IsStuck(int shard) const { return is_stuck_[static_cast<size_t>(shard)]; }
+  void SetStuck(int shard, bool is_stuck);
+
+  // Calls `on_stuck` once if the shard gets stuck, unless Unwatch() is called with the result
+  // before.
+  uint64_t Watch(int shard, OnStuck on_stuck);
+  // Returns false if `on_stuck` has been called.
+  bool Unwatch(uint64_t watch) { return watches_.erase(watch) > 0; }
+
+  // A shard executes the calls in their order. `done` is called once, in a later task.
+  template <class Request, class Response>
+  void Call(int shard, const Method<Request, Response>& method, Request request,
+            const RequestContext& caller, std::function<void(absl::StatusOr<Response>)> done) {
+    const uint64_t watch = Watch(shard, done);
+    MethodsOf(shard).Call(method, std::move(request), caller,
+                          [this, &executor = executor_, watch,
+                           done = std::move(done)](absl::StatusOr<Response> response) mutable {
+                            const LendingScope lending(executor);
+                            executor.Post([this, watch, done = std::move(done),
+                                           response = std::move(response)]() mutable {
+                              if (Unwatch(watch)) done(std::move(response));
+                            });
+                          });
+  }
+
+ private:
+  const std::vector<const MethodTable*> shards_;
+  std::vector<bool> is_stuck_;
+  Executor& executor_;
+  uint64_t last_watch_ = 0;
+  std::map<uint64_t, std::pair<int, OnStuck>> watches_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_ROUTING_SHARD_CALLER_H_

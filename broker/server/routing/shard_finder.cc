@@ -1,0 +1,34 @@
+#include "broker/server/routing/shard_finder.h"
+
+#include "broker/group/group_partition.h"
+#include "common/metadata/offsets_topic.h"
+#include "common/metadata/shard_scope.h"
+#include "common/metadata/topic_name.h"
+
+namespace conclave::broker {
+
+int ShardFinder::ShardOf(const PartitionId& id) const {
+  const Broker* broker = image_.FindBroker(self_);
+  const Partition* partition = image_.FindPartition(id);
+  if (broker == nullptr || partition == nullptr) return AnyShard();
+  const std::optional<int> shard = ShardOfReplica(*broker, id, *partition);
+  // The metadata may still have the shards of the previous process.
+  return shard && *shard < shards_.count() && !shards_.IsStuck(*shard) ? *shard : AnyShard();
+}
+
+int ShardFinder::ShardOf(const std::string& group) const {
+  const Topic* topic = image_.FindTopic(std::string_view(kConsumerOffsetsTopic));
+  if (topic == nullptr) return AnyShard();
+  const auto partitions = static_cast<int32_t>(topic->partitions.size());
+  return ShardOf(
+      PartitionId{topic->id, PartitionIndex(group::PartitionOfGroup(group, partitions))});
+}
+
+int ShardFinder::AnyShard() const {
+  for (int shard = 0; shard < shards_.count(); ++shard) {
+    if (!shards_.IsStuck(shard)) return shard;
+  }
+  return 0;
+}
+
+}  // namespace conclave::broker

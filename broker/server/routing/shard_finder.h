@@ -1,0 +1,40 @@
+#ifndef CONCLAVE_BROKER_SERVER_ROUTING_SHARD_FINDER_H_
+#define CONCLAVE_BROKER_SERVER_ROUTING_SHARD_FINDER_H_
+
+#include <string>
+
+#include "broker/server/routing/shard_caller.h"
+#include "broker/server/services/partition_lookup.h"
+#include "common/metadata/image.h"
+
+namespace conclave::broker {
+
+// Finds the shard of a partition or a group. If this broker has none that works, it returns another
+// shard, which answers with the right error. It checks no permissions.
+//
+// Not thread-safe. `shards` must outlive this object.
+class ShardFinder {
+ public:
+  ShardFinder(BrokerId self, const ShardCaller& shards) : self_(self), shards_(shards) {}
+
+  void SetImage(const MetadataImage& image) { image_ = image; }
+
+  // `item` is a part of a request, such as a v1::FetchPartition.
+  template <class Item>
+  int ShardOf(const Item& item) const {
+    const auto id = ResolvePartition(image_, {item.topic(), item.topic_id(), item.partition()});
+    return id.ok() ? ShardOf(*id) : AnyShard();
+  }
+  int ShardOf(const std::string& group) const;
+  int ShardOf(const PartitionId& id) const;
+  int AnyShard() const;
+
+ private:
+  const BrokerId self_;
+  const ShardCaller& shards_;
+  MetadataImage image_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_ROUTING_SHARD_FINDER_H_

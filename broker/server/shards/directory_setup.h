@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARDS_DIRECTORY_SETUP_H_
+#define CONCLAVE_BROKER_SERVER_SHARDS_DIRECTORY_SETUP_H_
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/partition/disk/file_work_queue.h"
+#include "broker/partition/disk/sync_runner.h"
+#include "common/executor/executor.h"
+#include "common/fs/file_system.h"
+#include "common/types/ids.h"
+
+namespace conclave::broker {
+
+// The threads of one shard.
+struct ShardExecutors {
+  // Owns the partitions of the shard.
+  Executor* partitions = nullptr;
+  // Runs blocking work that takes long, such as checkpoints and compaction.
+  Executor* background = nullptr;
+  // The threads that read records from files; at least one.
+  std::vector<Executor*> readers;
+  // The threads that create, truncate and delete the files of partitions.
+  FileWorkQueue::Workers file_workers;
+};
+
+// One data directory of a broker, with everything that works on it. Directories share no threads,
+// so that a disk that hangs stops only its own. All pointers must outlive the broker.
+struct DirectorySetup {
+  std::string path;
+  // The id of the directory, which the caller has checked and locked; or why it is offline. The
+  // other fields are not used then.
+  absl::StatusOr<DirectoryId> id;
+  FileSystem* fs = nullptr;
+  SyncRunner* syncs = nullptr;
+  // At least one.
+  std::vector<ShardExecutors> shards = {};
+  // The size of the disk, for clients that ask.
+  uint64_t total_bytes = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARDS_DIRECTORY_SETUP_H_

@@ -1,0 +1,14 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARDS_HEARTBEAT_REPORT_H_
+#define CONCLAVE_BROKER_SERVER_SHARDS_HEARTBEAT_REPORT_H_
+
+#include "broker/partition/disk/replica_report.h"
+#include "conclave/v1/controller.pb.h"
+
+namespace conclave::broker {
+
+// Adds the damaged replicas, the log ends and the records set aside of one shard.
+void AddToHeartbeat(const ReplicaReport& report, v1::BrokerHeartbeat& heartbeat);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARDS_HEARTBEAT_REPORT_H_

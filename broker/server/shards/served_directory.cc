@@ -1,0 +1,207 @@
+#include "broker/server/shards/served_directory.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <utility>
+
+#include "common/bytes/utf8.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+
+namespace conclave::broker {
+namespace {
+
+std::string AbsolutePath(const std::string& path) {
+  std::error_code unknown;
+  const std::filesystem::path absolute = std::filesystem::absolute(path, unknown);
+  // A path with and without a slash at its end is the same.
+  return ToValidUtf8(unknown ? path : (absolute / "").lexically_normal().parent_path().string());
+}
+
+}  // namespace
+
+ServedDirectory::ServedDirectory(DirectorySetup setup, const journal::Journal::Options& journal,
+                                 const MetadataImage& image, Executor& executor, Events events)
+    : setup_(std::move(setup)), executor_(executor), events_(std::move(events)) {
+  failure_ = Open(journal, image);
+}
+
+absl::Status ServedDirectory::Open(const journal::Journal::Options& journal,
+                                   const MetadataImage& image) {
+  RETURN_IF_ERROR(setup_.id.status());
+  const auto shards = static_cast<int>(setup_.shards.size());
+  ASSIGN_OR_RETURN(auto data, DataDirectory::Open(*setup_.fs, setup_.path, journal, shards));
+  store_.emplace(image, *setup_.fs, setup_.path, executor_, *setup_.shards.front().background);
+  RETURN_IF_ERROR(store_->Load());
+  shared_.emplace(std::move(data), shards);
+  recovering_ = shards;
+  // After an unclean stop, the registration must report whether the journal is damaged, because the
+  // broker replaces the journal as soon as it is registered.
+  unread_journals_ = shared_->data->clean_stop() ? 0 : shards;
+  return absl::OkStatus();
+}
+
+void ServedDirectory::CreateShards(const Shard::Context& context, int first_number) {
+  for (int index = 0; index < shard_count(); ++index) {
+    Member& member = members_.emplace_back();
+    const ShardScope scope{context.config.broker_id, id(), index, shard_count()};
+    member.shard = std::make_unique<Shard>(context, first_number + index, scope, setup_, *shared_,
+                                           EventsOf(member));
+  }
+}
+
+Shard::Events ServedDirectory::EventsOf(Member& member) {
+  return {
+      .on_failed = [this](const absl::Status& why) { executor_.Post([this, why] { Fail(why); }); },
+      .on_report =
+          [this, &member](const ReplicaReport& report) {
+            executor_.Post([this, &member, report] {
+              member.report = report;
+              events_.on_report();
+            });
+          },
+      .on_unconfirmed =
+          [this, &member](const std::set<PartitionId>& unconfirmed) {
+            executor_.Post([this, &member, unconfirmed] {
+              member.unconfirmed = unconfirmed;
+              events_.on_unconfirmed();
+            });
+          },
+      .on_condition =
+          [this, &member](const Shard::Condition& condition) {
+            executor_.Post([&member, condition] {
+              member.condition = condition;
+              member.silent_ticks = 0;
+            });
+          }};
+}
+
+void ServedDirectory::Start() {
+  const auto on_recovered = [this] {
+    executor_.Post([this] {
+      if (--recovering_ == 0) events_.on_progress();
+    });
+  };
+  const auto on_journal_read = [this](const std::string& damage) {
+    executor_.Post([this, damage] {
+      if (!damage.empty()) journal_damage_ = damage;
+      if (unread_journals_ > 0 && --unread_journals_ == 0) events_.on_progress();
+    });
+  };
+  for (const Member& member : members_) {
+    member.shard->executor().Post(
+        [=, &shard = *member.shard] { shard.Start(on_recovered, on_journal_read); });
+  }
+}
+
+void ServedDirectory::Tick() {
+  for (Member& member : members_) ++member.silent_ticks;
+}
+
+void ServedDirectory::Fail(const absl::Status& why) {
+  if (!failure_.ok()) return;
+  failure_ = why;
+  for (const Member& member : members_)
+    member.shard->executor().Post([&shard = *member.shard, why] { shard.replicas().Fail(why); });
+  events_.on_progress();
+  EndClosing(why);
+}
+
+bool ServedDirectory::HangsNow() const {
+  return std::ranges::any_of(members_, [this](const Member& member) {
+    return member.shard->replicas().disk().HangsNow(executor_.clock().Now());
+  });
+}
+
+void ServedDirectory::Close(std::function<void(const absl::Status&)> done) {
+  on_closed_ = std::move(done);
+  // The broker has not touched a directory that was offline from the start.
+  if (!failure_.ok()) return EndClosing(shared_ ? failure_ : absl::OkStatus());
+  closing_ = shard_count();
+  store_->Flush([this] {
+    for (const Member& member : members_) {
+      member.shard->executor().Post([this, &shard = *member.shard] {
+        shard.replicas().Close([this](const absl::StatusOr<BrokerEpoch>& closed) {
+          executor_.Post([this, closed] { OnShardClosed(closed); });
+        });
+      });
+    }
+  });
+}
+
+void ServedDirectory::OnShardClosed(const absl::StatusOr<BrokerEpoch>& closed) {
+  closed_.Update(closed.status());
+  if (--closing_ > 0 || !failure_.ok()) return;
+  if (!closed_.ok()) return EndClosing(closed_);
+  members_.front().shard->executor().Post([this, epoch = *closed] {
+    executor_.Post([this, written = shared_->data->WriteCleanStop(epoch)] { EndClosing(written); });
+  });
+}
+
+void ServedDirectory::EndClosing(const absl::Status& result) {
+  if (on_closed_) std::exchange(on_closed_, nullptr)(result);
+}
+
+void ServedDirectory::DescribeAtStart(v1::RegisterBrokerRequest& registration) const {
+  v1::DirectoryAtStart& found = *registration.add_directories();
+  if (setup_.id.ok()) found.set_id(id().ToBytes());
+  found.set_path(AbsolutePath(setup_.path));
+  found.set_shards(shard_count());
+  found.set_offline(!failure_.ok());
+  if (!failure_.ok()) return;
+  const DataDirectory& data = *shared_->data;
+  found.set_clean_stop_epoch(data.clean_stop().value_or(BrokerEpoch()).value());
+  found.set_previous_epoch(data.previous_epoch().value());
+  // Without a power loss the segments should be complete, but whatever has damaged the journal may
+  // have cut them.
+  found.set_lost_power(data.lost_power() || !journal_damage_.empty());
+  if (data.lost_power()) found.set_journal_damage(ToValidUtf8(journal_damage_));
+  std::set<TopicId> topics;
+  for (const DataDirectory::Found& log : data.found()) topics.insert(log.identity.topic_id);
+  for (const TopicId topic : topics) registration.add_topic_ids(topic.ToBytes());
+}
+
+v1::DirectoryReport ServedDirectory::Report() const {
+  const v1::DirectoryDescription described = Describe();
+  v1::DirectoryReport report;
+  report.set_id(described.id());
+  report.set_failed(!failure_.ok());
+  report.set_hangs(described.has_hung_recently());
+  report.set_hangs_now(described.state() == v1::DIRECTORY_STATE_HANGS);
+  report.set_refuses_records(std::ranges::any_of(members_, [](const Member& member) {
+    return !member.condition.space.ok() || !member.condition.writes.ok();
+  }));
+  report.set_free_bytes(described.free_bytes());
+  return report;
+}
+
+v1::DirectoryDescription ServedDirectory::Describe() const {
+  v1::DirectoryDescription described;
+  described.set_path(AbsolutePath(setup_.path));
+  if (setup_.id.ok()) described.set_id(id().ToBytes());
+  described.set_shards(shard_count());
+  const auto set_problem = [&](v1::DirectoryState state, const absl::Status& why) {
+    if (why.ok() || described.state() != v1::DIRECTORY_STATE_ONLINE) return;
+    described.set_state(state);
+    described.set_problem(ToValidUtf8(std::string(why.message())));
+  };
+  set_problem(v1::DIRECTORY_STATE_OFFLINE, failure_);
+  if (!failure_.ok()) return described;
+  described.set_total_bytes(setup_.total_bytes);
+  described.set_free_bytes(members_.front().condition.free_bytes);
+  if (HangsNow())
+    set_problem(v1::DIRECTORY_STATE_HANGS,
+                absl::UnavailableError("the disk has not finished its work for 5 s"));
+  for (const Member& member : members_) {
+    if (!member.shard->replicas().disk().IsHealthy(executor_.clock().Now()))
+      described.set_has_hung_recently(true);
+    set_problem(v1::DIRECTORY_STATE_FULL, member.condition.space);
+  }
+  for (const Member& member : members_)
+    set_problem(v1::DIRECTORY_STATE_WRITES_FAIL, member.condition.writes);
+  return described;
+}
+
+}  // namespace conclave::broker

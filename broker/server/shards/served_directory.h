@@ -1,0 +1,113 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARDS_SERVED_DIRECTORY_H_
+#define CONCLAVE_BROKER_SERVER_SHARDS_SERVED_DIRECTORY_H_
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "broker/journal/journal.h"
+#include "broker/partition/shared_directory.h"
+#include "broker/server/shards/directory_setup.h"
+#include "broker/server/shards/metadata_store.h"
+#include "broker/server/shards/shard.h"
+#include "conclave/v1/controller.pb.h"
+#include "conclave/v1/health.pb.h"
+
+namespace conclave::broker {
+
+// One data directory of a running broker. It owns the directory's shards, and collects what they
+// report. If one of them fails, the whole directory goes offline until the next start.
+//
+// Not thread-safe; use it on `executor`, the executor of the node. All references must outlive it.
+// Destroy it after all executors have stopped.
+class ServedDirectory {
+ public:
+  // All are called on `executor`.
+  struct Events {
+    // The result of has_read_journal(), has_recovered() or failure() has changed.
+    std::function<void()> on_progress;
+    // The report of a shard has changed.
+    std::function<void()> on_report;
+    std::function<void()> on_unconfirmed;
+  };
+  // A shard, with what it has last reported.
+  struct Member {
+    std::unique_ptr<Shard> shard;
+    ReplicaReport report;
+    std::set<PartitionId> unconfirmed;
+    Shard::Condition condition;
+    // The number of calls of Tick() since the shard has last reported its condition.
+    int silent_ticks = 0;
+
+    // Returns true if the thread of the shard seems to wait for a disk that hangs.
+    bool IsStuck() const { return silent_ticks >= 5; }
+  };
+
+  // Opens the directory, which blocks. If that fails, the directory is offline and has no shards.
+  // `image` is the metadata of the node.
+  ServedDirectory(DirectorySetup setup, const journal::Journal::Options& journal,
+                  const MetadataImage& image, Executor& executor, Events events);
+
+  int shard_count() const { return shared_ ? static_cast<int>(setup_.shards.size()) : 0; }
+  // Call this once, before all functions below. The shards get the numbers from `first_number` on.
+  void CreateShards(const Shard::Context& context, int first_number);
+
+  void Start();
+  // Call this every second.
+  void Tick();
+  // Takes the directory offline.
+  void Fail(const absl::Status& why);
+  // Stores the metadata, closes the logs, and writes the clean-stop marker. `done` is called once.
+  void Close(std::function<void(const absl::Status&)> done);
+  // Stops waiting for Close().
+  void EndClosing(const absl::Status& result);
+
+  const std::string& path() const { return setup_.path; }
+  // None if it is not known.
+  DirectoryId id() const { return setup_.id.value_or(DirectoryId()); }
+  // Why the directory is offline; OK if it is online.
+  const absl::Status& failure() const { return failure_; }
+  // True if DescribeAtStart() is complete.
+  bool has_read_journal() const { return !failure_.ok() || unread_journals_ == 0; }
+  bool has_recovered() const { return !failure_.ok() || recovering_ == 0; }
+  bool HangsNow() const;
+  std::deque<Member>& members() { return members_; }
+  const std::deque<Member>& members() const { return members_; }
+  // Returns nullptr if the directory is offline.
+  MetadataStore* stored_metadata() { return failure_.ok() ? &*store_ : nullptr; }
+
+  // Adds the directory and its topics to a registration.
+  void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
+  v1::DirectoryReport Report() const;
+  // The result lacks the number and the size of the logs.
+  v1::DirectoryDescription Describe() const;
+
+ private:
+  absl::Status Open(const journal::Journal::Options& journal, const MetadataImage& image);
+  Shard::Events EventsOf(Member& member);
+  void OnShardClosed(const absl::StatusOr<BrokerEpoch>& closed);
+
+  const DirectorySetup setup_;
+  Executor& executor_;
+  const Events events_;
+  std::optional<SharedDirectory> shared_;
+  std::optional<MetadataStore> store_;
+  std::deque<Member> members_;
+  absl::Status failure_;
+  // The numbers of shards that have not reached these points.
+  int unread_journals_ = 0;
+  int recovering_ = 0;
+  int closing_ = 0;
+  std::string journal_damage_;
+  // The first error of a shard that has closed its logs.
+  absl::Status closed_;
+  std::function<void(const absl::Status&)> on_closed_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARDS_SERVED_DIRECTORY_H_

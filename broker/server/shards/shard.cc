@@ -1,0 +1,98 @@
+#include "broker/server/shards/shard.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace conclave::broker {
+namespace {
+
+ReplicaSet::Options ReplicaOptionsOf(const Shard::Context& context, int number,
+                                     const ShardScope& scope) {
+  constexpr size_t kTailBytesOfShard = size_t{16} << 20;
+  const BrokerConfig& config = context.config;
+  const auto shards = static_cast<size_t>(context.shards);
+  const uint64_t rate = config.compaction_bytes_per_second;
+  return {.cluster_id = context.cluster_id,
+          .shard = scope,
+          .number = number,
+          .replica_lag_time_max = config.replica_lag_time_max,
+          .file_delete_delay = config.file_delete_delay,
+          .retention_check_interval = config.retention_check_interval,
+          .free_bytes_min = config.free_bytes_min,
+          .tail_bytes =
+              config.tail_bytes.value_or(std::max<size_t>(shards, 2) * kTailBytesOfShard) / shards,
+          .compaction = {.check_interval = config.compaction_check_interval,
+                         .key_bytes = std::max<size_t>(config.compaction_key_bytes / shards, 1024),
+                         .bytes_per_second = (rate + shards - 1) / shards}};
+}
+
+ReplicaSet::Environment ReplicaEnvironmentOf(const Shard::Context& context, int number,
+                                             const DirectorySetup& setup, int index,
+                                             FailoverCaller& controllers,
+                                             const Shard::Events& events) {
+  const ShardExecutors& executors = setup.shards[static_cast<size_t>(index)];
+  return {.transport = context.transport,
+          .executor = *executors.partitions,
+          .background = *executors.background,
+          .fs = *setup.fs,
+          .syncs = *setup.syncs,
+          .readers = executors.readers,
+          .file_workers = executors.file_workers,
+          .random = context.random.Fork(absl::StrCat("replicas ", number)),
+          .controllers = controllers,
+          .on_failed = events.on_failed,
+          .on_report = events.on_report,
+          .on_unconfirmed = events.on_unconfirmed};
+}
+
+}  // namespace
+
+Shard::Shard(const Context& context, int number, const ShardScope& scope,
+             const DirectorySetup& setup, SharedDirectory& directory, const Events& events)
+    : number_(number),
+      executor_(*setup.shards[static_cast<size_t>(scope.index)].partitions),
+      on_condition_(events.on_condition),
+      controllers_(context.controllers(
+          executor_, [this]() -> const MetadataImage& { return replicas_.image(); })),
+      replicas_(ReplicaOptionsOf(context, number, scope),
+                ReplicaEnvironmentOf(context, number, setup, scope.index, *controllers_, events),
+                directory),
+      produce_(replicas_, executor_),
+      fetch_(replicas_, executor_, static_cast<size_t>(context.shards)),
+      delete_records_(replicas_, executor_),
+      groups_(context.cluster_id, scope.broker, context.config.offsets_retention,
+              context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_,
+              executor_) {
+  replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
+}
+
+void Shard::AddMethods(MethodTable& table) {
+  produce_.AddMethods(table);
+  fetch_.AddMethods(table);
+  delete_records_.AddMethods(table);
+  groups_.AddMethods(table);
+}
+
+void Shard::Start(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
+  replicas_.Recover(std::move(done), std::move(on_journal_read));
+  ReportCondition();
+}
+
+Shard::Condition Shard::CurrentCondition() const {
+  Condition condition{replicas_.space().free_bytes(),
+                      replicas_.space().Check(),
+                      replicas_.write_failures().Check(),
+                      {}};
+  for (const auto& [leader, why] : replicas_.UnreachableLeaders())
+    condition.unreachable_leaders.insert(leader);
+  return condition;
+}
+
+void Shard::ReportCondition() {
+  on_condition_(CurrentCondition());
+  executor_.PostAfter(Duration::Seconds(1), [this] { ReportCondition(); });
+}
+
+}  // namespace conclave::broker

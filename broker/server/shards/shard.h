@@ -1,0 +1,92 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARDS_SHARD_H_
+#define CONCLAVE_BROKER_SERVER_SHARDS_SHARD_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <set>
+
+#include "broker/partition/replica_set.h"
+#include "broker/server/fetch/fetch_service.h"
+#include "broker/server/groups/group_service.h"
+#include "broker/server/services/delete_records_service.h"
+#include "broker/server/services/produce_service.h"
+#include "broker/server/shards/directory_setup.h"
+#include "common/config/broker_config.h"
+#include "common/rpc/failover_caller.h"
+#include "common/rpc/server.h"
+
+namespace conclave::broker {
+
+// A part of a broker's partitions, all in one data directory, with the services that use them. One
+// executor runs all of it.
+//
+// Not thread-safe; use it on executor(). All references must outlive it. Destroy it after all
+// executors have stopped.
+class Shard {
+ public:
+  // Returns a caller for the active controller, with responses on the executor. The function
+  // returns the metadata of the shard.
+  using ControllerCallers = std::function<std::unique_ptr<FailoverCaller>(
+      Executor&, std::function<const MetadataImage&()>)>;
+  // What all shards of a broker have in common.
+  struct Context {
+    const BrokerConfig& config;
+    ClusterId cluster_id;
+    Transport& transport;
+    Random random;
+    ControllerCallers controllers;
+    // The number of shards. Each gets this part of the broker's budgets.
+    int shards = 0;
+  };
+  // The state of the shard that changes without an event.
+  struct Condition {
+    uint64_t free_bytes = 0;
+    // See FreeSpace::Check() and WriteFailures::Check().
+    absl::Status space;
+    absl::Status writes;
+    std::set<BrokerId> unreachable_leaders;
+  };
+  // All are called on executor(); see ReplicaSet::Environment.
+  struct Events {
+    std::function<void(const absl::Status&)> on_failed;
+    std::function<void(const ReplicaReport&)> on_report;
+    std::function<void(const std::set<PartitionId>&)> on_unconfirmed;
+    // Called every second.
+    std::function<void(const Condition&)> on_condition;
+  };
+
+  // `number` counts the shards of all directories.
+  Shard(const Context& context, int number, const ShardScope& scope, const DirectorySetup& setup,
+        SharedDirectory& directory, const Events& events);
+
+  // Adds the operations for clients. Those for other brokers are in replicas().
+  void AddMethods(MethodTable& table);
+  // See ReplicaSet::Recover().
+  void Start(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read);
+
+  // These two are thread-safe.
+  int number() const { return number_; }
+  Executor& executor() const { return executor_; }
+
+  ReplicaSet& replicas() { return replicas_; }
+  const GroupService& groups() const { return groups_; }
+  Condition CurrentCondition() const;
+
+ private:
+  void ReportCondition();
+
+  const int number_;
+  Executor& executor_;
+  const std::function<void(const Condition&)> on_condition_;
+  const std::unique_ptr<FailoverCaller> controllers_;
+  ReplicaSet replicas_;
+  ProduceService produce_;
+  FetchService fetch_;
+  DeleteRecordsService delete_records_;
+  GroupService groups_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARDS_SHARD_H_

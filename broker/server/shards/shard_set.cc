@@ -1,0 +1,190 @@
+#include "broker/server/shards/shard_set.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/server/shards/heartbeat_report.h"
+#include "common/error/error.h"
+
+namespace conclave::broker {
+
+absl::Status ShardSet::Open(Shard::Context context, Setup setup) {
+  self_ = context.config.broker_id;
+  router_executors_ = std::move(setup.routers);
+  const ServedDirectory::Events events{[this] { OnProgress(); }, events_.on_report,
+                                       events_.on_unconfirmed};
+  for (DirectorySetup& directory : setup.directories) {
+    context.shards +=
+        directories_.emplace_back(std::move(directory), setup.journal, image_, executor_, events)
+            .shard_count();
+  }
+  if (context.shards == 0) return directories_.front().failure();
+  for (ServedDirectory& directory : directories_) {
+    directory.CreateShards(context, static_cast<int>(shards_.size()));
+    for (const ServedDirectory::Member& member : directory.members())
+      shards_.push_back(member.shard.get());
+    const MetadataStore* stored = directory.stored_metadata();
+    if (stored == nullptr || stored->history().position.index < history_.position.index) continue;
+    history_ = stored->history();
+    controllers_ = stored->controllers();
+  }
+  is_stuck_.resize(shards_.size());
+  return absl::OkStatus();
+}
+
+void ShardSet::AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate) {
+  // A follower names the shard by its number, so the order matters.
+  for (Shard* shard : shards_) shard->replicas().AddMethods(table);
+  if (shards_.size() == 1) return shards_.front()->AddMethods(table);
+  std::vector<const MethodTable*> parts;
+  for (Shard* shard : shards_) {
+    MethodTable& part = parts_.emplace_back(MethodTable::Scope::kParts);
+    part.SetGate(gate);
+    shard->AddMethods(part);
+    parts.push_back(&part);
+  }
+  for (Executor* executor : router_executors_)
+    routers_.emplace_back(self_, parts, *executor).AddMethods(table);
+}
+
+void ShardSet::Start() {
+  for (ServedDirectory& directory : directories_) directory.Start();
+  OnProgress();
+  executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
+}
+
+void ShardSet::OnProgress() {
+  const bool is_any_online =
+      std::ranges::any_of(directories_, [](const auto& each) { return each.failure().ok(); });
+  for (const ServedDirectory& directory : directories_) {
+    if (directory.failure().ok() || !offline_.insert(directory.path()).second) continue;
+    if (!is_any_online) return events_.on_fatal(directory.failure());
+    LOG(ERROR) << "the data directory " << directory.path() << " is offline. The broker works with "
+               << "the others; see 'Replace a disk' in docs/operations.md. The cause: "
+               << Describe(directory.failure());
+    executor_.PostAfter(kFailureReportTimeout,
+                        [this, &directory] { CheckFailureReport(directory); });
+    events_.on_report();
+    events_.on_unconfirmed();
+  }
+  if (!is_described_ && std::ranges::all_of(directories_, &ServedDirectory::has_read_journal)) {
+    is_described_ = true;
+    events_.on_described();
+  }
+  if (!has_recovered_ && std::ranges::all_of(directories_, &ServedDirectory::has_recovered)) {
+    has_recovered_ = true;
+    events_.on_recovered();
+  }
+}
+
+void ShardSet::CheckFailureReport(const ServedDirectory& directory) {
+  const bool still_leads =
+      std::ranges::any_of(image_.PartitionsLedBy(self_), [&](const PartitionId& id) {
+        return image_.FindPartition(id)->DirectoryOn(self_) == directory.id();
+      });
+  if (!still_leads) return;
+  events_.on_fatal(
+      MakeError(v1::STORAGE_ERROR,
+                absl::StrCat("the data directory ", directory.path(),
+                             " has failed, and the controller has not "
+                             "moved its leaderships within ",
+                             kFailureReportTimeout.milliseconds() / 1000,
+                             " s. The cause of the failure: ", directory.failure().message())));
+}
+
+void ShardSet::EverySecond() {
+  executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
+  // With a single directory, there is nothing else to serve.
+  if (directories_.size() == 1) return;
+  for (ServedDirectory& directory : directories_) WatchHang(directory);
+}
+
+void ShardSet::WatchHang(ServedDirectory& directory) {
+  directory.Tick();
+  const absl::Status hangs =
+      MakeError(v1::REQUEST_TIMED_OUT, absl::StrCat("the disk of ", directory.path(), " hangs"));
+  for (const ServedDirectory::Member& member : directory.members()) {
+    if (!directory.has_recovered() && Duration::Seconds(member.silent_ticks) >= kStartHangTimeout)
+      directory.Fail(hangs);
+    const int number = member.shard->number();
+    if (is_stuck_[static_cast<size_t>(number)] == member.IsStuck()) continue;
+    is_stuck_[static_cast<size_t>(number)] = member.IsStuck();
+    for (Router& router : routers_)
+      router.executor().Post(
+          [&router, number, is_stuck = member.IsStuck()] { router.SetStuck(number, is_stuck); });
+  }
+  if (directory.HangsNow()) directory.EndClosing(hangs);
+}
+
+void ShardSet::Close(std::function<void(const absl::Status&)> done) {
+  const auto open = std::make_shared<size_t>(directories_.size());
+  const auto first_error = std::make_shared<absl::Status>();
+  for (ServedDirectory& directory : directories_) {
+    directory.Close([open, first_error, done](const absl::Status& closed) {
+      first_error->Update(closed);
+      if (--*open == 0) done(*first_error);
+    });
+  }
+}
+
+void ShardSet::PostToAll(const std::function<void(ReplicaSet&)>& task) {
+  for (Shard* shard : shards_) shard->executor().Post([shard, task] { task(shard->replicas()); });
+}
+
+void ShardSet::OnMetadata(const MetadataDelta& delta) {
+  const auto image = std::make_shared<const MetadataImage>(image_);
+  PostToAll([image, delta = std::make_shared<const MetadataDelta>(delta)](ReplicaSet& replicas) {
+    replicas.OnMetadata(*image, *delta);
+  });
+  for (Router& router : routers_)
+    router.executor().Post([&router, image] { router.SetImage(*image); });
+}
+
+void ShardSet::StoreMetadata(const std::vector<std::string>& controllers) {
+  history_ = image_.history();
+  controllers_ = controllers;
+  for (ServedDirectory& directory : directories_) {
+    if (MetadataStore* store = directory.stored_metadata()) store->Update(controllers);
+  }
+}
+
+void ShardSet::ForEachMember(
+    const std::function<void(const ServedDirectory::Member&)>& visit) const {
+  for (const ServedDirectory& directory : directories_) {
+    if (directory.failure().ok()) std::ranges::for_each(directory.members(), visit);
+  }
+}
+
+void ShardSet::DescribeAtStart(v1::RegisterBrokerRequest& registration) const {
+  for (const ServedDirectory& directory : directories_) directory.DescribeAtStart(registration);
+}
+
+void ShardSet::AddReports(v1::BrokerHeartbeat& heartbeat) const {
+  for (const ServedDirectory& directory : directories_) {
+    if (directory.shard_count() > 0) *heartbeat.add_directories() = directory.Report();
+  }
+  ForEachMember(
+      [&](const ServedDirectory::Member& member) { AddToHeartbeat(member.report, heartbeat); });
+}
+
+std::set<PartitionId> ShardSet::Unconfirmed() const {
+  std::set<PartitionId> all;
+  ForEachMember([&](const ServedDirectory::Member& member) {
+    all.insert(member.unconfirmed.begin(), member.unconfirmed.end());
+  });
+  return all;
+}
+
+std::set<BrokerId> ShardSet::UnreachableLeaders() const {
+  std::set<BrokerId> all;
+  ForEachMember([&](const ServedDirectory::Member& member) {
+    const std::set<BrokerId>& leaders = member.condition.unreachable_leaders;
+    if (!member.IsStuck()) all.insert(leaders.begin(), leaders.end());
+  });
+  return all;
+}
+
+}  // namespace conclave::broker
