@@ -27,6 +27,7 @@ TlsFailure ClassifyTlsFailure(std::string_view message) {
     return TlsFailure::kServerHasNoTls;
   if (has("certificate verify failed")) return TlsFailure::kServerNotTrusted;
   if (has("is not in peer certificate")) return TlsFailure::kWrongHost;
+  if (has("missing selected ALPN")) return TlsFailure::kNotGrpc;
   if (has("andshake") || has("Unwrap failed") || has("Socket closed") || has("Connection reset") ||
       has("Broken pipe")) {
     return TlsFailure::kRefusedByServer;
@@ -45,14 +46,19 @@ std::string ExplainTlsFailure(TlsFailure failure, const std::string& endpoint,
     case TlsFailure::kServerNotTrusted:
       return absl::StrCat("the certificate of ", endpoint, " is not signed by an authority ",
                           ca_file.empty() ? "of this system" : "in " + ca_file,
-                          ", or it has expired. Use the ca.crt of that cluster; 'conclave cert "
-                          "show' on the node shows "
-                          "the authority and the dates");
+                          ", or it has expired. ",
+                          ca_file.empty() ? "Set ca.file in the client's file to" : "Use",
+                          " the ca.crt of that cluster; 'conclave cert show' on the node shows the "
+                          "authority and the dates");
     case TlsFailure::kWrongHost:
-      return absl::StrCat(
-          "the certificate of ", endpoint, " is not valid for the host ",
-          endpoint.substr(0, endpoint.rfind(':')),
-          ". Connect with a name that it has, or add this one with 'conclave cert renew --host'");
+      return absl::StrCat("the certificate of ", endpoint, " is not valid for the host ",
+                          endpoint.substr(0, endpoint.rfind(':')),
+                          ". Connect with a name that it has, or run 'conclave cert renew' with "
+                          "--host for each of its hosts and for this one");
+    case TlsFailure::kNotGrpc:
+      return endpoint +
+             " does not serve gRPC. It may be a Kafka listener; use the address in the broker's "
+             "setting listener";
     default:
       return ExplainRefusal(endpoint, files);
   }

@@ -16,6 +16,7 @@ enum class TlsFailure {
   // The server's certificate has an unknown authority, or has expired. gRPC does not tell which.
   kServerNotTrusted,
   kWrongHost,
+  kNotGrpc,
   // The server has ended the handshake, or the connection right after it.
   kRefusedByServer,
 };

@@ -138,8 +138,10 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   const std::optional<v1::Acl> acl = security_->acls->Decide(request);
   const std::string operation = OperationName(request.operation);
   const std::string resource = DescribeResource(request.type, request.name);
+  // A client that looks for a coordinator usually wants to join the group, which needs more.
   const std::string arguments =
-      absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ", operation, " --",
+      absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ",
+                   !acl && rule_.name() == "FindCoordinator" ? "read" : operation, " --",
                    ResourceTypeName(request.type),
                    request.type == v1::RESOURCE_TYPE_CLUSTER ? "" : " " + AsArgument(request.name));
   const std::string advice =

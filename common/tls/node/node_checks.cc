@@ -46,12 +46,12 @@ absl::Status CheckNodeCertificate(const TlsMaterial& material, const TlsPaths& p
   const CertificateNames names = material.chain.front().names();
   if (names.node != node) {
     const CertificateNames wanted{.node = node};
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat(paths.cert_file, " is the certificate of ", names.ToString(),
-                     ", but this node is ", wanted.ToString(),
-                     ". Create its certificate with 'conclave cert node'; it needs the URI ",
-                     wanted.Uri()));
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat(paths.cert_file, " is the certificate of ", names.ToString(),
+                                  ", but this node is ", wanted.ToString(),
+                                  ". Copy the directory of this node here. If it has none, create "
+                                  "it with 'conclave cert node'; the certificate needs the URI ",
+                                  wanted.Uri()));
   }
   for (const auto purpose : {TrustStore::Purpose::kServer, TrustStore::Purpose::kClient}) {
     const absl::Status verified = material.cluster_trust.Verify(material.chain, purpose).status();

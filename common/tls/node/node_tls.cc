@@ -8,7 +8,10 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "common/config/listener.h"
+#include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/tls/node/node_checks.h"
 #include "common/tls/tls_material.h"
@@ -121,7 +124,15 @@ absl::Status NodeTls::Load(const NodeName& node, const std::vector<NodeListener>
       if (is_default) RETURN_IF_ERROR(CheckNodeCertificate(material, paths, node));
       return CheckHosts(material, paths, served);
     };
-    ASSIGN_OR_RETURN(files_[name], TlsFiles::Load(paths, check));
+    auto files = TlsFiles::Load(paths, check);
+    if (is_default && absl::StartsWith(files.status().message(), "cannot read")) {
+      return MakeError(
+          v1::INVALID_CONFIG,
+          absl::StrCat(
+              files.status().message(),
+              ". tls.dir needs the files ca.crt, tls.crt and tls.key from 'conclave cert node'"));
+    }
+    ASSIGN_OR_RETURN(files_[name], std::move(files));
     LogFilesInUse(*files_[name]);
   }
   return absl::OkStatus();

@@ -111,7 +111,8 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
   if (security.Exists()) {
     if (!kafka.empty()) {
       std::cout << "  Kafka's tools: --command-config " << security.kafka_properties_file()
-                << "\n  kcat: -F " << security.kcat_config_file() << "\n";
+                << "\n  kcat: -F " << security.kcat_config_file()
+                << " (also the settings for librdkafka and confluent-kafka)\n";
     }
     std::cout << "\nThe user " << security.kAdminUser << " may do everything. Its password is in "
               << security.password_file()

@@ -46,7 +46,7 @@ TEST(HealthTextTest, NamesTheProblemInJson) {
   EXPECT_EQ(FindingJson(finding).text(),
             R"({"problem":"partitions_offline","what":"","cause":"","next_step":"",)"
             R"("broker_id":null,"controller_id":null,)"
-            R"("partitions":[{"topic":"t","partitions":[1,2]}]})");
+            R"("partitions":[{"topic":"t","partitions":[1,2]}],"warning":false})");
 }
 
 }  // namespace

@@ -146,8 +146,9 @@ std::string CommandToAllow(v1::Acl asked, const v1::ExplainAccessResponse& answe
 void PrintExplanation(const v1::Acl& asked, const v1::ExplainAccessResponse& answer) {
   std::cout << (answer.allowed() ? "Allowed: " : "Denied: ") << Printable(OptionsFor(asked))
             << "\n  "
-            << (answer.has_acl() ? "This ACL decides: " + Printable(ToText(answer.acl()))
-                                 : "No ACL applies.")
+            << (answer.has_acl()
+                    ? "This ACL decides: " + Printable(ToText(answer.acl()))
+                    : "No ACL applies. The certificate of an administrator needs none.")
             << "\n";
   if (answer.allowed()) return;
   std::cout << (answer.has_acl() ? "  It wins over all ACLs that allow. To remove it: "
