@@ -68,6 +68,25 @@ void AddFileFindings(const SecuredNode& node, std::vector<v1::HealthFinding>& fi
   }
 }
 
+// A node that was missed during the replacement of an authority still accepts the old keys.
+void AddAuthorityFindings(const std::vector<SecuredNode>& nodes,
+                          std::vector<v1::HealthFinding>& findings) {
+  std::map<std::string, std::vector<std::string>> trusted_by;
+  size_t with_tls = 0;
+  for (const SecuredNode& node : nodes) {
+    if (!node.security->authorities().empty()) ++with_tls;
+    for (const std::string& authority : node.security->authorities())
+      trusted_by[authority].push_back(node.Name());
+  }
+  for (const auto& [authority, names] : trusted_by) {
+    if (names.size() == with_tls) continue;
+    findings.push_back(SecurityWarning(
+        v1::HEALTH_PROBLEM_SECURITY_FILE, "the nodes trust different authorities",
+        absl::StrCat("the authority ", authority, " is only in ca.crt of ", absl::StrJoin(names, ", ")),
+        "Give all nodes the same ca.crt; see 'Renew certificates' in docs/security.md"));
+  }
+}
+
 void AddInsecureFinding(const std::vector<SecuredNode>& nodes,
                         std::vector<v1::HealthFinding>& findings) {
   std::vector<std::string> insecure;
@@ -114,6 +133,7 @@ std::vector<v1::HealthFinding> FindSecurityProblems(const SecurityMetadata& secu
   std::vector<v1::HealthFinding> findings;
   for (const SecuredNode& node : nodes) AddFileFindings(node, findings);
   AddInsecureFinding(nodes, findings);
+  AddAuthorityFindings(nodes, findings);
   const bool is_open = std::ranges::none_of(nodes, [](const SecuredNode& node) {
     return node.security->has_tls() || node.security->is_insecure();
   });

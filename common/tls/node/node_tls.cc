@@ -179,6 +179,13 @@ void NodeTls::Describe(v1::NodeSecurity& security) const {
     expiry.set_remaining_seconds(SecondsBetween(CertificateClockNow(), certificate.not_after()));
     expiry.set_lifetime_seconds(SecondsBetween(certificate.not_before(), certificate.not_after()));
   }
+  std::set<std::string> authorities;
+  if (!files_.empty()) {
+    const auto material = files_.at(kDefaultListener)->material();
+    for (const Certificate& authority : material->authorities)
+      authorities.insert(absl::StrCat(authority.subject(), " of ", CertificateTimeText(authority.not_before())));
+  }
+  for (const std::string& authority : authorities) security.add_authorities(authority);
   // All listeners report the same problem of ca.crt.
   std::set<std::string> problems;
   for (const auto& [listener, files] : files_) problems.insert(files->problem());
