@@ -116,6 +116,7 @@ class ReplicaSet {
   // The current broker epoch; nullopt before the first registration.
   std::optional<BrokerEpoch> broker_epoch() const { return epoch_; }
   BrokerId self() const { return options_.shard.broker; }
+  const ShardScope& scope() const { return options_.shard; }
   const MetadataImage& image() const { return image_; }
 
   // `observer` is called after a change of the metadata has been applied to all partitions. It is

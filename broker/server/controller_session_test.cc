@@ -33,7 +33,11 @@ class ControllerSessionTest : public ::testing::Test {
         options,
         ControllerSession::Events{
             .metadata_index = [] { return LogIndex(17); },
-            .disk_hangs = [this] { return disk_hangs_; },
+            .add_directories = [](v1::RegisterBrokerRequest&) {},
+            .add_reports =
+                [this](v1::BrokerHeartbeat& heartbeat) {
+                  heartbeat.add_directories()->set_hangs(disk_hangs_);
+                },
             .on_registered = [this](BrokerEpoch epoch) { epochs_.push_back(epoch); },
             .on_reply = [this](const v1::BrokerHeartbeatReply&) { ++replies_; },
             .on_refused = [this](const absl::Status& why) { refused_ = why; }},
@@ -77,10 +81,10 @@ TEST_F(ControllerSessionTest, RegistersAndSendsHeartbeats) {
   session_->RequestShutdown();
   scheduler_.RunFor(Duration::Milliseconds(100));
   EXPECT_EQ(c1_.session.received.size(), 3u);
-  EXPECT_FALSE(LastHeartbeat(c1_).disk_hangs());
+  EXPECT_FALSE(LastHeartbeat(c1_).directories(0).hangs());
   disk_hangs_ = true;
   scheduler_.RunFor(Duration::Seconds(5));
-  EXPECT_TRUE(LastHeartbeat(c1_).disk_hangs());
+  EXPECT_TRUE(LastHeartbeat(c1_).directories(0).hangs());
   EXPECT_EQ(c1_.session.received.size(), 13u);
   EXPECT_EQ(replies_, 13);
   EXPECT_TRUE(LastHeartbeat(c1_).ready());

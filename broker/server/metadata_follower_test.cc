@@ -40,9 +40,8 @@ class MetadataFollowerTest : public ::testing::Test {
         MetadataFollower::Options{.cluster_id = kCluster,
                                   .broker_id = BrokerId(4),
                                   .controllers = {c1_.endpoint, c2_.endpoint}},
-        MetadataFollower::Events{
-            .on_change = [this](const v1::WatchMetadataResponse&) { ++changes_; },
-            .on_corrupt = [this](const absl::Status& why) { corrupt_ = why; }},
+        MetadataFollower::Events{.on_change = [this](const MetadataDelta&) { ++changes_; },
+                                 .on_corrupt = [this](const absl::Status& why) { corrupt_ = why; }},
         *transport_, executor_, Random(1));
     follower_->Start();
     Run(Duration::Milliseconds(1));

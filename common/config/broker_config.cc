@@ -119,9 +119,9 @@ const SettingsSchema& BrokerSettings() {
                 "is in use, and then serves none of them."),
             OptionalPath("data.dir", "(required without data.dirs)",
                          "Directory for the logs of the partitions."),
-            OptionalText("data.dirs", "data.dir",
-                         "Directories for the logs, one on each disk, separated by commas. The "
-                         "broker keeps working if some of them fail."),
+            OptionalPathList("data.dirs", "data.dir",
+                             "Directories for the logs, one on each disk, separated by commas. The "
+                             "broker keeps working if some of them fail."),
             IntegerSetting("broker.threads", 0, 0, 128,
                            "Number of threads that work on partitions; at least one for each "
                            "directory. The threads for the network follow it. 0: three quarters of "

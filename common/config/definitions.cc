@@ -39,6 +39,12 @@ SettingDefinition OptionalPath(std::string key, std::string rule, std::string do
   return definition;
 }
 
+SettingDefinition OptionalPathList(std::string key, std::string rule, std::string documentation) {
+  auto definition = OptionalPath(std::move(key), std::move(rule), std::move(documentation));
+  definition.type = SettingType::kPathList;
+  return definition;
+}
+
 SettingDefinition OptionalText(std::string key, std::string rule, std::string documentation) {
   auto definition = Define(std::move(key), SettingType::kText, std::move(documentation));
   definition.default_rule = std::move(rule);

@@ -14,6 +14,7 @@ namespace conclave {
 SettingDefinition RequiredId(std::string key, std::string documentation);
 SettingDefinition RequiredPath(std::string key, std::string documentation);
 SettingDefinition OptionalPath(std::string key, std::string rule, std::string documentation);
+SettingDefinition OptionalPathList(std::string key, std::string rule, std::string documentation);
 SettingDefinition OptionalText(std::string key, std::string rule, std::string documentation);
 SettingDefinition EndpointSetting(std::string key, std::string default_value,
                                   std::string documentation);

@@ -95,6 +95,8 @@ std::string AllowedValues(const SettingDefinition& definition) {
       return definition.default_value == "" ? "a text" : "a non-empty text";
     case SettingType::kPath:
       return "a path";
+    case SettingType::kPathList:
+      return "a path, or several separated by commas";
     case SettingType::kChoice:
       return absl::StrJoin(definition.choices, " or ");
     case SettingType::kEndpoint:
@@ -123,6 +125,7 @@ absl::StatusOr<std::string> CheckSetting(const SettingDefinition& definition,
       return BadValue(definition, text);
     case SettingType::kText:
     case SettingType::kPath:
+    case SettingType::kPathList:
       if (!text.empty() || definition.default_value == "") return value;
       return BadValue(definition, text);
     case SettingType::kChoice:

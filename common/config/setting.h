@@ -24,6 +24,8 @@ enum class SettingType {
   // The path of a file or directory. In a configuration file, a relative path starts at the
   // directory of that file. On the command line, it starts at the working directory of the process.
   kPath,
+  // Such paths, separated by commas.
+  kPathList,
   // One of the texts in `choices`.
   kChoice,
   kEndpoint,

@@ -17,6 +17,10 @@
 #define TOML_ENABLE_UNRELEASED_FEATURES 0
 #include <toml++/toml.h>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+
 namespace conclave {
 namespace {
 
@@ -93,9 +97,16 @@ class TableReader {
   // data can be moved together.
   std::string Resolved(const std::string& key, const std::string& text) const {
     const SettingDefinition* definition = settings_.schema().Find(key);
-    if (definition == nullptr || definition->type != SettingType::kPath || text.empty())
-      return text;
-    return std::filesystem::path(file_name_).replace_filename(text).string();
+    const SettingType type = definition == nullptr ? SettingType::kText : definition->type;
+    if (type == SettingType::kPath) return ResolvedPath(text);
+    if (type != SettingType::kPathList) return text;
+    std::vector<std::string> paths;
+    for (const auto path : absl::StrSplit(text, ','))
+      paths.push_back(ResolvedPath(std::string(absl::StripAsciiWhitespace(path))));
+    return absl::StrJoin(paths, ",");
+  }
+  std::string ResolvedPath(const std::string& path) const {
+    return path.empty() ? path : std::filesystem::path(file_name_).replace_filename(path).string();
   }
 
   const std::string& file_name_;

@@ -33,11 +33,17 @@ TEST(SettingsFileTest, DottedKeysTablesAndArrays) {
   ASSERT_TRUE(config.ok()) << config.status();
   EXPECT_EQ(config->broker_id, BrokerId(3));
   EXPECT_EQ(config->controllers, (std::vector<Endpoint>{{"a", 1}, {"b", 2}}));
-  EXPECT_EQ(config->data_dir, "/var/lib/x");
+  EXPECT_EQ(config->data_dirs, std::vector<std::string>{"/var/lib/x"});
   EXPECT_EQ(config->replica_lag_time_max, Duration::Seconds(5));
   EXPECT_EQ(config->heartbeat_interval, Duration::Milliseconds(500));
   EXPECT_EQ(config->listener, (Endpoint{"localhost", 7400}));
   EXPECT_FALSE(config->advertised_listener.has_value());
+}
+
+TEST(SettingsFileTest, EachPathOfAListStartsAtTheDirectoryOfTheFile) {
+  Settings settings(BrokerSettings());
+  ASSERT_TRUE(ReadSettingsText(R"(data.dirs = ["a", "/b"])", "/etc/broker.toml", settings).ok());
+  EXPECT_EQ(settings.Text("data.dirs"), "/etc/a,/b");
 }
 
 TEST(SettingsFileTest, ARelativePathStartsAtTheDirectoryOfTheFile) {

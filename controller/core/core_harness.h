@@ -56,6 +56,16 @@ class CoreHarness {
 
   void Wait(int64_t ms) { now.time = now.time + Duration::Milliseconds(ms); }
 
+  static v1::DirectoryAtStart& AddDirectory(uint64_t generation,
+                                            v1::RegisterBrokerRequest& request) {
+    v1::DirectoryAtStart& directory = *request.add_directories();
+    directory.set_id(
+        metadata_testing::DirectoryOf(BrokerId(request.broker_id()), generation).ToBytes());
+    directory.set_path("/disk" + std::to_string(request.directories_size()));
+    directory.set_shards(1);
+    return directory;
+  }
+
   v1::RegisterBrokerRequest Registration(int broker, uint64_t incarnation = 1,
                                          uint64_t generation = 0) const {
     v1::RegisterBrokerRequest request;
@@ -64,8 +74,7 @@ class CoreHarness {
     request.set_incarnation_id(
         IncarnationId::FromRandom(incarnation, static_cast<uint64_t>(broker)).ToBytes());
     request.set_endpoint("host" + std::to_string(broker) + ":7400");
-    request.add_directory_ids(
-        metadata_testing::DirectoryOf(BrokerId(broker), generation).ToBytes());
+    AddDirectory(generation, request);
     return request;
   }
 

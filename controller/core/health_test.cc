@@ -128,7 +128,9 @@ TEST_F(HealthTest, ReportsBrokersThatCannotBeReachedOrAreFull) {
   answers_.insert_or_assign(BrokerId(2), other);
   v1::DescribeBrokerResponse full;
   full.set_broker_id(3);
-  full.set_disk_problem("0 bytes are free");
+  full.add_directories()->set_id(metadata_testing::DirectoryOf(BrokerId(3)).ToBytes());
+  full.mutable_directories(0)->set_state(v1::DIRECTORY_STATE_FULL);
+  full.mutable_directories(0)->set_problem("0 bytes are free");
   answers_.insert_or_assign(BrokerId(3), full);
   const auto health = Health();
   ASSERT_EQ(health.findings_size(), 3) << health.DebugString();
@@ -145,7 +147,9 @@ TEST_F(HealthTest, TheAdviceForAFullDiskFitsTheTopicsOnIt) {
   Create("elsewhere", {{1}});
   v1::DescribeBrokerResponse full;
   full.set_broker_id(3);
-  full.set_disk_problem("0 bytes are free");
+  full.add_directories()->set_id(metadata_testing::DirectoryOf(BrokerId(3)).ToBytes());
+  full.mutable_directories(0)->set_state(v1::DIRECTORY_STATE_FULL);
+  full.mutable_directories(0)->set_problem("0 bytes are free");
   answers_.insert_or_assign(BrokerId(3), full);
   const std::string advice = Health().findings(0).next_step();
   EXPECT_EQ(advice.find("retention.ms"), std::string::npos) << advice;

@@ -67,13 +67,19 @@ class LeadershipPlanTest : public ::testing::Test {
     end->set_topic_id(topic_.ToBytes());
     end->set_last_epoch(last_epoch);
     end->set_log_end_offset(log_end);
-    reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
+    reports_.Update(image_, BrokerId(broker), heartbeat, MonotonicTime());
+  }
+  static v1::DirectoryReport& AddDisk(int broker, v1::BrokerHeartbeat& heartbeat) {
+    v1::DirectoryReport& disk = *heartbeat.add_directories();
+    disk.set_id(DirectoryOf(BrokerId(broker)).ToBytes());
+    return disk;
   }
   void ReportHangingDisk(int broker, bool hangs) {
     v1::BrokerHeartbeat heartbeat;
-    heartbeat.set_disk_hangs(hangs);
-    heartbeat.set_disk_hangs_now(hangs);
-    reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
+    v1::DirectoryReport& disk = AddDisk(broker, heartbeat);
+    disk.set_hangs(hangs);
+    disk.set_hangs_now(hangs);
+    reports_.Update(image_, BrokerId(broker), heartbeat, MonotonicTime());
   }
   void ReportDamaged(int broker, bool open) {
     v1::BrokerHeartbeat heartbeat;
@@ -81,7 +87,7 @@ class LeadershipPlanTest : public ::testing::Test {
     damaged->set_topic_id(topic_.ToBytes());
     damaged->set_what("00.log, offsets 7 to 9");
     damaged->set_open(open);
-    reports_.Update(BrokerId(broker), heartbeat, MonotonicTime());
+    reports_.Update(image_, BrokerId(broker), heartbeat, MonotonicTime());
   }
   // Fences the brokers one after another. Each plan is based on the result of the previous one.
   void FenceInTurn(const std::vector<int>& brokers) {
@@ -99,7 +105,7 @@ class LeadershipPlanTest : public ::testing::Test {
   }
   void StopUncleanly(int broker) {
     LeadershipPlan plan(image_, reports_);
-    plan.HandleUncleanStop(BrokerId(broker));
+    plan.HandleUncleanStop(BrokerId(broker), DirectoryOf(BrokerId(broker)));
     ApplyPlan(plan, {});
   }
   void ApplyPlan(const LeadershipPlan& plan, const v1::MetadataBatch& more) {
@@ -221,10 +227,9 @@ TEST_F(LeadershipPlanTest, ALostDirectoryRemovesEvenTheLastReplicaFromTheIsr) {
   Add(PartitionOn({1, 2}));
   Add(PartitionOn({1}));
   const DirectoryId replacement = DirectoryOf(BrokerId(1), 9);
-  Random random(1);
   LeadershipPlan plan(image_, reports_);
   plan.Fence({{BrokerId(1), "x"}});
-  plan.HandleLostDirectories(BrokerId(1), {replacement}, random);
+  plan.HandleLostDirectory(BrokerId(1), DirectoryOf(BrokerId(1)), [&] { return replacement; });
   EXPECT_EQ(After(plan, 0).leader, BrokerId(2));
   EXPECT_EQ(After(plan, 0).isr, Ids({2}));
   EXPECT_EQ(After(plan, 0).replicas[0].directory, replacement);
@@ -238,10 +243,8 @@ TEST_F(LeadershipPlanTest, ALostDirectoryRemovesEvenTheLastReplicaFromTheIsr) {
 
 TEST_F(LeadershipPlanTest, ReplicasInKeptDirectoriesDoNotChange) {
   Add(PartitionOn({1, 2}));
-  Random random(1);
   LeadershipPlan plan(image_, reports_);
-  plan.HandleLostDirectories(BrokerId(1), {DirectoryOf(BrokerId(1)), DirectoryOf(BrokerId(1), 9)},
-                             random);
+  plan.HandleLostDirectory(BrokerId(1), DirectoryOf(BrokerId(1), 9), [] { return DirectoryId(); });
   EXPECT_EQ(After(plan), Now());
 }
 
@@ -483,7 +486,7 @@ TEST_F(LeadershipPlanTest, TheLastReplicaLeadsAgainOnceItsLogIsRepaired) {
     damaged->set_topic_id(topic_.ToBytes());
     damaged->set_partition(index);
     damaged->set_what("a segment is missing");
-    reports_.Update(BrokerId(1), heartbeat, MonotonicTime());
+    reports_.Update(image_, BrokerId(1), heartbeat, MonotonicTime());
     LeadershipPlan plan(image_, reports_);
     plan.RemoveDamagedReplicas(BrokerId(1));
     ApplyPlan(plan, {});
@@ -503,7 +506,7 @@ TEST_F(LeadershipPlanTest, TheLastReplicaLeadsAgainOnceItsLogIsRepaired) {
     end->set_topic_id(topic_.ToBytes());
     end->set_partition(index);
     end->set_log_end_offset(100);
-    reports_.Update(BrokerId(1), heartbeat, MonotonicTime());
+    reports_.Update(image_, BrokerId(1), heartbeat, MonotonicTime());
     LeadershipPlan repaired(image_, reports_);
     repaired.ElectIfLeaderless(Id(index));
     EXPECT_EQ(After(repaired, index).leader, BrokerId(1));
@@ -541,7 +544,7 @@ TEST_F(LeadershipPlanTest, AReadableDamagedReplicaStaysIfNoOtherCouldLead) {
   again.RemoveDamagedReplicas(BrokerId(1));
   EXPECT_EQ(After(again), Now()) << "a repeated report must change nothing";
   // Retention has deleted the damaged records.
-  reports_.Update(BrokerId(1), v1::BrokerHeartbeat(), MonotonicTime());
+  reports_.Update(image_, BrokerId(1), v1::BrokerHeartbeat(), MonotonicTime());
   LeadershipPlan removed(image_, reports_);
   removed.RemoveDamagedReplicas(BrokerId(1));
   EXPECT_EQ(After(removed).note, "");
@@ -585,7 +588,7 @@ TEST_F(LeadershipPlanTest, ALeaderStaysAsLongAsOneFollowerCanReachIt) {
   v1::BrokerHeartbeat heartbeat;
   heartbeat.add_unreachable_brokers(1);
   for (const int follower : {2, 3}) {
-    reports_.Update(BrokerId(follower), heartbeat, MonotonicTime());
+    reports_.Update(image_, BrokerId(follower), heartbeat, MonotonicTime());
     LeadershipPlan plan(image_, reports_);
     plan.MoveLeadersIfImpaired(BrokerId(1));
     EXPECT_EQ(After(plan).leader, BrokerId(follower == 2 ? 1 : 2));
@@ -598,9 +601,9 @@ TEST_F(LeadershipPlanTest, AFullDiskDoesNotMoveTheLeadershipOutOfTheIsr) {
   partition.elr = Ids({2});
   Add(partition);
   v1::BrokerHeartbeat heartbeat;
-  heartbeat.set_disk_refuses_records(true);
+  AddDisk(1, heartbeat).set_refuses_records(true);
   for (const int seconds : {0, 10}) {
-    reports_.Update(BrokerId(1), heartbeat, MonotonicTime() + Duration::Seconds(seconds));
+    reports_.Update(image_, BrokerId(1), heartbeat, MonotonicTime() + Duration::Seconds(seconds));
   }
   LeadershipPlan plan(image_, reports_);
   plan.MoveLeadersIfImpaired(BrokerId(1));
@@ -611,8 +614,8 @@ TEST_F(LeadershipPlanTest, AFullDiskIsBetterThanAHangingOne) {
   Add(PartitionOn({1, 2}));
   ReportHangingDisk(1, true);
   v1::BrokerHeartbeat heartbeat;
-  heartbeat.set_disk_refuses_records(true);
-  reports_.Update(BrokerId(2), heartbeat, MonotonicTime());
+  AddDisk(2, heartbeat).set_refuses_records(true);
+  reports_.Update(image_, BrokerId(2), heartbeat, MonotonicTime());
   LeadershipPlan plan(image_, reports_);
   plan.MoveLeadersIfImpaired(BrokerId(1));
   EXPECT_EQ(After(plan).leader, BrokerId(2));

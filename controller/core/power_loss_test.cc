@@ -28,7 +28,7 @@ class PowerLossTest : public CoreHarness, public testing::Test {
 
   v1::RegisterBrokerRequest AfterPowerLoss(int broker) {
     v1::RegisterBrokerRequest request = Registration(broker, /*incarnation=*/2);
-    request.set_lost_power(true);
+    request.mutable_directories(0)->set_lost_power(true);
     return request;
   }
   void Return(const v1::RegisterBrokerRequest& request, int64_t log_end) {
@@ -85,7 +85,7 @@ TEST_F(PowerLossTest, AReplicaThatKeptItsPowerEndsTheWait) {
   LoseAll();
   Return(AfterPowerLoss(3), 21);
   v1::RegisterBrokerRequest killed = Registration(2, /*incarnation=*/2);
-  killed.set_previous_epoch(EpochOf(2).value());
+  killed.mutable_directories(0)->set_previous_epoch(EpochOf(2).value());
   Return(killed, 20);
   EXPECT_EQ(Leader(), 2);
 }
@@ -93,7 +93,7 @@ TEST_F(PowerLossTest, AReplicaThatKeptItsPowerEndsTheWait) {
 TEST_F(PowerLossTest, AnOldCopyOfTheDataDirectoryWaitsToo) {
   LoseAll();
   v1::RegisterBrokerRequest restored = Registration(3, /*incarnation=*/2);
-  restored.set_previous_epoch(EpochOf(3).value() - 1);
+  restored.mutable_directories(0)->set_previous_epoch(EpochOf(3).value() - 1);
   Return(restored, 5);
   EXPECT_EQ(Leader(), -1);
 }
@@ -110,7 +110,7 @@ TEST_F(PowerLossTest, ATopicThatAllowsUncleanElectionsStillComparesItsReplicas) 
 TEST_F(PowerLossTest, AReplicaWithADamagedJournalDoesNotCount) {
   LoseAll();
   v1::RegisterBrokerRequest damaged = AfterPowerLoss(3);
-  damaged.set_journal_damage("journal/1 is missing");
+  damaged.mutable_directories(0)->set_journal_damage("journal/1 is missing");
   Return(damaged, 25);
   Wait(60'000);
   ReportEnd(3, 25);
@@ -136,7 +136,7 @@ TEST_F(PowerLossTest, AnUncleanElectionChoosesTheLongestLogAndMarksTheOthers) {
   LoseAll();
   for (const int broker : {2, 3}) {
     v1::RegisterBrokerRequest damaged = AfterPowerLoss(broker);
-    damaged.set_journal_damage("journal/1 is missing");
+    damaged.mutable_directories(0)->set_journal_damage("journal/1 is missing");
     Return(damaged, broker);
   }
   v1::ElectLeadersRequest request;

@@ -197,11 +197,15 @@ class World {
     request.set_incarnation_id(
         IncarnationId::FromRandom(process.incarnation, static_cast<uint64_t>(broker)).ToBytes());
     request.set_endpoint("h:" + std::to_string(broker));
-    request.add_directory_ids(
+    request.add_directories()->set_id(
         metadata_testing::DirectoryOf(BrokerId(broker), process.disk).ToBytes());
-    if (random_.Chance(0.3)) request.set_clean_stop_epoch(EpochOf(broker).value());
-    request.set_lost_power(request.clean_stop_epoch() == 0 && random_.Chance(0.3));
-    if (request.lost_power() && random_.Chance(0.1)) request.set_journal_damage("it is missing");
+    request.mutable_directories(0)->set_shards(1);
+    if (random_.Chance(0.3))
+      request.mutable_directories(0)->set_clean_stop_epoch(EpochOf(broker).value());
+    request.mutable_directories(0)->set_lost_power(request.directories(0).clean_stop_epoch() == 0 &&
+                                                   random_.Chance(0.3));
+    if (request.directories(0).lost_power() && random_.Chance(0.1))
+      request.mutable_directories(0)->set_journal_damage("it is missing");
     return request;
   }
 

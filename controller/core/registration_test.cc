@@ -55,9 +55,8 @@ TEST_F(RegistrationTest, InvalidRegistrationsAreRefused) {
   using Request = v1::RegisterBrokerRequest;
   EXPECT_EQ(changed([](Request& r) { r.set_broker_id(-1); }), v1::INVALID_REQUEST);
   EXPECT_EQ(changed([](Request& r) { r.set_incarnation_id("x"); }), v1::INVALID_REQUEST);
-  EXPECT_EQ(changed([](Request& r) { r.clear_directory_ids(); }), v1::INVALID_REQUEST);
-  EXPECT_EQ(changed([](Request& r) { r.add_directory_ids(r.directory_ids(0)); }),
-            v1::INVALID_REQUEST);
+  EXPECT_EQ(changed([](Request& r) { r.clear_directories(); }), v1::INVALID_REQUEST);
+  EXPECT_EQ(changed([](Request& r) { AddDirectory(0, r); }), v1::INVALID_REQUEST);
   EXPECT_EQ(changed([](Request& r) { r.set_endpoint("localhost"); }), v1::INVALID_REQUEST);
   EXPECT_EQ(changed([](Request& r) { r.set_endpoint("localhost:0"); }), v1::INVALID_REQUEST);
   EXPECT_EQ(changed([](Request& r) { r.set_endpoint("0.0.0.0:7400"); }), v1::INVALID_REQUEST);
@@ -68,7 +67,7 @@ TEST_F(RegistrationTest, InvalidRegistrationsAreRefused) {
 TEST_F(RegistrationTest, ADirectoryBelongsToOneBrokerOnly) {
   Start(1);
   auto request = Registration(2);
-  request.add_directory_ids(Registration(1).directory_ids(0));
+  *request.add_directories() = Registration(1).directories(0);
   const absl::Status status = Register(request);
   EXPECT_EQ(ErrorCodeOf(status), v1::DUPLICATE_BROKER_REGISTRATION);
   EXPECT_NE(status.message().find("host1:7400"), std::string::npos) << status;
@@ -164,7 +163,7 @@ TEST_F(RegistrationTest, AStopIsCleanIfTheMarkerHasTheLastBrokerEpoch) {
     Tick();
     EXPECT_EQ(P(topic).leader, kNoBroker);
     auto registration = Registration(1, incarnation);
-    registration.set_clean_stop_epoch(clean_stop.value());
+    registration.mutable_directories(0)->set_clean_stop_epoch(clean_stop.value());
     Do(core.RegisterBroker(registration, now));
     Commit();
   };
@@ -245,7 +244,7 @@ TEST_F(RegistrationTest, ReportedDamageIsHandledBeforeTheBrokerIsUnfenced) {
 
 TEST_F(RegistrationTest, ABrokerThatLostOneOfTwoDisksReplacesItsOldIncarnation) {
   auto both = Registration(1);
-  both.add_directory_ids(metadata_testing::DirectoryOf(BrokerId(1), 7).ToBytes());
+  AddDirectory(7, both);
   Do(core.RegisterBroker(both, now));
   Commit();
   Open(1);

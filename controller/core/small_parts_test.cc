@@ -43,7 +43,7 @@ TEST(ReplicaReportsTest, ALongDescriptionIsTruncatedBetweenCharacters) {
     for (int i = 0; i < 20; ++i) what += "\xE2\x82\xAC";
     damaged->set_what(what);
     ReplicaReports reports;
-    reports.Update(BrokerId(1), heartbeat, MonotonicTime());
+    reports.Update(MetadataImage(), BrokerId(1), heartbeat, MonotonicTime());
     ASSERT_EQ(reports.DamagedOn(BrokerId(1)).size(), 1u);
     const std::string& kept = reports.DamagedOn(BrokerId(1)).begin()->second.what;
     EXPECT_LE(kept.size(), 500u);

@@ -82,7 +82,8 @@ void AddAuthorityFindings(const std::vector<SecuredNode>& nodes,
     if (names.size() == with_tls) continue;
     findings.push_back(SecurityWarning(
         v1::HEALTH_PROBLEM_SECURITY_FILE, "the nodes trust different authorities",
-        absl::StrCat("the authority ", authority, " is only in ca.crt of ", absl::StrJoin(names, ", ")),
+        absl::StrCat("the authority ", authority, " is only in ca.crt of ",
+                     absl::StrJoin(names, ", ")),
         "Give all nodes the same ca.crt; see 'Renew certificates' in docs/security.md"));
   }
 }

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <deque>
 #include <functional>
 #include <future>
 #include <memory>
@@ -121,10 +122,6 @@ class BrokerProcess {
         network_(network),
         transport_(network.Join(name_)),
         executor_(clock, {.name = "broker"}),
-        partitions_(clock, {.name = "partitions"}),
-        background_(clock, {.name = "background"}),
-        reader_(clock, {.name = "reader"}),
-        files_(clock, {.name = "files"}),
         syncs_(2) {
     BrokerConfig config;
     config.broker_id = BrokerId(id);
@@ -134,23 +131,11 @@ class BrokerProcess {
     }
     config.heartbeat_interval = Duration::Milliseconds(500);
     config.replica_lag_time_max = Duration::Seconds(10);
-    config.data_dir = "data";
-    CHECK(fs_.CreateDirectory(config.data_dir).ok());
-    auto node =
-        broker::BrokerNode::Create(config,
-                                   Identity{NodeRole::kBroker, id, kCluster,
-                                            DirectoryId::FromRandom(3, static_cast<uint64_t>(id))},
-                                   {*transport_,
-                                    executor_,
-                                    partitions_,
-                                    background_,
-                                    fs_,
-                                    syncs_,
-                                    {&reader_},
-                                    {&files_, &files_, &files_},
-                                    Random(static_cast<uint64_t>(id)),
-                                    [](const absl::Status& why) { LOG(FATAL) << why; },
-                                    [](bool) {}});
+    CHECK(fs_.CreateDirectory("data").ok());
+    auto node = broker::BrokerNode::Create(
+        config, kCluster,
+        {*transport_, executor_, Shards(id, clock), Random(static_cast<uint64_t>(id)),
+         [](const absl::Status& why) { LOG(FATAL) << why; }, [](bool) {}});
     CHECK(node.ok()) << node.status();
     node_ = *std::move(node);
     MethodTable methods;
@@ -163,25 +148,34 @@ class BrokerProcess {
 
   void Kill() {
     executor_.Stop();
-    partitions_.Stop();
-    background_.Stop();
-    reader_.Stop();
-    files_.Stop();
+    for (ThreadExecutor& thread : threads_) thread.Stop();
     network_.Kill(name_);
     server_.reset();
     node_.reset();
   }
 
  private:
+  // The first broker has one shard, and the others have four.
+  broker::ShardSet::Setup Shards(int id, const Clock& clock) {
+    const auto thread = [&](bool takes_lent_threads = false) {
+      return &threads_.emplace_back(
+          clock, ThreadExecutor::Options{.takes_lent_threads = takes_lent_threads});
+    };
+    broker::DirectorySetup directory{"data", DirectoryId::FromRandom(3, static_cast<uint64_t>(id)),
+                                     &fs_, &syncs_};
+    for (int i = 0; i < (id == 1 ? 1 : 4); ++i) {
+      Executor* files = thread();
+      directory.shards.push_back({thread(), thread(), {thread()}, {files, files, files}});
+    }
+    return {{directory}, {thread(true), thread(true)}, {}};
+  }
+
   const std::string name_;
   MemoryNetwork& network_;
   const std::unique_ptr<Transport> transport_;
   SimFileSystem fs_;
   ThreadExecutor executor_;
-  ThreadExecutor partitions_;
-  ThreadExecutor background_;
-  ThreadExecutor reader_;
-  ThreadExecutor files_;
+  std::deque<ThreadExecutor> threads_;
   broker::SyncPool syncs_;
   std::unique_ptr<broker::BrokerNode> node_;
   std::unique_ptr<Server> server_;

@@ -18,10 +18,10 @@ class LostChangesTest : public testing::Test {
     broker.id = BrokerId(1);
     broker.epoch = BrokerEpoch(1);
     broker.incarnation = IncarnationId::FromRandom(1, 2);
-    broker.directories = {DirectoryId::FromRandom(1, 3)};
+    broker.directories = {{DirectoryId::FromRandom(1, 3)}};
     broker.endpoint = "b1:7400";
     Partition partition;
-    partition.replicas = {{broker.id, broker.directories[0]}};
+    partition.replicas = {{broker.id, broker.directories[0].id}};
     partition.leader = kNoBroker;
     partition.elr = {broker.id};
     partition.note = "no leader: broker 1 is down";

@@ -77,9 +77,10 @@ class DamageRepairTest : public testing::Test {
                              world_.run_state, world_.executor,   world_.background};
   LogRemover logs_{world_.directory, Duration::Seconds(60), world_.run_state,
                    world_.file_work, world_.executor,       world_.background};
-  PartitionRemover remover_{kSelf,         image_, world_.partitions,
+  const ShardScope shard_{kSelf, metadata_testing::DirectoryOf(kSelf)};
+  PartitionRemover remover_{shard_,        image_, world_.partitions,
                             checkpointer_, logs_,  [](const PartitionId&) {}};
-  DamageRepair repair_{kSelf,
+  DamageRepair repair_{shard_,
                        image_,
                        {world_.directory, *world_.fs, world_.file_work, world_.partitions,
                         world_.opener, remover_, logs_, world_.run_state}};

@@ -33,7 +33,9 @@ struct StoppingBroker {
 
   absl::Status Close() {
     std::optional<absl::Status> result;
-    closer.Close(BrokerEpoch(7), [&result](const absl::Status& status) { result = status; });
+    closer.Close([&](const absl::Status& status) {
+      result = status.ok() ? world.directory->WriteCleanStop(BrokerEpoch(7)) : status;
+    });
     world.RunFor(Duration::Seconds(1));
     return result.value_or(absl::UnknownError("not finished"));
   }
@@ -74,7 +76,7 @@ TEST(LogCloserTest, ADamagedLogPreventsTheMarker) {
   StoppingBroker broker(1);
   broker.world.partitions.SetDamaged(
       {PartitionWorld::Identity(1), "data/t-1", "a file is missing", std::nullopt});
-  EXPECT_TRUE(broker.Close().ok());
+  EXPECT_EQ(ErrorCodeOf(broker.Close()), v1::NOT_READY);
   EXPECT_FALSE(broker.Reopen()->clean_stop());
 }
 

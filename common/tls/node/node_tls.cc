@@ -183,7 +183,8 @@ void NodeTls::Describe(v1::NodeSecurity& security) const {
   if (!files_.empty()) {
     const auto material = files_.at(kDefaultListener)->material();
     for (const Certificate& authority : material->authorities)
-      authorities.insert(absl::StrCat(authority.subject(), " of ", CertificateTimeText(authority.not_before())));
+      authorities.insert(
+          absl::StrCat(authority.subject(), " of ", CertificateTimeText(authority.not_before())));
   }
   for (const std::string& authority : authorities) security.add_authorities(authority);
   // All listeners report the same problem of ca.crt.

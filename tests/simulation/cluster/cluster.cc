@@ -232,7 +232,7 @@ int Cluster::LeaderOf(const std::string& topic, int partition) {
   if (state == nullptr || state->leader == kNoBroker) return -1;
   const int node = state->leader.value();
   if (!plane_.IsUp(node)) return -1;
-  const broker::Replica* replica = plane_.BrokerAt(node).replicas().Find(IdOf(topic, partition));
+  const broker::Replica* replica = plane_.FindReplica(node, IdOf(topic, partition));
   if (replica == nullptr || replica->leader() == nullptr) return -1;
   return replica->leader()->leader_epoch() == state->leader_epoch ? node : -1;
 }
@@ -246,7 +246,7 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
     if (LeaderOf(topic, index) < 0) return topic + "-" + std::to_string(i) + " is not led";
     for (const PartitionReplica& member : found->partitions[i].replicas) {
       const broker::Replica* replica =
-          plane_.BrokerAt(member.broker.value()).replicas().Find(IdOf(topic, index));
+          plane_.FindReplica(member.broker.value(), IdOf(topic, index));
       if (replica != nullptr && !replica->damage() && found->partitions[i].InIsr(member.broker)) {
         continue;
       }
@@ -274,7 +274,7 @@ std::string Cluster::DescribeReplicas(const std::string& topic, int partition) {
     if (!state->InIsr(member.broker)) text += ", not in sync";
     const int node = member.broker.value();
     const broker::Replica* replica =
-        plane_.IsUp(node) ? plane_.BrokerAt(node).replicas().Find(IdOf(topic, partition)) : nullptr;
+        plane_.IsUp(node) ? plane_.FindReplica(node, IdOf(topic, partition)) : nullptr;
     if (replica == nullptr) {
       text += ": no log";
       continue;
@@ -289,7 +289,8 @@ std::string Cluster::DescribeReplicas(const std::string& topic, int partition) {
 }
 
 std::optional<std::string> Cluster::FirstSegment(int node, const broker::Replica& replica) {
-  const auto entries = plane_.DiskOf(node).List(replica.log().directory());
+  const auto entries =
+      plane_.DiskOf(node, plane_.DiskWith(node, replica)).List(replica.log().directory());
   if (!entries.ok() || replica.log().segment_count() < 2) return std::nullopt;
   for (const DirectoryEntry& entry : *entries) {  // Sorted by name, and therefore by offset.
     const auto base = log::ParseSegmentName(entry.name);
@@ -304,18 +305,19 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   const int node = LeaderOf(topic, partition);
   if (node < 0) return false;
   const PartitionId id = IdOf(topic, partition);
-  const broker::Replica& replica = *plane_.BrokerAt(node).replicas().Find(id);
+  const broker::Replica& replica = *plane_.FindReplica(node, id);
+  SimFileSystem& disk = plane_.DiskOf(node, plane_.DiskWith(node, replica));
   const auto path = FirstSegment(node, replica);
   // Damages a byte after the header of the first batch, which only the checksum detects.
   const uint64_t byte = kBatchHeaderBytes + random_.Below(8);
-  if (!path || plane_.DiskOf(node).DurableSize(*path) <= byte) return false;
+  if (!path || disk.DurableSize(*path) <= byte) return false;
   const bool is_unreadable = random_.Chance(0.5);
   plane_.WriteTrace("a byte of " + *path + " of " + ControlPlane::NameOf(node) +
                     (is_unreadable ? " cannot be read any more" : " is changed"));
   if (is_unreadable) {
-    plane_.DiskOf(node).MakeUnreadable(*path, byte);
+    disk.MakeUnreadable(*path, byte);
   } else {
-    plane_.DiskOf(node).FlipBits(*path, byte);
+    disk.FlipBits(*path, byte);
   }
   invariants_.ExpectDamage(node, id);
   rotten_.push_back({node, id});
@@ -323,10 +325,14 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   return true;
 }
 
-void Cluster::CutPowerAndDamageJournal(int broker, JournalDamage damage) {
+void Cluster::ExpectLostCopies(int broker) {
   for (const PartitionId& id : plane_.ImageOf(broker).PartitionsOn(BrokerId(broker))) {
     invariants_.ExpectLostCopy(id);
   }
+}
+
+void Cluster::CutPowerAndDamageJournal(int broker, JournalDamage damage) {
+  ExpectLostCopies(broker);
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) plane_.Crash(node);
   plane_.WriteTrace("the journal of " + ControlPlane::NameOf(broker) + " is damaged in way " +
                     std::to_string(static_cast<int>(damage)));
@@ -345,7 +351,7 @@ void Cluster::CutOff(int broker, int first, int end) {
 void Cluster::ReadRotten() {
   std::erase_if(rotten_, [this](const Rotten& rotten) {
     if (!plane_.IsUp(rotten.node)) return false;
-    const broker::Replica* replica = plane_.BrokerAt(rotten.node).replicas().Find(rotten.id);
+    const broker::Replica* replica = plane_.FindReplica(rotten.node, rotten.id);
     if (replica == nullptr) return false;
     const Offset start = replica->log().log_start();
     return broker::ReadNow(*replica, start, 1, replica->log().log_end()).ok();
@@ -406,14 +412,14 @@ void Cluster::Acknowledged(const std::string& topic, int partition, Offset offse
 std::optional<Offset> Cluster::EndOf(const std::string& topic, int partition) {
   const int leader = LeaderOf(topic, partition);
   if (leader < 0) return std::nullopt;
-  return plane_.BrokerAt(leader).replicas().Find(IdOf(topic, partition))->high_watermark();
+  return plane_.FindReplica(leader, IdOf(topic, partition))->high_watermark();
 }
 
 Offset Cluster::CommittedEndOf(const std::string& topic, int partition) {
   Offset end;
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
-    const broker::Replica* replica = plane_.BrokerAt(node).replicas().Find(IdOf(topic, partition));
+    const broker::Replica* replica = plane_.FindReplica(node, IdOf(topic, partition));
     if (replica != nullptr) end = std::max(end, replica->high_watermark());
   }
   return end;
@@ -426,7 +432,7 @@ std::vector<std::optional<std::string>> Cluster::ReadAll(const std::string& topi
     Break("there is no leader for a partition of topic " + topic);
     return values;
   }
-  const broker::Replica& replica = *plane_.BrokerAt(leader).replicas().Find(IdOf(topic, partition));
+  const broker::Replica& replica = *plane_.FindReplica(leader, IdOf(topic, partition));
   Offset at = replica.log().log_start();
   values.resize(static_cast<size_t>(at.value()));
   while (at < replica.high_watermark()) {

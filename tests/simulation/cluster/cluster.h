@@ -80,6 +80,8 @@ class Cluster {
   // The disk then returns another byte, or fails to read it. Returns false if there is no such
   // segment.
   bool RotAtLeader(const std::string& topic, int partition);
+  // Call this before a broker that is up loses records that it has synced.
+  void ExpectLostCopies(int broker);
   // All brokers lose power, and the journal of `broker` is damaged. The caller starts them again.
   void CutPowerAndDamageJournal(int broker, JournalDamage damage);
   // Cuts the connections between `broker` and the nodes [first, end), in both directions.

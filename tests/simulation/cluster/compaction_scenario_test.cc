@@ -50,7 +50,7 @@ class CompactionScenario : public testing::TestWithParam<uint64_t> {
     EXPECT_EQ(cluster_.violation(), "");
   }
   uint64_t CopiesOfFollower() {
-    const auto& replicas = cluster_.plane().BrokerAt(follower_).replicas();
+    const auto& replicas = *cluster_.plane().ShardsOf(follower_)[0];
     return replicas.Find(cluster_.IdOf("t", 0))->log().resets();
   }
 
@@ -95,7 +95,7 @@ TEST_P(CompactionScenario, AnOutdatedBrokerDoesNotCompactBeforeTheOthersHaveJoin
   plane.Start(follower_);
   cluster_.RunFor(Duration::Seconds(60));
   ASSERT_TRUE(plane.IsServing(follower_));
-  EXPECT_EQ(plane.BrokerAt(follower_).replicas().compactor().totals().passes, 0u);
+  EXPECT_EQ(plane.ShardsOf(follower_)[0]->compactor().totals().passes, 0u);
   EXPECT_EQ(cluster_.violation(), "");
 }
 

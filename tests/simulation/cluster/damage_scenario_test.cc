@@ -85,7 +85,7 @@ class DamageScenario : public Scenario {
 
   // Checks that the node's log contains all records and that they can be read.
   void ExpectAllOn(int node) {
-    const broker::Replica* replica = plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0));
+    const broker::Replica* replica = plane().FindReplica(node, cluster_.IdOf("t", 0));
     ASSERT_NE(replica, nullptr);
     EXPECT_FALSE(replica->damage().has_value());
     EXPECT_EQ(replica->log().log_start(), Offset(0));
@@ -177,7 +177,7 @@ TEST_P(DamageScenario, R23BitRotAtTheLastInSyncReplicaIsReportedAndTheRestIsServ
   }));
   // If the headers of the batches are damaged, the log cannot be opened, and the partition has no
   // leader.
-  const bool opened = plane().BrokerAt(leader).replicas().Find(cluster_.IdOf("t", 0)) != nullptr;
+  const bool opened = plane().FindReplica(leader, cluster_.IdOf("t", 0)) != nullptr;
   if (opened) ExpectServed(leader, bases[2]);
   for (const int other : Others(leader)) plane().Start(other);
   // Another replica leads as soon as it is in sync. Then the damaged one is replaced.
@@ -213,7 +213,7 @@ TEST_P(DamageScenario, R23DamageIsForgottenAfterItsRecordsWereDeleted) {
   plane().Crash(leader);
   plane().Start(leader);
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == leader; }));
-  EXPECT_FALSE(plane().BrokerAt(leader).replicas().Find(cluster_.IdOf("t", 0))->damage());
+  EXPECT_FALSE(plane().FindReplica(leader, cluster_.IdOf("t", 0))->damage());
   EXPECT_FALSE(*disk(leader).Exists(std::string(kLog) + "/known-damage"));
 }
 
@@ -226,7 +226,7 @@ TEST_P(DamageScenario, ADamagedFollowerIsRebuiltOnlyAfterItsLeaderKnowsOfTheDama
   const int damaged = others.front();
   plane().wire().CutBothWays(ControlPlane::NameOf(leader), ControlPlane::NameOf(damaged));
   FlipBits(damaged, Segments(damaged)[1]);
-  const broker::Replica* replica = plane().BrokerAt(damaged).replicas().Find(cluster_.IdOf("t", 0));
+  const broker::Replica* replica = plane().FindReplica(damaged, cluster_.IdOf("t", 0));
   const Offset end = replica->log().log_end();
   for (Offset at; at < end && !replica->damage();) {
     const auto read = broker::ReadNow(*replica, at, 1, end);
@@ -317,7 +317,7 @@ TEST_P(DamageWithJournalScenario, TheNewestRecordsOfADamagedLogAreKept) {
   MakeTopic(1);
   const int node = cluster_.LeaderOf("t", 0);
   for (int i = 0; i < 5; ++i) SendAndWait(node, "new" + std::to_string(i));
-  const auto& log = plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0))->log();
+  const auto& log = plane().FindReplica(node, cluster_.IdOf("t", 0))->log();
   EXPECT_LT(log.synced_offset(), log.log_end());
   const Offset missing = Segments(node)[1];
   const std::string name = log::SegmentPath("", missing, ".log");

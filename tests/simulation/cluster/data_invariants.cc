@@ -20,7 +20,8 @@ constexpr uint64_t kSweepEvery = 4096;
 DataInvariants::DataInvariants(ControlPlane& plane)
     : plane_(plane), seen_(static_cast<size_t>(plane.nodes())) {
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
-    durable_.emplace(node, plane_.DiskOf(node));
+    for (const control_sim::SimDisk& disk : plane_.DisksOf(node))
+      durable_[node].emplace_back(*disk.fs, disk.path);
   }
   plane_.SetReplicaObserver([this](int node, const broker::Replica& replica) {
     changed_.emplace_back(node, replica.id());
@@ -33,7 +34,7 @@ std::string DataInvariants::Check() {
     const auto [node, id] = changed_.back();
     changed_.pop_back();
     if (!plane_.IsUp(node)) continue;
-    const broker::Replica* replica = plane_.BrokerAt(node).replicas().Find(id);
+    const broker::Replica* replica = plane_.FindReplica(node, id);
     if (replica == nullptr) continue;
     std::string broken = CheckReplica(node, *replica);
     if (!broken.empty()) return broken;
@@ -46,10 +47,12 @@ std::string DataInvariants::CheckAll() {
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
     std::string broken;
-    plane_.BrokerAt(node).replicas().partitions().ForEachReplica(
-        [&](const broker::Replica& replica) {
-          if (broken.empty()) broken = CheckReplica(node, replica);
-        });
+    for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+      shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
+        const bool counts = plane_.FindReplica(node, replica.id()) == &replica;
+        if (broken.empty() && counts) broken = CheckReplica(node, replica);
+      });
+    }
     if (!broken.empty()) return broken;
   }
   return "";
@@ -65,8 +68,15 @@ std::string DataInvariants::CheckReplica(int node, const broker::Replica& replic
   return ControlPlane::NameOf(node) + ", " + replica.name() + ": " + broken;
 }
 
+void DataInvariants::ForgetDurable(int node, const broker::Replica& replica) {
+  for (DurableLogs& logs : durable_.at(node)) logs.Forget(replica.log().directory());
+}
+
 std::string DataInvariants::Compare(int node, const broker::Replica& replica, Seen& seen) {
-  const std::pair life(plane_.StartsOf(node), replica.incarnation());
+  // The shards of different disks count their replicas independently.
+  const auto disk = static_cast<uint64_t>(plane_.DiskWith(node, replica));
+  const std::pair life(plane_.StartsOf(node),
+                       replica.incarnation() * ControlPlane::kMaxDisks + disk);
   if (seen.life != life) {
     if (seen.life.first == life.first) {
       damaged_.erase({node, replica.id()});
@@ -79,7 +89,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
     seen = Seen();
     seen.life = life;
     seen.verified = seen.log_start = replica.log().log_start();
-    durable_.at(node).Forget(replica.log().directory());
+    ForgetDurable(node, replica);
   }
   if (replica.config().compaction) ObserveCompacted(replica, seen);
   if (const replication::LeaderReplica* leader = replica.leader()) {
@@ -95,7 +105,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
   const Offset end = replica.log().log_end();
   if (end < seen.log_end) {
     ++counters_.truncations;
-    durable_.at(node).Forget(replica.log().directory());
+    ForgetDurable(node, replica);
   }
   seen.log_end = end;
   if (end < seen.verified) {
@@ -107,7 +117,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
     // The log start has passed the end of the log, so the replica was rebuilt from the leader.
     if (start == end && start > before) ++counters_.rebuilt;
     ++counters_.log_starts_moved;
-    durable_.at(node).Forget(replica.log().directory());
+    ForgetDurable(node, replica);
   }
   if (start < seen.log_start) return "the log start fell to " + ToString(start);
   seen.log_start = start;
@@ -222,11 +232,13 @@ std::string DataInvariants::Acknowledged(const PartitionId& id, const std::strin
   if (committed == history.begin() || (--committed)->second.next <= offset) {
     return "acknowledged at " + ToString(offset) + " but not committed on any replica";
   }
-  const std::string directory = "data/" + log::PartitionDirectoryName(topic, id.index);
+  const std::string name = log::PartitionDirectoryName(topic, id.index);
   size_t synced = 0;
   std::string holders;
-  for (auto& [node, logs] : durable_) {
-    if (!logs.Holds(id, directory, offset)) continue;
+  for (auto& [node, disks] : durable_) {
+    if (std::ranges::none_of(disks,
+                             [&](DurableLogs& logs) { return logs.Holds(id, name, offset); }))
+      continue;
     ++synced;
     holders += " broker-" + std::to_string(node);
   }

@@ -2,6 +2,7 @@
 #define CONCLAVE_TESTS_SIMULATION_CLUSTER_DATA_INVARIANTS_H_
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <set>
 #include <string>
@@ -106,6 +107,7 @@ class DataInvariants {
   std::string CheckAll();
   std::string CheckReplica(int node, const broker::Replica& replica);
   // Compares the replica with its previous state.
+  void ForgetDurable(int node, const broker::Replica& replica);
   std::string Compare(int node, const broker::Replica& replica, Seen& seen);
   // Compares the records that are newly below the high watermark with those of the other replicas.
   std::string Verify(int node, const broker::Replica& replica, Seen& seen);
@@ -125,7 +127,7 @@ class DataInvariants {
   std::vector<std::pair<int, PartitionId>> changed_;
   uint64_t checks_ = 0;
   // The logs of the brokers' disks, by node.
-  std::map<int, DurableLogs> durable_;
+  std::map<int, std::deque<DurableLogs>> durable_;
   std::set<std::pair<int, PartitionId>> damaged_;
   std::set<PartitionId> once_damaged_;
   Counters counters_;

@@ -59,7 +59,7 @@ class DeleteRecords : public Scenario {
     return (*answer)->partitions(0);
   }
   const log::PartitionLog& LogOf(int node) {
-    return plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0))->log();
+    return plane().FindReplica(node, cluster_.IdOf("t", 0))->log();
   }
   void ExpectStartEverywhere(Offset start) {
     for (int node = kFirstBroker; node < plane().nodes(); ++node) {

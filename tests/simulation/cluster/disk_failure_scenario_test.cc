@@ -84,8 +84,7 @@ TEST_P(DiskFailureScenario, AnIdleLeaderEndsWhenItsDiskNeitherWritesNorSyncs) {
     SendAndWait(leader, value);
     cluster_.RunFor(Duration::Milliseconds(300));
   }
-  const log::PartitionLog& log =
-      plane().BrokerAt(leader).replicas().Find(cluster_.IdOf("t", 0))->log();
+  const log::PartitionLog& log = plane().FindReplica(leader, cluster_.IdOf("t", 0))->log();
   ASSERT_LT(log.synced_offset(), log.recoverable_offset());
   plane().LetFail(leader);
   plane().DiskOf(leader).FailAppend(1);

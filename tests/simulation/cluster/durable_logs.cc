@@ -5,8 +5,8 @@
 
 namespace conclave::cluster_sim {
 
-bool DurableLogs::Holds(const PartitionId& log, const std::string& directory, Offset offset) {
-  const auto synced = SyncedEnd(directory, offset);
+bool DurableLogs::Holds(const PartitionId& log, const std::string& name, Offset offset) {
+  const auto synced = SyncedEnd(JoinPath(path_, name), offset);
   return synced && (offset < *synced || offset < journal_.EndOf(log, *synced));
 }
 

@@ -18,11 +18,12 @@ namespace conclave::cluster_sim {
 // the files and the simulated disk's record of syncs, independently of the tested code.
 class DurableLogs {
  public:
-  // `disk` must outlive this object.
-  explicit DurableLogs(SimFileSystem& disk) : disk_(disk), journal_(disk, "data/journal") {}
+  // `disk` must outlive this object. `path` is its data directory.
+  DurableLogs(SimFileSystem& disk, const std::string& path)
+      : disk_(disk), path_(path), journal_(disk, JoinPath(path, "journal")) {}
 
   // Returns true if the record at `offset` of a log is synced, in its segments or in the journal.
-  bool Holds(const PartitionId& log, const std::string& directory, Offset offset);
+  bool Holds(const PartitionId& log, const std::string& name, Offset offset);
   // Call this if the log was truncated or its process has ended.
   void Forget(const std::string& directory) { found_.erase(directory); }
 
@@ -44,6 +45,7 @@ class DurableLogs {
   bool FindStart(const std::string& directory, Found& found);
 
   SimFileSystem& disk_;
+  const std::string path_;
   DurableJournal journal_;
   std::map<std::string, Found> found_;
 };

@@ -22,7 +22,7 @@ class FlushScenario : public Scenario {
     ASSERT_EQ(acknowledged_.size(), static_cast<size_t>(kFlushedRecords));
   }
   const broker::Replica& ReplicaOn(int node) {
-    return *plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0));
+    return *plane().FindReplica(node, cluster_.IdOf("t", 0));
   }
   size_t IsrSize() {
     const Partition* state = cluster_.StateOf("t", 0);

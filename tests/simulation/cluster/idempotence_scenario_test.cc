@@ -124,7 +124,7 @@ class IdempotenceScenario : public Scenario {
   }
 
   const broker::Replica& ReplicaAt(int node) {
-    return *plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0));
+    return *plane().FindReplica(node, cluster_.IdOf("t", 0));
   }
 
   // Stores a record of another producer and an acknowledged batch. Then stores five batches that

@@ -200,8 +200,7 @@ TEST_P(ImpairedLeaderScenario, AFollowerWithAFullDiskStillDeletesOldRecords) {
   SendAndWait(leader, "refused by the follower");
   cluster_.DeleteRecords("t", 0, Offset(2), [](const auto&, const auto&) {});
   cluster_.RunFor(Duration::Seconds(5));
-  EXPECT_EQ(plane().BrokerAt(full).replicas().Find(cluster_.IdOf("t", 0))->log().log_start(),
-            Offset(2));
+  EXPECT_EQ(plane().FindReplica(full, cluster_.IdOf("t", 0))->log().log_start(), Offset(2));
 }
 
 TEST_P(ImpairedLeaderScenario, NoLeadershipMovesIfAllDisksAreFull) {

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
-#include <limits>
 #include <utility>
 
 namespace conclave::cluster_sim {
@@ -13,13 +12,16 @@ using control_sim::ControlPlane;
 LastingFault::LastingFault(Cluster& cluster, Random random, const std::string& topic,
                            const std::vector<std::string>& clients)
     : cluster_(cluster), plane_(cluster.plane()) {
-  Inject(random, cluster.LeaderOf(topic, 0), clients);
+  const int leader = cluster.LeaderOf(topic, 0);
+  Inject(random, leader,
+         plane_.DiskWith(leader, *plane_.FindReplica(leader, cluster.IdOf(topic, 0))), clients);
   plane_.WriteTrace("a fault that lasts: " + name_);
 }
 
-void LastingFault::Inject(Random& random, int broker, const std::vector<std::string>& clients) {
+void LastingFault::Inject(Random& random, int broker, int number,
+                          const std::vector<std::string>& clients) {
   constexpr int kControllers = ControlPlane::kControllers;
-  SimFileSystem& disk = plane_.DiskOf(broker);
+  SimFileSystem& disk = plane_.DiskOf(broker, number);
   const int other = broker == kControllers ? broker + 1 : kControllers;
   const std::pair<const char*, std::function<void()>> faults[] = {
       {"a leader that only clients reach", [&] { cluster_.CutOff(broker, 0, plane_.nodes()); }},
@@ -41,7 +43,7 @@ void LastingFault::Inject(Random& random, int broker, const std::vector<std::str
       {"a leader whose disk hangs",
        [&] {
          limit_ = Duration::Seconds(20);
-         plane_.HangDisk(broker, limit_);
+         plane_.HangDisk(broker, limit_, number);
        }},
       {"a lost quorum", [&] {
          for (const int controller : {0, 1}) plane_.Kill(controller);
@@ -53,11 +55,10 @@ void LastingFault::Inject(Random& random, int broker, const std::vector<std::str
 
 LastingFault::~LastingFault() {
   plane_.WriteTrace("end of the fault");
+  plane_.RepairDisks();
   plane_.wire().HealAll();
   for (int node = 0; node < plane_.nodes(); ++node) {
     plane_.Resume(node);
-    plane_.DiskOf(node).SetCapacity(std::numeric_limits<uint64_t>::max());
-    plane_.DiskOf(node).FailAppendsTo("");
     if (!plane_.IsUp(node)) plane_.Start(node);
   }
 }

@@ -25,7 +25,7 @@ class LastingFault {
   const std::string& name() const { return name_; }
 
  private:
-  void Inject(Random& random, int broker, const std::vector<std::string>& clients);
+  void Inject(Random& random, int broker, int disk, const std::vector<std::string>& clients);
 
   Cluster& cluster_;
   control_sim::ControlPlane& plane_;

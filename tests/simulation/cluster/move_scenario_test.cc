@@ -45,7 +45,7 @@ class MoveScenario : public Scenario {
     return cluster_.RunUntil(Duration::Seconds(5), [&] { return !HasLog(broker); });
   }
   bool HasLog(int broker) {
-    return plane().BrokerAt(broker).replicas().Find(cluster_.IdOf("t", 0)) != nullptr ||
+    return plane().FindReplica(broker, cluster_.IdOf("t", 0)) != nullptr ||
            *plane().DiskOf(broker).Exists("data/t-0");
   }
   // Sends records to the current leader until `done` returns true. Returns false if that does not

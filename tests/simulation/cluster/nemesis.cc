@@ -64,11 +64,10 @@ void Nemesis::DamageJournals() {
 void Nemesis::End() {
   Finish();
   plane_.WriteTrace("end of the faults");
+  plane_.RepairDisks();
   plane_.wire().HealAll();
   for (int node = 0; node < plane_.nodes(); ++node) {
     plane_.Resume(node);
-    plane_.DiskOf(node).SetCapacity(kNoLimit);
-    plane_.DiskOf(node).FailAppendsTo("");
     if (plane_.IsEnding(node) && plane_.IsUp(node)) EndProcess(node);
     if (!plane_.IsUp(node)) plane_.Start(node);
   }
@@ -95,6 +94,13 @@ int Nemesis::AnyBrokerBut(int broker) {
   int other = broker;
   while (other == broker) other = plane_.AnyBroker(random());
   return other;
+}
+
+int Nemesis::AnyDisk() {
+  return plane_.options().directories == 1
+             ? 0
+             : static_cast<int>(
+                   random().Below(static_cast<uint64_t>(plane_.options().directories)));
 }
 
 std::string Nemesis::AnyName() {
@@ -345,7 +351,7 @@ void Nemesis::FailBrokerSync() {
   coverage_.Count("broker syncs failed");
   plane_.WriteTrace("a sync of " + ControlPlane::NameOf(node) + " will fail");
   plane_.LetFail(node);
-  plane_.DiskOf(node).FailSync(static_cast<int>(random().Between(1, 20)));
+  plane_.DiskOf(node, AnyDisk()).FailSync(static_cast<int>(random().Between(1, 20)));
   RestartLater(node, Duration::Seconds(8));
   // After a failed sync, the kernel may have records in memory that are not on the disk. A power
   // failure shows whether the next process relies on them.
@@ -360,28 +366,30 @@ void Nemesis::FillDisk() {
   const int node = AnyBroker();
   coverage_.Count("disks filled");
   plane_.WriteTrace("the disk of " + ControlPlane::NameOf(node) + " is full");
-  SimFileSystem& disk = plane_.DiskOf(node);
+  SimFileSystem& disk = plane_.DiskOf(node, AnyDisk());
   disk.SetCapacity(disk.used_bytes() + random().Below(2'000));
-  Later(kLongerThanASession, [this, node] {
+  Later(kLongerThanASession, [this, node, &disk] {
     plane_.WriteTrace("the disk of " + ControlPlane::NameOf(node) + " has free space");
-    plane_.DiskOf(node).SetCapacity(kNoLimit);
+    disk.SetCapacity(kNoLimit);
   });
 }
 
 void Nemesis::HangDisk() {
   const int node = AnyBroker();
   coverage_.Count("disks hung");
-  plane_.HangDisk(node, Duration::Seconds(random().Between(1, 20)));
+  const int disk = AnyDisk();
+  plane_.HangDisk(node, Duration::Seconds(random().Between(1, 20)), disk);
 }
 
 void Nemesis::FailWrites() {
   const int node = AnyBroker();
   coverage_.Count("disks that fail to write");
   plane_.WriteTrace("the writes of " + ControlPlane::NameOf(node) + " fail");
-  plane_.DiskOf(node).FailAppendsTo(".log");
-  Later(kLongerThanAnything, [this, node] {
+  SimFileSystem& disk = plane_.DiskOf(node, AnyDisk());
+  disk.FailAppendsTo(".log");
+  Later(kLongerThanAnything, [this, node, &disk] {
     plane_.WriteTrace("the writes of " + ControlPlane::NameOf(node) + " succeed again");
-    plane_.DiskOf(node).FailAppendsTo("");
+    disk.FailAppendsTo("");
   });
 }
 

@@ -38,6 +38,7 @@ class Nemesis : public FaultSchedule {
   // Often returns a leader, because its faults have the greatest effect.
   int AnyBroker();
   int AnyBrokerBut(int broker);
+  int AnyDisk();
   std::string AnyName();
 
   void Crash(int node, Duration down_for);

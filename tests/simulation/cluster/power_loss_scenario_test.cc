@@ -190,8 +190,7 @@ TEST_P(PowerLossScenario, RecordsThatALoneLeaderLacksAreSetAsideAndReported) {
 
   for (const int other : Others(damaged)) {
     SimFileSystem& disk = plane().DiskOf(other);
-    const std::string directory =
-        plane().BrokerAt(other).replicas().set_aside().entries().at(0).directory;
+    const std::string directory = plane().ShardsOf(other)[0]->report().set_aside.at(0).directory;
     const auto bytes = ReadWholeFile(disk, directory + "/00000000000000000019.log", 1000);
     ASSERT_TRUE(bytes.ok()) << bytes.status();
     const auto batches = CheckBatchRun(Buffer(*bytes));

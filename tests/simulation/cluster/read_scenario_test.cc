@@ -170,7 +170,7 @@ class CommittedReadScenario : public Scenario {
   int PartitionOfGroup(int coordinator) {
     for (int partition = 0; partition < 50; ++partition) {
       const PartitionId id = cluster_.IdOf("__consumer_offsets", partition);
-      const broker::Replica* replica = plane().BrokerAt(coordinator).replicas().Find(id);
+      const broker::Replica* replica = plane().FindReplica(coordinator, id);
       if (replica->log().log_end() > Offset(0)) return partition;
     }
     return -1;

@@ -103,7 +103,7 @@ void Recorder::ReadToTheEnd(const std::string& topic, int partition) {
 
 void Recorder::DumpReplica(int node, const std::string& topic, int partition) {
   const broker::Replica* replica =
-      cluster_.plane().BrokerAt(node).replicas().Find(cluster_.IdOf(topic, partition));
+      cluster_.plane().FindReplica(node, cluster_.IdOf(topic, partition));
   if (replica == nullptr) return;
   const history::KeyIndex key = KeyOf(topic, partition);
   const log::PartitionLog& log = replica->log();

@@ -52,7 +52,7 @@ TEST_P(Scenario, HighWatermarksAreSentTogetherWithRecords) {
   for (int i = 0; i < kRecords; ++i) SendAndWait(leader, "v" + std::to_string(i));
   EXPECT_LE(sent() - before, kRecords * 11 / 10);
   const auto known = [&](int node) {
-    return plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0))->high_watermark();
+    return plane().FindReplica(node, cluster_.IdOf("t", 0))->high_watermark();
   };
   ASSERT_EQ(known(leader), Offset(kRecords + 1));
   EXPECT_TRUE(cluster_.RunUntil(Duration::Milliseconds(100),
@@ -261,7 +261,7 @@ TEST_P(Scenario, R37TopicsThatAreDeletedWhileTheirLogsAreCreatedLeaveNothing) {
   ExpectWholeAndNothingLost();
   EXPECT_EQ(acknowledged_.size(), 4u);
   for (int node = kFirstBroker; node < plane().nodes(); ++node) {
-    EXPECT_EQ(plane().BrokerAt(node).replicas().partitions().replica_count(), kMany + 1u);
+    EXPECT_EQ(plane().ShardsOf(node)[0]->partitions().replica_count(), kMany + 1u);
     EXPECT_TRUE(plane().DiskOf(node).List("data/new")->empty());
   }
 }
@@ -298,7 +298,7 @@ TEST_P(Scenario, R28PartitionsAreCreatedLaterIfDescriptorsAreMissing) {
   disk.SetOpenFilesMax(disk.open_files() + 30);
   ASSERT_EQ(cluster_.CreateTopic("many", 20, 3), "");
   cluster_.RunFor(Duration::Seconds(5));
-  const size_t made = plane().BrokerAt(limited).replicas().partitions().replica_count();
+  const size_t made = plane().ShardsOf(limited)[0]->partitions().replica_count();
   EXPECT_GT(made, 5u);
   EXPECT_LT(made, 21u);
   SendAndWait(leader, "meanwhile");
@@ -362,7 +362,7 @@ TEST_P(Scenario, AFollowerThatEndsBeforeTheLeadersLogStartIsRebuilt) {
   plane().Crash(away);
   for (int i = 0; i < 100; ++i) SendAndWait(leader, "v" + std::to_string(i));
   const auto start_at = [&](int node) {
-    return plane().BrokerAt(node).replicas().Find(cluster_.IdOf("t", 0))->log().log_start();
+    return plane().FindReplica(node, cluster_.IdOf("t", 0))->log().log_start();
   };
   ASSERT_TRUE(
       cluster_.RunUntil(Duration::Seconds(90), [&] { return start_at(leader) > Offset(20); }));
@@ -428,8 +428,8 @@ TEST_P(Scenario, InvalidRecordsInTheOffsetsTopicAreSkipped) {
   for (int partition = 0; partition < 50; ++partition) {
     const int leader = cluster_.LeaderOf("__consumer_offsets", partition);
     ASSERT_GE(leader, 0) << partition;
-    const broker::ReplicaHandle replica = plane().BrokerAt(leader).replicas().FindForUpdate(
-        cluster_.IdOf("__consumer_offsets", partition));
+    const broker::ReplicaHandle replica =
+        plane().ShardsOf(leader)[0]->FindForUpdate(cluster_.IdOf("__consumer_offsets", partition));
     BatchBuilder builder;
     RecordView record;
     record.key = record.value = "junk";

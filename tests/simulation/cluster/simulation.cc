@@ -16,12 +16,14 @@
 #include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
+#include "tests/simulation/cluster/directory_faults.h"
 #include "tests/simulation/cluster/group_workload.h"
 #include "tests/simulation/cluster/kafka/kafka_workload.h"
 #include "tests/simulation/cluster/lasting_fault.h"
 #include "tests/simulation/cluster/metadata_coverage.h"
 #include "tests/simulation/cluster/nemesis.h"
 #include "tests/simulation/cluster/offsets_workload.h"
+#include "tests/simulation/cluster/order_workload.h"
 #include "tests/simulation/cluster/producer_workload.h"
 #include "tests/simulation/cluster/reassignment_workload.h"
 #include "tests/simulation/cluster/recorder.h"
@@ -65,6 +67,8 @@ class Run : private control_sim::ControlPlane::Observer {
     if (created.empty() && !swarm_.changelog_settings.empty()) {
       created = cluster_.CreateTopic(kChangelog, 1, 3, swarm_.changelog_settings);
     }
+    if (created.empty() && swarm_.checks_order)
+      created = cluster_.CreateTopic(OrderWorkload::kTopic, OrderWorkload::kPartitions, 3);
     if (!created.empty()) {
       cluster_.Break(created);
     } else {
@@ -73,9 +77,14 @@ class Run : private control_sim::ControlPlane::Observer {
                       group_.get(), swarm_.acknowledges_unsynced);
       if (swarm_.damages_journals) nemesis.DamageJournals();
       nemesis.Begin();
+      DirectoryFaults directories(cluster_, random_.Fork("directories"), result_.coverage,
+                                  swarm_.loses_disks);
+      if (swarm_.cluster.directories > 1) directories.Begin();
       control_sim::QuorumWorkload quorum(cluster_.plane(), random_.Fork("quorum"));
       if (swarm_.changes_quorum) quorum.Start();
       cluster_.RunFor(swarm_.faults_for);
+      directories.End();
+      if (order_) order_->Stop();
       nemesis.End();
       if (moves_) moves_->Stop();
       if (changelog_moves_) changelog_moves_->Stop();
@@ -143,6 +152,7 @@ class Run : private control_sim::ControlPlane::Observer {
                      swarm_.acknowledges_unsynced ? 3 : 2);
       moves_->Start(*swarm_.between_moves);
     }
+    if (swarm_.checks_order) order_.emplace(cluster_, random_.Fork("order"), result_.coverage);
     if (swarm_.admin) cluster_.plane().admin().Start(swarm_.between_admin_requests);
     if (!swarm_.changelog_settings.empty()) StartCompaction();
   }
@@ -431,9 +441,10 @@ class Run : private control_sim::ControlPlane::Observer {
     coverage.Count("damaged replicas replaced", cluster_.counters().replaced);
     for (int node = ControlPlane::kControllers; node < cluster_.plane().nodes(); ++node) {
       if (!cluster_.plane().IsUp(node)) continue;
-      const broker::ReadScheduler& reads = cluster_.plane().BrokerAt(node).replicas().reads();
-      coverage.Count("reads from files", reads.finished());
-      coverage.Count("outdated reads discarded", reads.outdated());
+      for (const broker::ReplicaSet* shard : cluster_.plane().ShardsOf(node)) {
+        coverage.Count("reads from files", shard->reads().finished());
+        coverage.Count("outdated reads discarded", shard->reads().outdated());
+      }
     }
     coverage.Count("controllers became active", cluster_.plane().activations());
     const auto& admin = cluster_.plane().admin().counters();
@@ -452,6 +463,7 @@ class Run : private control_sim::ControlPlane::Observer {
   std::vector<std::unique_ptr<ProducerWorkload>> producers_;
   std::optional<ConsumerWorkload> consumer_;
   std::optional<OffsetsWorkload> offsets_;
+  std::optional<OrderWorkload> order_;
   std::optional<RemovalWorkload> removals_;
   std::optional<ReassignmentWorkload> moves_;
   std::optional<ChangelogWorkload> changelog_;

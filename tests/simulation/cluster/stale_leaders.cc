@@ -22,10 +22,11 @@ std::string StaleLeaders::Check() {
   std::string broken;
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
-    plane_.BrokerAt(node).replicas().partitions().ForEachReplica(
-        [&](const broker::Replica& replica) {
-          if (broken.empty() && replica.leader() != nullptr) broken = CheckLeader(node, replica);
-        });
+    for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+      shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
+        if (broken.empty() && replica.leader() != nullptr) broken = CheckLeader(node, replica);
+      });
+    }
   }
   return broken;
 }
@@ -35,7 +36,7 @@ std::string StaleLeaders::CheckLeader(int node, const broker::Replica& replica) 
   auto& epochs = first_seen_[replica.id()];
   const auto next = std::next(epochs.try_emplace(replica.leader()->leader_epoch(), now).first);
   if (next == epochs.end() || now - next->second <= kLimit) return "";
-  if (!plane_.BrokerAt(node).replicas().lease().Holds(replica)) return "";
+  if (!plane_.ShardOf(node, replica.id()).lease().Holds(replica)) return "";
   return ControlPlane::NameOf(node) + " still answers as the leader of " + replica.name() +
          ", although leader epoch " + ToString(next->first) + " began " +
          std::to_string((now - next->second).milliseconds()) + " ms ago";

@@ -52,6 +52,17 @@ void DrawPowerLoss(Random random, Swarm& swarm) {
       swarm.damages_journals ? Duration::Seconds(300) : Millis(random.Between(0, 5'000));
 }
 
+void DrawShards(Random random, Swarm& swarm) {
+  if (random.Chance(0.4)) return;
+  swarm.cluster.max_shards = 3;
+  swarm.cluster.directories = static_cast<int>(random.Between(1, 3));
+  swarm.checks_order = random.Chance(0.3);
+  // Only if two other copies of every record exist.
+  swarm.loses_disks = random.Chance(0.7) && swarm.replicas == 3 && !swarm.acknowledges_unsynced &&
+                      !swarm.damages_journals && !swarm.admin && !swarm.between_moves &&
+                      !swarm.topic_settings.contains("min.insync.replicas");
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random) {
@@ -109,6 +120,7 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.snapshot_bytes = 200 + quorum.Below(quorum.Chance(0.7) ? 1'000 : 20'000);
   swarm.cluster.retained_entries = quorum.Below(10);
   DrawPowerLoss(random.Fork("power loss"), swarm);
+  DrawShards(random.Fork("shards"), swarm);
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.cluster.has_kafka_listeners = !swarm.retention && random.Fork("kafka").Chance(0.35);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
@@ -119,7 +131,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   producers = 1;
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
-  offsets = admin = changes_quorum = has_lasting_fault = false;
+  offsets = admin = checks_order = changes_quorum = has_lasting_fault = false;
   cluster.has_kafka_listeners = false;
   between_removals.reset();
   between_moves.reset();

@@ -38,6 +38,10 @@ struct Swarm {
   // Whether the journal of a broker is damaged in a power loss of all brokers. The election then
   // waits for longer than all faults last.
   bool damages_journals = false;
+  // Whether an operator replaces and removes disks, whose records are gone then.
+  bool loses_disks = false;
+  // Whether a client checks the order of its requests; see OrderWorkload.
+  bool checks_order = false;
   // Whether one more fault follows and lasts until the clients have made progress; see
   // LastingFault.
   bool has_lasting_fault = false;

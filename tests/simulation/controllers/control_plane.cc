@@ -2,6 +2,8 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "common/error/error.h"
@@ -24,8 +26,8 @@ Endpoint EndpointOf(int node) {
           static_cast<uint16_t>(node < ControlPlane::kControllers ? 7300 : 7400)};
 }
 
-DirectoryId DirectoryOf(int node) {
-  return DirectoryId::FromRandom(static_cast<uint64_t>(node + 1), 3);
+DirectoryId DirectoryOf(int node, uint64_t disk = 0, uint64_t generation = 0) {
+  return DirectoryId::FromRandom(static_cast<uint64_t>(node + 1) + 100 * disk, 3 + generation);
 }
 
 raft::VoterSet Voters() {
@@ -57,7 +59,6 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   BrokerConfig config;
   config.broker_id = BrokerId(node);
   config.listener = EndpointOf(node);
-  config.data_dir = kDataDir;
   config.heartbeat_interval = Duration::Milliseconds(500);
   config.replica_lag_time_max = options.replica_lag_time_max;
   config.file_delete_delay = Duration::Seconds(60);
@@ -69,11 +70,6 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.compaction_bytes_per_second = options.compaction.bytes_per_second;
   for (int i = 0; i < ControlPlane::kControllers; ++i) config.controllers.push_back(EndpointOf(i));
   return config;
-}
-
-Identity IdentityOf(int node) {
-  return {node < ControlPlane::kControllers ? NodeRole::kController : NodeRole::kBroker, node,
-          kCluster, DirectoryOf(node)};
 }
 
 std::string ToText(MetadataPosition position) {
@@ -97,8 +93,13 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
       host(node).disk = std::make_unique<SimRaftDisk>(raft::FormatInitialVoters(Voters()));
     }
     host(node).endpoint = EndpointOf(node);
-    host(node).directory = DirectoryOf(node);
-    NewFileSystem(node);
+    for (size_t i = 0; i < kMaxDisks; ++i) {
+      SimDisk& disk = host(node).disks[i];
+      disk.path = kDataDir + (i == 0 ? "" : std::to_string(i + 1));
+      disk.id = DirectoryOf(node, i);
+      disk.is_used = std::cmp_less(i, node < kControllers ? 1 : options.directories);
+      NewFileSystem(node, disk);
+    }
   }
   for (int node = 0; node < nodes(); ++node) Start(node);
   admin_transport_ = network_->Join("admin");
@@ -176,16 +177,71 @@ void ControlPlane::Start(int node) {
   }
 }
 
-void ControlPlane::HangDisk(int node, Duration duration) {
-  WriteTrace("the disk of " + NameOf(node) + " hangs for " +
+void ControlPlane::HangDisk(int node, Duration duration, int disk) {
+  WriteTrace("disk " + std::to_string(disk) + " of " + NameOf(node) + " hangs for " +
              std::to_string(duration.milliseconds()) + " ms");
-  host(node).disk_hangs_until = scheduler_.now() + duration;
+  host(node).disks[static_cast<size_t>(disk)].hangs_until = scheduler_.now() + duration;
 }
 
-std::unique_ptr<SimExecutor> ControlPlane::SlowDisk(int node) {
+void ControlPlane::FreezeDisk(int broker, Duration duration, int number) {
+  HangDisk(broker, duration, number);
+  const SimDisk& disk = host(broker).disks[static_cast<size_t>(number)];
+  for (SimExecutor* shard : disk.shard_executors) shard->Pause();
+  scheduler_.After(duration, [this, broker, &disk] {
+    for (SimExecutor* shard : disk.shard_executors) {
+      if (!IsPaused(broker)) shard->Resume();
+    }
+  });
+}
+
+void ControlPlane::ReplaceDisk(int broker, int disk) {
+  WriteTrace("replace disk " + std::to_string(disk) + " of " + NameOf(broker));
+  const auto index = static_cast<size_t>(disk);
+  host(broker).disks[index].Replace(DirectoryOf(broker, index, host(broker).starts));
+}
+
+void ControlPlane::RepairDisks() {
+  for (Host& each : hosts_) {
+    for (SimDisk& disk : each.disks) {
+      disk.fs->SetCapacity(std::numeric_limits<uint64_t>::max());
+      disk.fs->FailAppendsTo("");
+    }
+  }
+}
+
+int ControlPlane::DiskWith(int broker, const broker::Replica& replica) const {
+  const auto& disks = host(broker).disks;
+  return static_cast<int>(
+      std::ranges::find(disks, ParentPath(replica.log().directory()), &SimDisk::path) -
+      disks.begin());
+}
+
+std::vector<broker::ReplicaSet*> ControlPlane::ShardsOf(int node) {
+  std::vector<broker::ReplicaSet*> shards;
+  for (broker::ServedDirectory& directory : BrokerAt(node).shards().directories()) {
+    for (broker::ServedDirectory::Member& member : directory.members()) {
+      if (directory.failure().ok()) shards.push_back(&member.shard->replicas());
+    }
+  }
+  return shards;
+}
+
+broker::ReplicaSet& ControlPlane::ShardOf(int node, const PartitionId& id) {
+  const std::vector<broker::Shard*>& shards = BrokerAt(node).shards().shards();
+  const Partition* partition = ImageOf(node).FindPartition(id);
+  broker::ReplicaSet* other = &shards.front()->replicas();
+  for (broker::Shard* shard : shards) {
+    broker::ReplicaSet& replicas = shard->replicas();
+    if (replicas.scope().IsAssigned(id, partition)) return replicas;
+    if (replicas.Find(id) != nullptr) other = &replicas;
+  }
+  return *other;
+}
+
+std::unique_ptr<SimExecutor> ControlPlane::SlowDisk(int node, const SimDisk& disk) {
   SimExecutor::Options slow_disk;
-  slow_disk.duration = [this, node] {
-    const Duration hang = host(node).disk_hangs_until - scheduler_.now();
+  slow_disk.duration = [this, &disk] {
+    const Duration hang = disk.hangs_until - scheduler_.now();
     if (hang > Duration()) return hang;
     const Duration max =
         disk_random_.Chance(options_.disks.slow) ? options_.disks.slow_max : options_.disks.max;
@@ -197,21 +253,20 @@ std::unique_ptr<SimExecutor> ControlPlane::SlowDisk(int node) {
 
 void ControlPlane::StartController(int node) {
   Host& h = host(node);
-  h.storage_executor = SlowDisk(node);
-  h.background_executor = SlowDisk(node);
+  h.storage_executor = SlowDisk(node, h.disks[0]);
+  h.background_executor = SlowDisk(node, h.disks[0]);
   ControllerConfig config = ConfigOfController(node, options_);
   // The other controllers keep running with the addresses that they had at their own start.
   for (int other = 0; other < kControllers; ++other)
     config.bootstrap.push_back({NodeId(other), host(other).endpoint});
-  Identity identity = IdentityOf(node);
-  identity.directory_id = h.directory;
+  const Identity identity{NodeRole::kController, node, kCluster, DirectoryIdOf(node)};
   auto made = controller::ControllerNode::Create(
       config, identity, h.disk->state(), h.disk->NewStorage(),
       {.transport = *h.transport,
        .executor = *h.executor,
        .storage_executor = *h.storage_executor,
        .snapshot_executor = *h.background_executor,
-       .fs = *h.fs,
+       .fs = DiskOf(node),
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
        .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); },
        .gate = h.gate});
@@ -226,34 +281,33 @@ void ControlPlane::StartController(int node) {
   h.executor->Post([raw = h.controller.get(), at = h.endpoint] { raw->Start(ToString(at)); });
 }
 
+broker::ShardSet::Setup ControlPlane::StartDisks(int node) {
+  Host& h = host(node);
+  Random random = random_.Fork("shards of " + NameOf(node) + "#" + std::to_string(h.starts));
+  const auto fast = [this, &h] { return std::make_unique<SimExecutor>(scheduler_, *h.clock); };
+  broker::ShardSet::Setup setup;
+  setup.journal = {.min_file_bytes = options_.journal_file_bytes,
+                   .max_file_bytes = 4 * options_.journal_file_bytes};
+  for (SimDisk& disk : h.disks) {
+    if (!disk.is_used) continue;
+    disk.watched_fs = std::make_unique<WatchedFileSystem>(
+        *disk.fs, [this, node](const char* operation, const std::string& path) {
+          CheckBlockingCall(node, operation, path);
+        });
+    const auto shards = static_cast<int>(random.Between(options_.min_shards, options_.max_shards));
+    setup.directories.push_back(disk.Start(shards, fast, [&] { return SlowDisk(node, disk); }));
+  }
+  for (int i = 0; i < 2; ++i) setup.routers.push_back(h.routers.emplace_back(fast()).get());
+  return setup;
+}
+
 void ControlPlane::StartBroker(int node) {
   Host& h = host(node);
-  h.storage_executor = SlowDisk(node);
-  h.partitions_executor = std::make_unique<SimExecutor>(scheduler_, *h.clock);
-  h.background_executor = std::make_unique<SimExecutor>(scheduler_, *h.clock);
-  std::vector<Executor*> readers;
-  for (std::unique_ptr<SimExecutor>& reader : h.readers) {
-    reader = SlowDisk(node);
-    readers.push_back(reader.get());
-  }
-  broker::FileWorkQueue::Workers file_workers;
-  for (size_t i = 0; i < file_workers.size(); ++i)
-    file_workers[i] = (h.file_workers[i] = SlowDisk(node)).get();
-  h.watched_fs = std::make_unique<WatchedFileSystem>(
-      *h.fs, [this, node](const char* operation, const std::string& path) {
-        CheckBlockingCall(node, operation, path);
-      });
-  h.syncs = std::make_unique<broker::ExecutorSyncs>(*h.storage_executor);
   auto made = broker::BrokerNode::Create(
-      ConfigOfBroker(node, options_), IdentityOf(node),
+      ConfigOfBroker(node, options_), kCluster,
       {.transport = *h.transport,
        .executor = *h.executor,
-       .partitions = *h.partitions_executor,
-       .background = *h.background_executor,
-       .fs = *h.watched_fs,
-       .syncs = *h.syncs,
-       .readers = readers,
-       .file_workers = file_workers,
+       .shards = StartDisks(node),
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
        .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); },
        .on_serving =
@@ -261,8 +315,6 @@ void ControlPlane::StartBroker(int node) {
              WriteTrace(NameOf(node) + (serving ? " is active" : " is fenced"));
              host(node).serving = serving;
            },
-       .journal = {.min_file_bytes = options_.journal_file_bytes,
-                   .max_file_bytes = 4 * options_.journal_file_bytes},
        .gate = h.gate});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.broker = *std::move(made);
@@ -286,11 +338,13 @@ void ControlPlane::StartBroker(int node) {
 
 void ControlPlane::CheckBlockingCall(int node, const char* operation, const std::string& path) {
   const Host& h = host(node);
-  if (h.broker == nullptr || !h.partitions_executor->is_running() ||
-      !h.broker->replicas().is_serving())
-    return;
-  Break(NameOf(node) + ": the executor of the partitions waits for the disk: " + operation + " " +
-        path);
+  if (h.broker == nullptr) return;
+  for (broker::Shard* shard : h.broker->shards().shards()) {
+    if (!static_cast<SimExecutor&>(shard->executor()).is_running() ||
+        !shard->replicas().is_serving())
+      continue;
+    Break(NameOf(node) + ": the executor of a shard waits for the disk: " + operation + " " + path);
+  }
 }
 
 void ControlPlane::SetReplicaObserver(std::function<void(int, const broker::Replica&)> observer) {
@@ -302,8 +356,10 @@ void ControlPlane::SetReplicaObserver(std::function<void(int, const broker::Repl
 
 void ControlPlane::ObserveReplicas(int node) {
   if (!replica_observer_) return;
-  host(node).broker->replicas().SetReplicaObserver(
-      [this, node](const broker::Replica& replica) { replica_observer_(node, replica); });
+  for (broker::ReplicaSet* shard : ShardsOf(node)) {
+    shard->SetReplicaObserver(
+        [this, node](const broker::Replica& replica) { replica_observer_(node, replica); });
+  }
 }
 
 void ControlPlane::Failed(int node, const absl::Status& why) {
@@ -320,15 +376,12 @@ void ControlPlane::Failed(int node, const absl::Status& why) {
 
 std::vector<std::unique_ptr<SimExecutor>*> ControlPlane::ExecutorsOf(Host& h) {
   std::vector<std::unique_ptr<SimExecutor>*> executors;
-  for (auto* executor :
-       {&h.executor, &h.storage_executor, &h.partitions_executor, &h.background_executor}) {
+  for (auto* executor : {&h.executor, &h.storage_executor, &h.background_executor}) {
     if (*executor != nullptr) executors.push_back(executor);
   }
-  for (std::unique_ptr<SimExecutor>& reader : h.readers) {
-    if (reader != nullptr) executors.push_back(&reader);
-  }
-  for (std::unique_ptr<SimExecutor>& worker : h.file_workers) {
-    if (worker != nullptr) executors.push_back(&worker);
+  for (std::unique_ptr<SimExecutor>& router : h.routers) executors.push_back(&router);
+  for (SimDisk& disk : h.disks) {
+    for (std::unique_ptr<SimExecutor>& executor : disk.executors) executors.push_back(&executor);
   }
   return executors;
 }
@@ -336,13 +389,13 @@ std::vector<std::unique_ptr<SimExecutor>*> ControlPlane::ExecutorsOf(Host& h) {
 void ControlPlane::Crash(int node) {
   WriteTrace("crash " + NameOf(node));
   End(node);
-  host(node).fs->Crash(disk_random_);
+  for (SimDisk& disk : host(node).disks) disk.fs->Crash(disk_random_);
 }
 
 void ControlPlane::Kill(int node) {
   WriteTrace("kill " + NameOf(node));
   End(node);
-  host(node).fs->KillProcess();
+  for (SimDisk& disk : host(node).disks) disk.fs->KillProcess();
 }
 
 void ControlPlane::End(int node) {
@@ -350,6 +403,9 @@ void ControlPlane::End(int node) {
   network_->Kill(NameOf(node));
   // The disk may have finished a write that it had not reported yet.
   if (h.storage_executor != nullptr && disk_random_.Chance(0.5)) h.storage_executor->RunNext();
+  for (SimDisk& disk : h.disks) {
+    if (!disk.executors.empty() && disk_random_.Chance(0.5)) disk.executors.front()->RunNext();
+  }
   for (std::unique_ptr<SimExecutor>* executor : ExecutorsOf(h)) (*executor)->Stop();
   h.server.reset();
   h.kafka.reset();
@@ -358,9 +414,14 @@ void ControlPlane::End(int node) {
   h.controller.reset();
   h.broker.reset();
   h.transport.reset();
-  h.syncs.reset();
   for (std::unique_ptr<SimExecutor>* executor : ExecutorsOf(h)) {
     graveyard_.push_back(std::move(*executor));
+  }
+  h.routers.clear();
+  for (SimDisk& disk : h.disks) {
+    disk.syncs.reset();
+    disk.executors.clear();
+    disk.shard_executors.clear();
   }
   h.serving = false;
   h.was_active = false;
@@ -374,10 +435,11 @@ void ControlPlane::StopBroker(int node) {
   host(node).executor->Post([this, node, life = host(node).starts] {
     host(node).broker->Shutdown([this, node, life] {
       host(node).broker->Close([this, node, life](const absl::Status& closed) {
-        // A broker that never became active has nothing to close. A broker with a full disk stops
-        // uncleanly.
+        // A broker that never became active has nothing to close. A broker with a full or hanging
+        // disk stops uncleanly.
         if (!closed.ok() && ErrorCodeOf(closed) != v1::NOT_READY &&
-            ErrorCodeOf(closed) != v1::OUT_OF_RESOURCES && !host(node).may_fail) {
+            ErrorCodeOf(closed) != v1::OUT_OF_RESOURCES &&
+            ErrorCodeOf(closed) != v1::REQUEST_TIMED_OUT && !host(node).may_fail) {
           Break(NameOf(node) + " does not close: " + Describe(closed));
         }
         // After a clean stop a power loss changes nothing. Otherwise only the process has ended;
@@ -409,12 +471,10 @@ void ControlPlane::FailDisk(int controller, bool written) {
   host(controller).disk->FailNext(written);
 }
 
-void ControlPlane::NewFileSystem(int node) {
-  SimFileSystem::Options disk;
-  disk.zero_tails = options_.zero_tails;
-  disk.clock = host(node).clock.get();
-  host(node).fs = std::make_unique<SimFileSystem>(disk);
-  CHECK(CreateDirectories(*host(node).fs, kDataDir).ok());
+void ControlPlane::NewFileSystem(int node, SimDisk& disk) {
+  disk.fs = std::make_unique<SimFileSystem>(
+      SimFileSystem::Options{.zero_tails = options_.zero_tails, .clock = host(node).clock.get()});
+  CHECK(CreateDirectories(*disk.fs, disk.path).ok());
 }
 
 void ControlPlane::MoveController(int node) {
@@ -425,10 +485,10 @@ void ControlPlane::MoveController(int node) {
 void ControlPlane::WipeController(int node) {
   WriteTrace("wipe " + NameOf(node));
   Host& h = host(node);
-  h.directory = DirectoryId::FromRandom(static_cast<uint64_t>(node + 1), 3 + h.starts);
+  h.disks[0].id = DirectoryOf(node, 0, h.starts);
   h.disk = std::make_unique<SimRaftDisk>(raft::RecoveredState());
   h.has_damaged_snapshots = false;
-  NewFileSystem(node);
+  NewFileSystem(node, h.disks[0]);
 }
 
 void ControlPlane::DamageSnapshots(int node, bool all) {

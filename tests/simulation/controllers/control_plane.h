@@ -25,6 +25,7 @@
 #include "controller/core/invariants.h"
 #include "controller/server/controller_node.h"
 #include "tests/simulation/controllers/admin_workload.h"
+#include "tests/simulation/controllers/sim_disk.h"
 #include "tests/simulation/controllers/sim_kafka_listener.h"
 #include "tests/simulation/controllers/sim_raft_disk.h"
 #include "tests/simulation/controllers/watched_file_system.h"
@@ -44,9 +45,15 @@ struct DiskSpeed {
 class ControlPlane {
  public:
   static constexpr int kControllers = 3;
+  static constexpr int kMaxDisks = 3;
 
   struct Options {
     int brokers = 3;
+    // The number of directories with which each broker begins.
+    int directories = 1;
+    // At each start, a broker draws the number of shards of each directory from this range.
+    int min_shards = 1;
+    int max_shards = 1;
     SimWire::Options wire{};
     DiskSpeed disks{};
     // For brokers. See SimFileSystem::Options.
@@ -132,7 +139,11 @@ class ControlPlane {
   // Makes the controller the only voter of a new quorum with this metadata.
   void RecoverQuorum(int node, const MetadataImage& source);
   // Makes every sync that the node starts within `duration` end only after that time.
-  void HangDisk(int node, Duration duration);
+  void HangDisk(int node, Duration duration, int disk = 0);
+  // Like HangDisk(), but the shards of the disk wait, too, as if an append did not return.
+  void FreezeDisk(int broker, Duration duration, int disk);
+  // Gives a broker that is down an empty directory with a new id.
+  void ReplaceDisk(int broker, int disk);
   void StepWallClock(int node, Duration step);
   bool has_stepped_clocks() const { return has_stepped_clocks_; }
   // The node's process may end by itself from now on, until it is started again.
@@ -150,10 +161,26 @@ class ControlPlane {
   broker::BrokerNode& BrokerAt(int node) { return *host(node).broker; }
   // The controller must be up.
   const raft::RaftCore& RaftOf(int node) const { return host(node).controller->raft_node().core(); }
-  DirectoryId DirectoryIdOf(int node) const { return host(node).directory; }
+  DirectoryId DirectoryIdOf(int node) const { return host(node).disks[0].id; }
   MemoryNetwork& network() { return *network_; }
   // A controller's disk has only its snapshots.
-  SimFileSystem& DiskOf(int node) { return *host(node).fs; }
+  SimFileSystem& DiskOf(int node, int disk = 0) {
+    return *DisksOf(node)[static_cast<size_t>(disk)].fs;
+  }
+  // Change `is_used` and `is_mounted` only while the broker is down.
+  std::array<SimDisk, kMaxDisks>& DisksOf(int node) { return host(node).disks; }
+  // Returns the number of the disk that has a log.
+  int DiskWith(int broker, const broker::Replica& replica) const;
+  // Gives all disks of all nodes unlimited space, and lets their appends succeed.
+  void RepairDisks();
+  // The following functions need a broker that is up. The first one ignores directories that are
+  // offline.
+  std::vector<broker::ReplicaSet*> ShardsOf(int broker);
+  // Returns the shard to which the broker's metadata assigns a partition; otherwise any shard.
+  broker::ReplicaSet& ShardOf(int broker, const PartitionId& id);
+  const broker::Replica* FindReplica(int broker, const PartitionId& id) {
+    return ShardOf(broker, id).Find(id);
+  }
   // Sets the function that is called for each changed replica of any broker, also for brokers that
   // start later.
   void SetReplicaObserver(std::function<void(int node, const broker::Replica&)> observer);
@@ -181,17 +208,12 @@ class ControlPlane {
   struct Host {
     std::unique_ptr<SimClock> clock;
     std::unique_ptr<SimExecutor> executor;
-    // Writes the Raft log of a controller, or syncs the logs of a broker.
+    // A controller writes its log and its snapshots on these two.
     std::unique_ptr<SimExecutor> storage_executor;
-    std::unique_ptr<SimExecutor> partitions_executor;  // only for brokers
     std::unique_ptr<SimExecutor> background_executor;
-    // The threads on which a broker reads records from files.
-    std::array<std::unique_ptr<SimExecutor>, 3> readers;
-    std::array<std::unique_ptr<SimExecutor>, broker::FileWorkQueue::kLanes> file_workers;
-    // A broker uses `fs` through this.
-    std::unique_ptr<WatchedFileSystem> watched_fs;
-    std::unique_ptr<SimFileSystem> fs;
-    std::unique_ptr<broker::ExecutorSyncs> syncs;
+    std::vector<std::unique_ptr<SimExecutor>> routers;
+    // A controller uses only the first one.
+    std::array<SimDisk, kMaxDisks> disks;
     std::unique_ptr<Transport> transport;
     std::shared_ptr<security::NodeGate> gate;
     std::unique_ptr<controller::ControllerNode> controller;
@@ -200,9 +222,7 @@ class ControlPlane {
     std::unique_ptr<SimKafkaListener> kafka;
     std::unique_ptr<SimRaftDisk> disk;
     Endpoint endpoint;
-    DirectoryId directory;
     bool has_damaged_snapshots = false;
-    MonotonicTime disk_hangs_until;
     uint64_t starts = 0;
     bool serving = false;
     bool was_active = false;
@@ -212,11 +232,12 @@ class ControlPlane {
     MetadataPosition seen;
   };
 
-  void NewFileSystem(int node);
+  void NewFileSystem(int node, SimDisk& disk);
   void End(int node);
   void StartController(int node);
   void StartBroker(int node);
-  std::unique_ptr<SimExecutor> SlowDisk(int node);
+  std::unique_ptr<SimExecutor> SlowDisk(int node, const SimDisk& disk);
+  broker::ShardSet::Setup StartDisks(int node);
   static std::vector<std::unique_ptr<SimExecutor>*> ExecutorsOf(Host& h);
   void Failed(int node, const absl::Status& why);
   void CheckNode(int node);
