@@ -12,6 +12,7 @@
 #include "broker/server/services/produce_service.h"
 #include "common/rpc/fetch_methods.h"
 #include "common/rpc/server.h"
+#include "common/rpc/group_methods.h"
 
 namespace conclave::broker {
 
