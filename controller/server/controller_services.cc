@@ -1,5 +1,6 @@
 // The controller's services. They map each method to a handler of ControllerCore and decide when
 // its answer may be sent.
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -365,16 +366,19 @@ void ControllerNode::CheckStop(const v1::CheckStopRequest& request,
     return respond(
         MakeError(v1::INVALID_REQUEST, "the request names neither a broker nor a controller"));
   }
-  AskBrokers(core_.committed(), environment_.transport, executor_,
-             [this, answer, broker = BrokerId(request.broker_id()),
-              respond](const BrokerAnswers& answers) mutable {
-               if (!core_.active()) return respond(NotController());
-               std::set<BrokerId> away;
-               for (const auto& [id, described] : answers) {
-                 if (!described.ok() || core_.reports().HasHangingDisk(id)) away.insert(id);
-               }
-               respond(answer(FindObstaclesToStop(core_.committed(), broker, away)));
-             });
+  AskBrokers(
+      core_.committed(), environment_.transport, executor_,
+      [this, answer, broker = BrokerId(request.broker_id()),
+       respond](const BrokerAnswers& answers) mutable {
+        if (!core_.active()) return respond(NotController());
+        std::set<BrokerId> away;
+        for (const auto& [id, described] : answers) {
+          if (!described.ok() || std::ranges::any_of(described->directories(),
+                                                     &v1::DirectoryDescription::has_hung_recently))
+            away.insert(id);
+        }
+        respond(answer(FindObstaclesToStop(core_.committed(), broker, away)));
+      });
 }
 
 void ControllerNode::AddControllerMethods(MethodTable& table) {

@@ -15,6 +15,17 @@
 
 namespace conclave::broker {
 
+namespace {
+
+template <class Response>
+auto PassTo(const Responder<Response>& responder) {
+  return [respond = responder](absl::StatusOr<Response> response) mutable {
+    respond(std::move(response));
+  };
+}
+
+}  // namespace
+
 Router::Router(BrokerId self, std::vector<const MethodTable*> shards, Executor& executor)
     : shards_(std::move(shards), executor),
       finder_(self, shards_),
@@ -77,10 +88,10 @@ void Router::AddSplit(MethodTable& table, const Method<Request, Response>& metho
         // A shard explains why such a request is not valid.
         if (ItemsOf(request).empty() || ItemsOf(request).size() > kMostPartitionsPerRequest) {
           return shards_.Call<Request, Response>(finder_.AnyShard(), method, std::move(request),
-                                                 caller, respond);
+                                                 caller, PassTo(respond));
         }
         SplitRequest<Request, Response>(std::move(request), finder_)
-            .Send(shards_, method, caller, respond);
+            .Send(shards_, method, caller, PassTo(respond));
       });
 }
 
@@ -90,7 +101,7 @@ void Router::AddForGroup(MethodTable& table, const Method<Request, Response>& me
       method, executor(),
       [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
         const int shard = finder_.ShardOf(request.group());
-        shards_.Call<Request, Response>(shard, method, std::move(request), caller, respond);
+        shards_.Call<Request, Response>(shard, method, std::move(request), caller, PassTo(respond));
       });
 }
 

@@ -11,8 +11,8 @@
 #include "broker/server/routing/shard_finder.h"
 #include "broker/server/services/produce_service.h"
 #include "common/rpc/fetch_methods.h"
-#include "common/rpc/server.h"
 #include "common/rpc/group_methods.h"
+#include "common/rpc/server.h"
 
 namespace conclave::broker {
 

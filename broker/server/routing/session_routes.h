@@ -38,7 +38,7 @@ class SessionRoutes {
   // The topic's name, its id, and the partition.
   using Key = std::tuple<std::string, std::string, int32_t>;
   struct Route {
-    v1::FetchPartition asked;
+    v1::FetchPartition asked = {};
     int shard = 0;
     // The number of partitions that the session had before this one.
     size_t place = 0;
