@@ -104,9 +104,11 @@ absl::Status Missing(FileSystem& fs, const std::string& directory, NodeRole role
     }
   }
   if (first.empty()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(directory, " is not formatted (it has no ", kIdentityFileName,
-                                  "). Format it once: ", FormatCommand(directory, role, node_id)));
+    return MakeError(
+        v1::INVALID_CONFIG,
+        absl::StrCat(directory, " is not formatted (it has no ", kIdentityFileName,
+                     "). If its disk is not mounted, mount it. Format only a new disk: ",
+                     FormatCommand(directory, role, node_id)));
   }
   return MakeError(
       v1::STORAGE_ERROR,

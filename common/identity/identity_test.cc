@@ -77,7 +77,8 @@ TEST_F(IdentityTest, TheRootOfANewVolumeIsNotFormatted) {
   ASSERT_TRUE(fs_.CreateDirectory(JoinPath(directory_, "lost+found")).ok());
   const auto read = Open();
   EXPECT_EQ(ErrorCodeOf(read.status()), v1::INVALID_CONFIG);
-  EXPECT_NE(read.status().message().find("Format it once"), std::string::npos) << read.status();
+  EXPECT_NE(read.status().message().find("Format only a new disk"), std::string::npos)
+      << read.status();
 }
 
 TEST_F(IdentityTest, R42_EveryCutAndEveryFlippedByteIsRefused) {

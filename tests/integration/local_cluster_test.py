@@ -95,7 +95,7 @@ class DirectoryTest(unittest.TestCase):
         shutil.copytree(self.cluster.dir, self.other)
         refused = self.on(self.other, "start")
         self.assertEqual(refused.returncode, 1)
-        self.assertIn(f"have the same data.dir, {data}", refused.stderr)
+        self.assertIn(f"have the same data directory, {data}", refused.stderr)
 
     # --- Moves
 

@@ -150,12 +150,36 @@ std::string VotersText(const std::vector<LocalNode>& nodes, Random& random) {
 absl::Status FormatNode(FileSystem& fs, const LocalNode& node, ClusterId cluster_id,
                         const std::string& voters, Random& random) {
   FormatRequest request;
-  request.directory = node.data_dir;
   request.role = node.role;
   request.node_id = node.id;
   request.cluster_id = cluster_id;
   if (node.role == NodeRole::kController) request.initial_voters = voters;
-  return FormatStorage(fs, request, random).status();
+  for (const std::string& directory : node.data_dirs) {
+    request.directory = directory;
+    RETURN_IF_ERROR(FormatStorage(fs, request, random).status());
+  }
+  return absl::OkStatus();
+}
+
+// Returns the cluster id in the first directory of the node that has one; otherwise an empty text.
+// A node whose identity cannot be read reports that itself when it is started.
+std::string StoredClusterId(FileSystem& fs, const LocalNode& node) {
+  for (const std::string& directory : node.data_dirs) {
+    const auto identity = ReadIdentity(fs, directory);
+    if (identity.ok()) return identity->cluster_id.ToString();
+  }
+  return "";
+}
+
+// Returns an error if two nodes, of which one is a copy of the other, use the same data directory.
+absl::Status CheckNoSharedDirectory(const LocalNode& node, const LocalNode& theirs) {
+  const auto shared = std::ranges::find_first_of(node.data_dirs, theirs.data_dirs, IsSameFile);
+  if (shared == node.data_dirs.end()) return absl::OkStatus();
+  return MakeError(v1::INVALID_CONFIG,
+                   absl::StrCat(node.config_file, " and ", theirs.config_file,
+                                " have the same data directory, ", *shared,
+                                ", because one cluster is a copy of the other; copy that "
+                                "directory, too, and change its path in one of the files"));
 }
 
 // Before a node starts, waits until its address is free. Returns INVALID_REQUEST if the address is
@@ -220,7 +244,7 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
 absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::string& dir,
                                                   const std::string& host, int controllers,
                                                   int brokers, Random& random,
-                                                  Protection protection) {
+                                                  Protection protection, int data_dirs) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(JoinPath(cluster.dir_, kClusterFileName)));
@@ -245,6 +269,7 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
     if (!controller) {
       ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
       node.kafka = Endpoint{host, kafka};
+      SetNewDataDirs(node, data_dirs);
     }
     cluster.nodes_.push_back(std::move(node));
   }
@@ -280,10 +305,8 @@ absl::StatusOr<LocalCluster> LocalCluster::Read(FileSystem& fs, const std::strin
   if (!nodes.ok()) return nodes.status();
   for (const ClusterFileNode& node : *nodes) {
     cluster.nodes_.push_back(ReadLocalNode(cluster.dir_, node));
-    if (!cluster.cluster_id_.empty()) continue;
-    // A node whose identity cannot be read reports that itself when it is started.
-    const auto identity = ReadIdentity(fs, cluster.nodes_.back().data_dir);
-    if (identity.ok()) cluster.cluster_id_ = identity->cluster_id.ToString();
+    if (cluster.cluster_id_.empty())
+      cluster.cluster_id_ = StoredClusterId(fs, cluster.nodes_.back());
   }
   return cluster;
 }
@@ -356,14 +379,7 @@ absl::Status LocalCluster::CheckBeforeStart(FileSystem& fs,
     const auto other = Read(fs, directory);
     if (!other.ok()) continue;
     for (const LocalNode& theirs : other->nodes_) {
-      for (const LocalNode* node : nodes) {
-        if (!IsSameFile(node->data_dir, theirs.data_dir)) continue;
-        return MakeError(v1::INVALID_CONFIG,
-                         absl::StrCat(node->config_file, " and ", theirs.config_file,
-                                      " have the same data.dir, ", node->data_dir,
-                                      ", because one cluster is a copy of the other; copy that "
-                                      "directory, too, and change data.dir in one of the files"));
-      }
+      for (const LocalNode* node : nodes) RETURN_IF_ERROR(CheckNoSharedDirectory(*node, theirs));
     }
   }
   return absl::OkStatus();
@@ -378,7 +394,8 @@ absl::Status LocalCluster::Register(FileSystem& fs) const {
   // such logs only if the machine may have lost power. Their file `boot` would rule that out, so it
   // is removed before the first start in a new directory.
   for (const LocalNode& node : nodes_) {
-    if (is_new && node.role == NodeRole::kBroker) log::ForgetBoot(fs, node.data_dir);
+    if (!is_new || node.role != NodeRole::kBroker) continue;
+    for (const std::string& directory : node.data_dirs) log::ForgetBoot(fs, directory);
   }
   return absl::OkStatus();
 }

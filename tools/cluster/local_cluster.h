@@ -46,12 +46,14 @@ class LocalCluster {
 
   // Creates and formats a new cluster whose nodes listen on `host`, an IPv4 address of this
   // machine. A node gets its usual port, or another one if that is in use or belongs to another
-  // local cluster of this user, running or not. INVALID_REQUEST if `dir` already contains a
-  // cluster.
+  // local cluster of this user, running or not. Each broker gets `data_dirs` data directories. Only
+  // this function formats directories: one that is empty later may be a disk that is not mounted.
+  // INVALID_REQUEST if `dir` already contains a cluster.
   static absl::StatusOr<LocalCluster> Create(FileSystem& fs, const std::string& dir,
                                              const std::string& host, int controllers, int brokers,
                                              Random& random,
-                                             Protection protection = Protection::kLoopback);
+                                             Protection protection = Protection::kLoopback,
+                                             int data_dirs = 1);
   // NotFound if there is no cluster in `dir`. INVALID_REQUEST, naming the other directory, if
   // another copy of this cluster is running.
   static absl::StatusOr<LocalCluster> Load(FileSystem& fs, const std::string& dir);
@@ -103,7 +105,7 @@ class LocalCluster {
   static absl::StatusOr<LocalCluster> Read(FileSystem& fs, const std::string& dir);
   static std::set<uint16_t> PortsOfOtherClusters(FileSystem& fs, const ClusterRegistry& registry,
                                                  const std::string& host);
-  // Gives the cluster its id, and each node its configuration and a formatted data directory.
+  // Gives the cluster its id, and each node its configuration and formatted data directories.
   absl::Status Format(FileSystem& fs, Random& random, Protection protection);
   absl::Status CheckNoOtherCopyRuns(FileSystem& fs);
   absl::Status Save(FileSystem& fs) const;

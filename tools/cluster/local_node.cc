@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "common/config/broker_config.h"
 #include "common/config/controller_config.h"
 #include "common/config/settings_file.h"
@@ -21,6 +22,17 @@ std::string AddressToConnect(const std::optional<Endpoint>& listener,
   return ToString(IsWildcard(*listener) ? advertised.value_or(*listener) : *listener);
 }
 
+std::vector<std::string> DataFolderNames(size_t count) {
+  std::vector<std::string> names = {kDataFolder};
+  while (names.size() < count) names.push_back(absl::StrCat(kDataFolder, "-", names.size() + 1));
+  return names;
+}
+
+std::string DataDirsSetting(size_t count) {
+  if (count == 1) return absl::StrCat("data.dir = \"", kDataFolder, "\"");
+  return absl::StrCat("data.dirs = [\"", absl::StrJoin(DataFolderNames(count), "\", \""), "\"]");
+}
+
 }  // namespace
 
 std::string LocalNode::endpoint() const { return AddressToConnect(listener, advertised); }
@@ -35,7 +47,7 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   node.folder = JoinPath(cluster, node.name);
   node.config_file = JoinPath(node.folder, "conclave.toml");
   node.log_file = JoinPath(node.folder, "log");
-  node.data_dir = JoinPath(node.folder, kDataFolder);
+  SetNewDataDirs(node, 1);
   node.process = in_file.process;
   node.stopping = in_file.stopping;
   const auto settings =
@@ -50,23 +62,32 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
     node.kafka = settings->EndpointOf("kafka.listener");
     node.kafka_advertised = settings->EndpointOf("kafka.advertised.listener");
   }
-  const std::string data_dir = *settings->Text("data.dir");
-  if (data_dir == in_file.former_data_dir) {
-    node.former_data_dir = data_dir;
-  } else {
-    node.data_dir = data_dir;
+  const auto data_dir = settings->Text("data.dir");
+  if (node.role == NodeRole::kBroker && settings->IsGiven("data.dirs")) {
+    node.data_dirs = absl::StrSplit(*settings->Text("data.dirs"), ',');
+  } else if (data_dir == in_file.former_data_dir) {
+    node.former_data_dir = *data_dir;
+  } else if (data_dir) {
+    node.data_dirs = {*data_dir};
   }
   return node;
+}
+
+void SetNewDataDirs(LocalNode& node, int count) {
+  node.data_dirs.clear();
+  for (const std::string& name : DataFolderNames(static_cast<size_t>(count)))
+    node.data_dirs.push_back(JoinPath(node.folder, name));
 }
 
 absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
                                     const std::vector<std::string>& controllers,
                                     Protection protection) {
-  std::string text = absl::StrCat(
-      "# Written by 'conclave cluster start'.\n",
-      node.role == NodeRole::kController ? "node.id" : "broker.id", " = ", node.id,
-      "\nlistener = \"", ToString(*node.listener), "\"\nhttp.listener = \"", ToString(*node.http),
-      "\"\n# Relative to the directory of this file.\ndata.dir = \"", kDataFolder, "\"\n");
+  std::string text =
+      absl::StrCat("# Written by 'conclave cluster start'.\n",
+                   node.role == NodeRole::kController ? "node.id" : "broker.id", " = ", node.id,
+                   "\nlistener = \"", ToString(*node.listener), "\"\nhttp.listener = \"",
+                   ToString(*node.http), "\"\n# Relative to the directory of this file.\n",
+                   DataDirsSetting(node.data_dirs.size()), "\n");
   if (protection == Protection::kSecure) absl::StrAppend(&text, "tls.dir = \"", kTlsFolder, "\"\n");
   if (protection == Protection::kInsecure) text += "security.insecure = true\n";
   if (node.role == NodeRole::kBroker) {
@@ -87,7 +108,7 @@ absl::Status ReplaceFormerDataDir(FileSystem& fs, LocalNode& node) {
   if (at != std::string::npos) {
     text.replace(at, former.size(), absl::StrCat("\"", kDataFolder, "\""));
     RETURN_IF_ERROR(WriteFileAtomically(fs, node.config_file, text));
-  } else if (node.former_data_dir != node.data_dir) {
+  } else if (node.former_data_dir != node.data_dirs.front()) {
     return MakeError(v1::INVALID_CONFIG,
                      absl::StrCat(node.config_file, " sets data.dir to ", node.former_data_dir,
                                   ", where the data was before the cluster was moved or copied; "

@@ -27,8 +27,8 @@ enum class Protection {
 
 inline constexpr char kTlsFolder[] = "tls";
 
-// A node of a local cluster. Its address and data directory are those in its configuration file at
-// the time it was read.
+// A node of a local cluster. Its address and data directories are those in its configuration file
+// at the time it was read.
 struct LocalNode {
   // "controller-1" or "broker-2".
   std::string name;
@@ -38,7 +38,8 @@ struct LocalNode {
   std::string folder;
   std::string config_file;
   std::string log_file;
-  std::string data_dir;
+  // Never empty. Only a broker can have more than one.
+  std::vector<std::string> data_dirs;
   // nullopt if the configuration file cannot be read; the node itself reports the cause when it is
   // started.
   std::optional<Endpoint> listener;
@@ -65,8 +66,11 @@ struct LocalNode {
 };
 
 // Returns a node of the cluster in the directory `cluster`, an absolute path. Reads the node's
-// address and data directory from its configuration file.
+// address and data directories from its configuration file.
 LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& node);
+
+// Gives a new broker `count` data directories in its folder: data, data-2, data-3 and so on.
+void SetNewDataDirs(LocalNode& node, int count);
 
 // Writes the configuration file of a new node. Only brokers need `controllers`.
 absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,

@@ -1,5 +1,9 @@
 #include "tools/storage/format.h"
 
+#include <sys/stat.h>
+
+#include <filesystem>
+
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -90,6 +94,16 @@ absl::Status CheckRequest(const FormatRequest& request) {
   return OwnDirectory(voters, request.node_id).status();
 }
 
+// Returns the device of the file system on which `path` is, or would be created.
+dev_t DeviceOf(const std::string& path) {
+  std::error_code ignored;
+  std::filesystem::path existing = std::filesystem::absolute(path, ignored);
+  struct stat status = {};
+  while (stat(existing.c_str(), &status) != 0 && existing.has_relative_path())
+    existing = existing.parent_path();
+  return status.st_dev;
+}
+
 }  // namespace
 
 absl::StatusOr<Identity> FormatStorage(FileSystem& fs, const FormatRequest& request,
@@ -110,6 +124,34 @@ absl::StatusOr<Identity> FormatStorage(FileSystem& fs, const FormatRequest& requ
   }
   RETURN_IF_ERROR(WriteIdentity(fs, request.directory, identity));
   return identity;
+}
+
+absl::StatusOr<FormatRequest> RequestForSameBroker(FileSystem& fs, const std::string& directory,
+                                                   const std::string& existing,
+                                                   bool allow_shared_disk) {
+  const auto identity = ReadIdentity(fs, existing);
+  if (absl::IsNotFound(identity.status())) {
+    return Refused(absl::StrCat(existing,
+                                " is not formatted. Nothing was changed; --like needs a "
+                                "directory that the broker uses already"));
+  }
+  if (!identity.ok()) return identity.status();
+  if (identity->role != NodeRole::kBroker) {
+    return Refused(absl::StrCat(
+        existing, " belongs to a controller, which has only one directory. Nothing was changed"));
+  }
+  RETURN_IF_ERROR(CheckEmpty(fs, directory, NodeRole::kBroker));
+  for (const std::string& other : {existing, std::string("/")}) {
+    if (allow_shared_disk || DeviceOf(directory) != DeviceOf(other)) continue;
+    return Refused(absl::StrCat(directory, " is on the same file system as ", other,
+                                ", so its disk is probably not mounted. Nothing was changed. Mount "
+                                "the disk, or add --allow-shared-disk if this is intended"));
+  }
+  FormatRequest request;
+  request.directory = directory;
+  request.node_id = identity->node_id;
+  request.cluster_id = identity->cluster_id;
+  return request;
 }
 
 }  // namespace conclave::tools

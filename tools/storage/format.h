@@ -32,6 +32,13 @@ struct FormatRequest {
 absl::StatusOr<Identity> FormatStorage(FileSystem& fs, const FormatRequest& request,
                                        Random& random);
 
+// Returns the request that formats `directory` as a further or new disk of the broker that owns
+// `existing`. Changes nothing. An empty mount point looks like a new disk, so this refuses a
+// directory on the root file system or on that of `existing`, unless `allow_shared_disk` is true.
+absl::StatusOr<FormatRequest> RequestForSameBroker(FileSystem& fs, const std::string& directory,
+                                                   const std::string& existing,
+                                                   bool allow_shared_disk);
+
 }  // namespace conclave::tools
 
 #endif  // CONCLAVE_TOOLS_STORAGE_FORMAT_H_

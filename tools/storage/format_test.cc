@@ -181,5 +181,22 @@ TEST(InitialVotersTest, AcceptsOnlyEndpointsThatOthersCanConnectTo) {
             "1@[::1]:7301" + id);
 }
 
+TEST_F(FormatTest, ANewDiskGetsTheIdsOfItsBrokerButMustBeMounted) {
+  const std::string disk = JoinPath(base_, "disk");
+  ASSERT_TRUE(CreateDirectories(fs_, JoinPath(disk, "lost+found")).ok());
+  EXPECT_FALSE(RequestForSameBroker(fs_, disk, request_.directory, true).ok());
+  const auto first = FormatStorage(fs_, request_, random_);
+  ASSERT_TRUE(first.ok()) << first.status();
+  const absl::Status shared = RequestForSameBroker(fs_, disk, request_.directory, false).status();
+  EXPECT_NE(shared.message().find("probably not mounted"), std::string::npos) << shared;
+  const auto request = RequestForSameBroker(fs_, disk, request_.directory, true);
+  ASSERT_TRUE(request.ok()) << request.status();
+  const auto second = FormatStorage(fs_, *request, random_);
+  ASSERT_TRUE(second.ok()) << second.status();
+  EXPECT_EQ(second->cluster_id, first->cluster_id);
+  EXPECT_EQ(second->node_id, first->node_id);
+  EXPECT_NE(second->directory_id, first->directory_id);
+}
+
 }  // namespace
 }  // namespace conclave::tools

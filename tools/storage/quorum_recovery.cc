@@ -88,6 +88,30 @@ absl::Status Install(FileSystem& fs, const std::string& directory, const raft::S
   return log->Append({write});
 }
 
+bool HasAccepted(const StoredMetadata& stored, QuorumId quorum) {
+  return stored.image.ok() && !HasMetadata(stored) && QuorumOf(stored) == quorum;
+}
+
+// Returns INVALID_REQUEST unless `stored` belongs to a broker and `quorum` is new to it.
+absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum) {
+  if (stored.identity.role != NodeRole::kBroker) {
+    return RecoveryRefused(stored.directory + " belongs to a controller, not to a broker");
+  }
+  if (quorum.ToBytes() == stored.identity.cluster_id.ToBytes()) {
+    return RecoveryRefused(
+        "this is the id of the cluster. The broker's log has the id of the quorum");
+  }
+  if (HasAccepted(stored, quorum)) {
+    return RecoveryRefused("the broker has accepted this quorum already; start the broker");
+  }
+  if (HasMetadata(stored) && QuorumOf(stored) == quorum) {
+    return RecoveryRefused(
+        "the broker belongs to this quorum already. If the controllers were restored from older "
+        "copies, run 'conclave quorum recover' first, which gives the quorum a new id");
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<QuorumRecovery> QuorumRecovery::Prepare(FileSystem& fs,
@@ -198,23 +222,27 @@ absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime no
   return backup;
 }
 
-absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum) {
-  if (stored.identity.role != NodeRole::kBroker) {
-    return RecoveryRefused(stored.directory + " belongs to a controller, not to a broker");
+absl::StatusOr<std::vector<StoredMetadata>> ReadDirectoriesToAccept(
+    FileSystem& fs, const std::vector<std::string>& directories, QuorumId quorum) {
+  std::vector<StoredMetadata> all;
+  for (const std::string& directory : directories) {
+    if (std::ranges::count(all, directory, &StoredMetadata::directory) > 0)
+      return RecoveryRefused(directory + " is named twice");
+    ASSIGN_OR_RETURN(auto stored, ReadStoredMetadata(fs, directory));
+    all.push_back(std::move(stored));
+    if (all.back().identity.node_id != all.front().identity.node_id ||
+        all.back().identity.cluster_id != all.front().identity.cluster_id) {
+      return RecoveryRefused(
+          absl::StrCat(directory, " and ", directories.front(), " belong to different nodes"));
+    }
   }
-  if (quorum.ToBytes() == stored.identity.cluster_id.ToBytes()) {
-    return RecoveryRefused(
-        "this is the id of the cluster. The broker's log has the id of the quorum");
-  }
-  if (stored.image.ok() && !HasMetadata(stored) && QuorumOf(stored) == quorum) {
-    return RecoveryRefused("the broker has accepted this quorum already; start the broker");
-  }
-  if (HasMetadata(stored) && QuorumOf(stored) == quorum) {
-    return RecoveryRefused(
-        "the broker belongs to this quorum already. If the controllers were restored from older "
-        "copies, run 'conclave quorum recover' first, which gives the quorum a new id");
-  }
-  return absl::OkStatus();
+  const absl::Status of_first = CheckCanAcceptHistory(all.front(), quorum);
+  // An earlier command may have been interrupted, or may have named only some of the directories.
+  std::erase_if(all, [&](const StoredMetadata& stored) { return HasAccepted(stored, quorum); });
+  if (all.empty()) return of_first;
+  for (const StoredMetadata& stored : all) RETURN_IF_ERROR(CheckCanAcceptHistory(stored, quorum));
+  std::ranges::stable_sort(all, std::greater(), &StoredMetadata::last);
+  return all;
 }
 
 absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,

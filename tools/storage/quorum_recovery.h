@@ -51,8 +51,12 @@ class QuorumRecovery {
   size_t source_ = 0;
 };
 
-// Returns INVALID_REQUEST unless `stored` belongs to a broker and `quorum` is new to it.
-absl::Status CheckCanAcceptHistory(const StoredMetadata& stored, QuorumId quorum);
+// Reads directories of one broker, and returns those that have not accepted `quorum` yet, the one
+// with the newest metadata first. Returns INVALID_REQUEST if there is none, if they do not belong
+// to the same broker, or if the broker belongs to `quorum` already. `directories` must not be
+// empty.
+absl::StatusOr<std::vector<StoredMetadata>> ReadDirectoriesToAccept(
+    FileSystem& fs, const std::vector<std::string>& directories, QuorumId quorum);
 
 // Lets the stopped broker in `directory` use the metadata of `quorum`, although that lacks changes
 // that the broker has applied. Returns the folder that keeps the broker's old snapshots.

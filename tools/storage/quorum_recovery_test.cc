@@ -87,5 +87,17 @@ TEST_F(QuorumRecoveryTest, ABrokerAcceptsOnlyAnotherQuorumAndKeepsItsOldSnapshot
             (HistoryMark{kNew, MetadataPosition()}));
 }
 
+TEST_F(QuorumRecoveryTest, ABrokerAcceptsAQuorumInEachOfItsDirectories) {
+  const std::string older = BrokerAt(7);
+  const std::string newer = BrokerAt(9);
+  EXPECT_FALSE(ReadDirectoriesToAccept(fs_, {older, newer}, kNew).ok()) << "two brokers";
+  ASSERT_TRUE(WriteIdentity(fs_, newer, *ReadIdentity(fs_, older)).ok());
+  EXPECT_EQ(ReadDirectoriesToAccept(fs_, {older, newer}, kNew)->at(0).directory, newer);
+  ASSERT_TRUE(AcceptHistory(fs_, newer, kNew).ok());
+  EXPECT_EQ(ReadDirectoriesToAccept(fs_, {newer, older}, kNew)->at(0).directory, older);
+  ASSERT_TRUE(AcceptHistory(fs_, older, kNew).ok());
+  EXPECT_FALSE(ReadDirectoriesToAccept(fs_, {older, newer}, kNew).ok());
+}
+
 }  // namespace
 }  // namespace conclave::tools

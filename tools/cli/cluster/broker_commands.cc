@@ -1,13 +1,16 @@
+#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <memory>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/error/error.h"
 #include "common/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/cluster/commands.h"
+#include "tools/cli/cluster/directory_text.h"
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {
@@ -37,35 +40,122 @@ std::vector<std::string> FurtherListenerTexts(const v1::BrokerDescription& broke
   return texts;
 }
 
+Json BrokerJson(const v1::BrokerDescription& broker) {
+  Json listeners = Json::Array();
+  for (const std::string& text : FurtherListenerTexts(broker)) listeners.Add(text);
+  return {{"id", broker.broker_id()},
+          {"endpoint", broker.endpoint()},
+          {"state", LifecycleName(broker.state())},
+          {"broker_epoch", broker.broker_epoch()},
+          {"leads", broker.leads()},
+          {"replicas", broker.replicas()},
+          {"listeners", listeners}};
+}
+
+void PrintBrokerTable(const std::vector<v1::BrokerDescription>& brokers) {
+  std::vector<std::vector<std::string>> rows;
+  for (const v1::BrokerDescription& b : brokers) {
+    const std::vector<std::string> further = FurtherListenerTexts(b);
+    rows.push_back({std::to_string(b.broker_id()), b.endpoint(), LifecycleName(b.state()),
+                    std::to_string(b.broker_epoch()), std::to_string(b.leads()),
+                    std::to_string(b.replicas()),
+                    further.empty() ? "-" : absl::StrJoin(further, ",")});
+  }
+  PrintTable({"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS", "FURTHER LISTENERS"},
+             rows);
+}
+
 int ListBrokers(const Globals& globals) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto response =
         session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
     if (!response.ok()) return Report(response.status());
-    Json brokers = Json::Array();
-    std::vector<std::vector<std::string>> rows;
-    for (const v1::BrokerDescription& b : response->brokers()) {
-      const std::vector<std::string> further = FurtherListenerTexts(b);
-      Json listeners = Json::Array();
-      for (const std::string& text : further) listeners.Add(text);
-      brokers.Add({{"id", b.broker_id()},
-                   {"endpoint", b.endpoint()},
-                   {"state", LifecycleName(b.state())},
-                   {"broker_epoch", b.broker_epoch()},
-                   {"leads", b.leads()},
-                   {"replicas", b.replicas()},
-                   {"listeners", listeners}});
-      rows.push_back({std::to_string(b.broker_id()), b.endpoint(), LifecycleName(b.state()),
-                      std::to_string(b.broker_epoch()), std::to_string(b.leads()),
-                      std::to_string(b.replicas()),
-                      further.empty() ? "-" : absl::StrJoin(further, ",")});
-    }
     if (globals.json()) {
+      Json brokers = Json::Array();
+      for (const v1::BrokerDescription& broker : response->brokers())
+        brokers.Add(BrokerJson(broker));
       PrintJson({{"brokers", brokers}});
     } else {
-      PrintTable({"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS", "FURTHER LISTENERS"},
-                 rows);
+      PrintBrokerTable({response->brokers().begin(), response->brokers().end()});
     }
+    return kDone;
+  });
+}
+
+// What a broker reports about itself, or why it does not.
+using OwnReport = absl::StatusOr<v1::DescribeBrokerResponse>;
+
+OwnReport AskBroker(AdminSession& session, const v1::BrokerDescription& broker) {
+  const absl::Status fenced =
+      MakeError(v1::BROKER_FENCED,
+                "it is fenced, so it is down, still starts, or cannot reach the controllers");
+  if (broker.state() == v1::BROKER_LIFECYCLE_FENCED) return fenced;
+  v1::DescribeBrokerRequest request;
+  request.set_with_logs(true);
+  const auto answers = session.Call(&client::AdminClient::DescribeBrokers, std::move(request));
+  if (!answers.ok()) return answers.status();
+  const auto answer = answers->find(BrokerId(broker.broker_id()));
+  return answer == answers->end() ? OwnReport(fenced) : answer->second;
+}
+
+void PrintBrokerAsJson(const v1::BrokerDescription& broker, const OwnReport& report) {
+  Json ids = Json::Array();
+  for (const std::string& id : broker.directory_ids()) ids.Add(IdText(id));
+  Json directories = Json::Array();
+  int shards = 0;
+  if (report.ok()) {
+    for (const v1::DirectoryDescription& directory : report->directories()) {
+      directories.Add(DirectoryJson(directory));
+      shards += directory.shards();
+    }
+  }
+  Json json = BrokerJson(broker);
+  json.Set("directory_ids", ids);
+  json.Set("problem", report.ok() ? Json() : Json(std::string(report.status().message())));
+  json.Set("shards", report.ok() ? Json(shards) : Json());
+  json.Set("directories", report.ok() ? directories : Json());
+  PrintJson(json);
+}
+
+void PrintBrokerAsText(const v1::BrokerDescription& broker, const OwnReport& report) {
+  PrintBrokerTable({broker});
+  std::cout << "\n";
+  std::vector<std::vector<std::string>> rows;
+  if (!report.ok()) {
+    for (const std::string& id : broker.directory_ids()) rows.push_back({IdText(id)});
+    PrintTable({"DIRECTORY ID"}, rows);
+    std::cout << "\n";
+    return PrintTable(
+        {"PROBLEM"},
+        {{absl::StrCat("Broker ", broker.broker_id(),
+                       " does not answer: ", report.status().message(), ".")},
+         {"This is what the controller knows. Run 'conclave cluster health' for the cause."}});
+  }
+  std::vector<std::vector<std::string>> problems;
+  for (const v1::DirectoryDescription& directory : report->directories()) {
+    rows.push_back(DirectoryRow(directory));
+    if (!directory.problem().empty()) problems.push_back({directory.path(), directory.problem()});
+  }
+  PrintTable(DirectoryHeadings(), rows);
+  if (problems.empty()) return;
+  std::cout << "\n";
+  PrintTable({"DIRECTORY", "PROBLEM"}, problems);
+}
+
+int DescribeOneBroker(const Globals& globals, int32_t id) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    const auto cluster =
+        session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
+    if (!cluster.ok()) return Report(cluster.status());
+    const auto broker = std::find_if(cluster->brokers().begin(), cluster->brokers().end(),
+                                     [id](const auto& each) { return each.broker_id() == id; });
+    if (broker == cluster->brokers().end()) {
+      return Report(MakeError(
+          v1::BROKER_ID_NOT_REGISTERED,
+          absl::StrCat("there is no broker ", id, "; 'conclave broker list' shows all brokers")));
+    }
+    const OwnReport report = AskBroker(session, *broker);
+    globals.json() ? PrintBrokerAsJson(*broker, report) : PrintBrokerAsText(*broker, report);
     return kDone;
   });
 }
@@ -89,15 +179,25 @@ int Unregister(const Globals& globals, int32_t broker) {
 }  // namespace
 
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
-  Command* broker =
-      app.AddGroup("broker", "List brokers, check whether one can be stopped, or remove one");
+  Command* broker = app.AddGroup(
+      "broker", "List or describe brokers, check whether one can be stopped, or remove one");
   Command* list =
       broker->AddCommand("list",
                          "List all brokers with their advertised addresses, their state, and the "
                          "numbers of partitions that they lead and store");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListBrokers(globals); }; });
-  AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
   auto id = std::make_shared<int32_t>();
+  Command* describe = broker->AddCommand(
+      "describe", "Show a broker and its data directories, with their state, free space and logs");
+  describe->AddOption("id", *id, "The broker.id of the broker")
+      ->Required()
+      ->Check(Range(0, INT32_MAX));
+  describe->Footer(
+      "A directory is online, full, writes_fail, hangs or offline. A shard is a thread that works "
+      "on partitions.\nSee 'Several disks' in docs/operations.md.");
+  describe->OnParsed(
+      [&globals, &run, id] { run = [&globals, id] { return DescribeOneBroker(globals, *id); }; });
+  AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
   Command* unregister = broker->AddCommand(
       "unregister",
       "Remove a broker from the cluster. It must be permanently stopped and have no replicas");

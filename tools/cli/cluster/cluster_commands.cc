@@ -31,12 +31,14 @@ struct ClusterArguments {
   std::string dir = ".conclave";
   int controllers = 3;
   int brokers = 3;
+  int data_dirs = 1;
   std::string host = LocalCluster::kDefaultHost;
   bool secure = false;
   bool insecure = false;
-  // True if the command line contains --controllers, --brokers or --host, respectively.
+  // True if the command line contains the option.
   bool controllers_given = false;
   bool brokers_given = false;
+  bool data_dirs_given = false;
   bool host_given = false;
   std::vector<std::string> names;
   bool all = false;
@@ -81,6 +83,8 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
   std::vector<std::vector<std::string>> rows;
   for (const LocalNode& node : cluster.nodes()) {
     const ProcessState state = StateOf(node.process);
+    Json data_dirs = Json::Array();
+    for (const std::string& directory : node.data_dirs) data_dirs.Add(directory);
     nodes.Add({{"name", node.name},
                {"role", RoleName(node.role)},
                {"id", node.id},
@@ -89,7 +93,8 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
                {"endpoint", node.listener ? Json(node.endpoint()) : Json(nullptr)},
                {"http", node.http ? Json(ToString(*node.http)) : Json(nullptr)},
                {"kafka", node.kafka ? Json(node.kafka_endpoint()) : Json(nullptr)},
-               {"data_dir", node.data_dir},
+               {"data_dir", node.data_dirs.front()},
+               {"data_dirs", data_dirs},
                {"log_file", node.log_file}});
     rows.push_back({node.name, StateName(state),
                     state == ProcessState::kGone ? "-" : std::to_string(node.process.pid),
@@ -266,6 +271,21 @@ absl::Status CheckNumbers(const LocalCluster& cluster, const ClusterArguments& a
   return check(NodeRole::kBroker, "--brokers", arguments.brokers_given, arguments.brokers);
 }
 
+// Checks that --data-dirs matches an existing cluster.
+absl::Status CheckDataDirs(const LocalCluster& cluster, const ClusterArguments& arguments) {
+  if (!arguments.data_dirs_given) return absl::OkStatus();
+  for (const LocalNode& node : cluster.nodes()) {
+    if (node.role != NodeRole::kBroker || std::ssize(node.data_dirs) == arguments.data_dirs)
+      continue;
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("--data-dirs cannot change the existing cluster in ", arguments.dir,
+                     ", where ", node.name, " has ", node.data_dirs.size(),
+                     "; use another --dir, or follow 'Add a disk' in docs/operations.md"));
+  }
+  return absl::OkStatus();
+}
+
 // Checks that --host matches an existing cluster.
 absl::Status CheckHost(const LocalCluster& cluster, const ClusterArguments& arguments) {
   if (!arguments.host_given) return absl::OkStatus();
@@ -332,11 +352,12 @@ int Start(const Globals& globals, const ClusterArguments& arguments) {
   if (made) {
     Random random(EntropySeed());
     cluster = LocalCluster::Create(fs, arguments.dir, arguments.host, arguments.controllers,
-                                   arguments.brokers, random, ProtectionOf(arguments));
+                                   arguments.brokers, random, ProtectionOf(arguments),
+                                   arguments.data_dirs);
   }
   if (!cluster.ok()) return Report(cluster.status());
   if (made) ReportUnusualPorts(*cluster);
-  for (const auto check : {CheckNumbers, CheckHost, CheckProtection}) {
+  for (const auto check : {CheckNumbers, CheckDataDirs, CheckHost, CheckProtection}) {
     if (const absl::Status fits = check(*cluster, arguments); !fits.ok()) return Report(fits);
   }
   const absl::Status stopped = WaitForEarlierStop(globals, AllNodes(*cluster));
@@ -535,6 +556,11 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
       start->AddOption("--brokers", arguments->brokers, "Number of brokers in a new cluster")
           ->Check(Range(0, 99))
           ->ShowDefault();
+  Option* data_dirs = start
+                          ->AddOption("--data-dirs", arguments->data_dirs,
+                                      "Number of data directories of each broker in a new cluster")
+                          ->Check(Range(1, 16))
+                          ->ShowDefault();
   Option* host = start
                      ->AddOption("--host", arguments->host,
                                  "IPv4 address on which the nodes of a new cluster listen. An "
@@ -548,7 +574,7 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
       ->AddFlag("--insecure", arguments->insecure,
                 "Let a new cluster serve everybody who can reach --host, without TLS or a login")
       ->Excludes(secure);
-  start->OnParsed([&globals, &run, arguments, controllers, brokers, host] {
+  start->OnParsed([&globals, &run, arguments, controllers, brokers, data_dirs, host] {
     if (!arguments->host.starts_with("127.") && !arguments->secure && !arguments->insecure) {
       throw WrongUsage("other machines can reach --host " + arguments->host +
                        ". Add --secure, or add --insecure to let them read and delete everything");
@@ -556,6 +582,7 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
     arguments->host_given = host->count() > 0;
     arguments->controllers_given = controllers->count() > 0;
     arguments->brokers_given = brokers->count() > 0;
+    arguments->data_dirs_given = data_dirs->count() > 0;
     run = [&globals, arguments] { return Start(globals, *arguments); };
   });
   add("status", "Show the nodes and whether they are running", Status);

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/clock/system_clock.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -31,7 +32,7 @@ struct RecoverArguments {
 };
 
 struct AcceptArguments {
-  std::string directory;
+  std::vector<std::string> directories;
   std::string quorum_id;
   bool allow_deletion = false;
   bool yes = false;
@@ -194,13 +195,10 @@ int Accept(const Globals& globals, const AcceptArguments& arguments) {
                                "' is not a quorum id; 'conclave quorum status' shows it")));
   }
   PosixFileSystem fs;
-  const auto stored = ReadStoredMetadata(fs, arguments.directory);
+  const auto stored = ReadDirectoriesToAccept(fs, arguments.directories, *quorum);
   if (!stored.ok()) return Report(stored.status());
-  if (const absl::Status status = CheckCanAcceptHistory(*stored, *quorum); !status.ok()) {
-    return Report(status);
-  }
   const int planned = WithSession(globals, [&](AdminSession& session) {
-    return PlanAcceptance(globals, session, *stored, *quorum, arguments.allow_deletion);
+    return PlanAcceptance(globals, session, stored->front(), *quorum, arguments.allow_deletion);
   });
   if (planned == kUnreachable) {
     std::cerr
@@ -208,12 +206,17 @@ int Accept(const Globals& globals, const AcceptArguments& arguments) {
   }
   if (planned != kDone) return planned;
   if (!arguments.yes && !AskForConfirmation()) return kRefused;
-  const auto backup = AcceptHistory(fs, arguments.directory, *quorum);
-  if (!backup.ok()) return Report(backup.status());
+  std::vector<std::string> backups;
+  for (const StoredMetadata& each : *stored) {
+    const auto backup = AcceptHistory(fs, each.directory, *quorum);
+    if (!backup.ok()) return Report(backup.status());
+    backups.push_back(*backup);
+  }
   if (globals.json()) {
-    PrintJson({{"quorum_id", quorum->ToString()}, {"backup", *backup}});
+    PrintJson({{"quorum_id", quorum->ToString()}, {"backup", backups.front()}});
   } else {
-    std::cout << "The broker's old metadata is in " << *backup << ". Start the broker.\n";
+    std::cout << "The broker's old metadata is in " << absl::StrJoin(backups, " and ")
+              << ". Start the broker.\n";
   }
   return kDone;
 }
@@ -233,7 +236,7 @@ void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
       ->Required();
   recover
       ->AddOption("--from-broker", recovery->brokers,
-                  "Data directory of a broker, which may be running (repeatable). A copy of its "
+                  "A data directory of a broker, which may be running (repeatable). A copy of its "
                   "meta.properties and snapshots/ is enough")
       ->Suggest(Suggestion::kFiles);
   recover->AddFlag("--yes", recovery->yes, "Do not ask for confirmation");
@@ -248,7 +251,10 @@ void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
   auto acceptance = std::make_shared<AcceptArguments>();
   Command* accept = quorum.AddCommand(
       "accept-history", "Let a stopped broker discard metadata that the controllers have lost");
-  accept->AddOption("--data-dir", acceptance->directory, "Data directory of the broker")
+  accept
+      ->AddOption("--data-dir", acceptance->directories,
+                  "Data directory of the broker (repeatable). Name all that are online, because "
+                  "each has a copy of the metadata")
       ->Suggest(Suggestion::kFiles)
       ->Required();
   accept

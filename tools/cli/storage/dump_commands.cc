@@ -33,9 +33,9 @@ using Document = nlohmann::ordered_json;
 // Converts ids to the URL-safe text form without padding that all commands print. Protobuf prints
 // bytes as padded base64.
 void WriteIdsAsText(Document& json) {
-  static const std::set<std::string> kIds = {"cluster_id",       "topic_id",       "directory_id",
-                                             "directory_ids",    "incarnation_id", "quorum_id",
-                                             "deleted_topic_ids"};
+  static const std::set<std::string> kIds = {
+      "cluster_id",     "topic_id",  "directory_id",      "directory_ids",
+      "incarnation_id", "quorum_id", "deleted_topic_ids", "id"};
   if (json.is_array()) {
     for (Document& item : json) WriteIdsAsText(item);
     return;
@@ -222,7 +222,10 @@ void AddDumpCommands(Command& app, const Globals&, Run& run) {
       dump->AddCommand("metadata",
                        "Print the cluster's metadata as a controller or a broker has stored it. It "
                        "may include changes that are not committed yet");
-  metadata->AddOption("--data-dir", *data_dir, "The node's data directory")
+  metadata
+      ->AddOption(
+          "--data-dir", *data_dir,
+          "The node's data directory. Each directory of a broker has a copy of the metadata")
       ->Suggest(Suggestion::kFiles)
       ->Required();
   metadata->OnParsed([&run, data_dir] { run = [data_dir] { return DumpMetadata(*data_dir); }; });

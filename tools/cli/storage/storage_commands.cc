@@ -35,15 +35,20 @@ struct FormatArguments {
   int32_t node_id = -1;
   std::string cluster_id;
   std::string initial_voters;
+  std::string like;
+  bool allow_shared_disk = false;
 };
 
-int Format(const Globals& globals, const FormatArguments& arguments) {
+absl::StatusOr<FormatRequest> FormatRequestOf(FileSystem& fs, const FormatArguments& arguments) {
+  if (!arguments.like.empty())
+    return RequestForSameBroker(fs, arguments.directory, arguments.like,
+                                arguments.allow_shared_disk);
   const auto cluster_id = ClusterId::Parse(arguments.cluster_id);
   if (!cluster_id || cluster_id->IsNone()) {
-    return Report(MakeError(
+    return MakeError(
         v1::INVALID_REQUEST,
         absl::StrCat("\"", arguments.cluster_id,
-                     "\" is not a cluster id; 'conclave storage random-id' generates one")));
+                     "\" is not a cluster id; 'conclave storage random-id' generates one"));
   }
   FormatRequest request;
   request.directory = arguments.directory;
@@ -51,11 +56,17 @@ int Format(const Globals& globals, const FormatArguments& arguments) {
   request.node_id = arguments.node_id;
   request.cluster_id = *cluster_id;
   request.initial_voters = arguments.initial_voters;
+  return request;
+}
+
+int Format(const Globals& globals, const FormatArguments& arguments) {
   PosixFileSystem fs;
+  const auto request = FormatRequestOf(fs, arguments);
+  if (!request.ok()) return Report(request.status());
   Random random(EntropySeed());
-  const auto identity = FormatStorage(fs, request, random);
+  const auto identity = FormatStorage(fs, *request, random);
   if (!identity.ok()) return Report(identity.status());
-  Show(globals, request.directory, *identity);
+  Show(globals, request->directory, *identity);
   return kDone;
 }
 
@@ -84,39 +95,57 @@ int RandomId(const Globals& globals) {
   return kDone;
 }
 
-}  // namespace
-
-void AddStorageCommands(Command& app, const Globals& globals, Run& run) {
-  Command* storage = app.AddGroup("storage", "Manage the data directories of nodes");
-
+void AddFormatCommand(Command& storage, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<FormatArguments>();
-  Command* format = storage->AddCommand(
-      "format", "Prepare an empty directory as the data directory of a new node");
+  Command* format = storage.AddCommand(
+      "format", "Prepare an empty directory for a new node, or as a new disk of a broker");
   format->AddOption("--data-dir", arguments->directory, "Directory to format")
       ->Check(NotEmpty())
       ->Suggest(Suggestion::kFiles)
       ->Required();
-  format->AddOption("--role", arguments->role, "Role of the node")
-      ->Required()
-      ->Check(OneOf({"controller", "broker"}));
-  format
-      ->AddOption("--node-id,--broker-id", arguments->node_id,
-                  "Id of the node (node.id or broker.id), 0 or more")
-      ->Required();
-  format
-      ->AddOption("--cluster-id", arguments->cluster_id,
-                  "Id of the cluster, the same for all its nodes. 'conclave storage random-id' "
-                  "generates one")
-      ->Required();
-  format->AddOption(
+  Option* role = format->AddOption("--role", arguments->role, "Role of the node")
+                     ->Check(OneOf({"controller", "broker"}));
+  Option* node = format->AddOption("--node-id,--broker-id", arguments->node_id,
+                                   "Id of the node (node.id or broker.id), 0 or more");
+  Option* cluster = format->AddOption(
+      "--cluster-id", arguments->cluster_id,
+      "Id of the cluster, the same for all its nodes. 'conclave storage random-id' "
+      "generates one");
+  Option* voters = format->AddOption(
       "--initial-voters", arguments->initial_voters,
       "For the first controllers of a new cluster: all of them, as id@host:port#directory-id, "
       "separated by commas. Use the same text for each controller. Generate each directory-id "
       "with 'conclave storage random-id'. Without this option a controller joins an existing "
       "cluster as an observer, and needs the setting controller.bootstrap");
-  format->OnParsed([&globals, &run, arguments] {
+  Option* like = format
+                     ->AddOption("--like", arguments->like,
+                                 "Another data directory of the same broker, from which the role "
+                                 "and both ids are taken")
+                     ->Check(NotEmpty())
+                     ->Suggest(Suggestion::kFiles);
+  for (Option* other : {role, node, cluster, voters}) like->Excludes(other);
+  format->AddFlag("--allow-shared-disk", arguments->allow_shared_disk,
+                  "With --like: accept a directory on the root file system, or on the same one as "
+                  "the other directory");
+  format->Footer(
+      "A new node needs --role, --node-id and --cluster-id. A new disk of a broker needs only "
+      "--like.\nSee 'Add a disk' and 'Replace a disk' in docs/operations.md.");
+  format->OnParsed([&globals, &run, arguments, role, node, cluster] {
+    if (arguments->like.empty() &&
+        (role->count() == 0 || node->count() == 0 || cluster->count() == 0)) {
+      throw WrongUsage(
+          "--role, --node-id and --cluster-id are required, or --like for a new disk of a broker");
+    }
     run = [&globals, arguments] { return Format(globals, *arguments); };
   });
+}
+
+}  // namespace
+
+void AddStorageCommands(Command& app, const Globals& globals, Run& run) {
+  Command* storage = app.AddGroup("storage", "Manage the data directories of nodes");
+
+  AddFormatCommand(*storage, globals, run);
 
   auto directory = std::make_shared<std::string>();
   Command* info = storage->AddCommand("info", "Show which node a data directory belongs to");
