@@ -155,6 +155,28 @@ groups:
             If it does, check http.listener in its configuration, and the firewall.
 
       # --- Disks
+      - alert: ConclaveDirectoryOffline
+        expr: conclave_directory_state{state="offline"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The directory {{ $labels.directory }} of {{ $labels.instance }} is offline"
+          description: >-
+            The disk has failed or is not mounted. Other brokers lead its partitions, and those
+            without another replica are unavailable. Run 'conclave broker describe ID' to see the
+            cause. Repair or mount the disk and restart the broker, or see 'Replace a disk' in
+            docs/operations.md.
+
+      - alert: ConclaveDirectoryNearlyFull
+        expr: conclave_directory_free_bytes / conclave_directory_total_bytes < 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Less than 10 % of {{ $labels.directory }} on {{ $labels.instance }} is free"
+          description: >-
+            A full directory refuses new records, even if the broker's other directories have space.
+            Run 'conclave broker describe ID' to compare them, and 'conclave topic list' to find
+            large topics. See 'A disk is full' in docs/emergencies.md.
+
       - alert: ConclaveDiskFull
         expr: conclave_disk_full > 0
         labels: {severity: critical}
@@ -191,7 +213,7 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} does not finish its writes"
           description: >-
-            Other brokers lead the partitions of this broker until its disk has worked for a minute.
+            Other brokers lead the partitions on this disk until it has worked for a minute.
             Partitions without other replicas take no records. Check the disk and the kernel's log
             on that machine. See 'A disk is damaged' in docs/emergencies.md.
 
@@ -269,6 +291,16 @@ groups:
           description: >-
             More than 10 reads have waited for a thread for 30 minutes. Consumers and replicas that
             are behind catch up slowly. See 'Consumers read old records' in docs/operations.md.
+      - alert: ConclaveShardSaturated
+        expr: rate(conclave_shard_busy_seconds_total[5m]) > 0.9
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Shard {{ $labels.shard }} of {{ $labels.instance }} is busy over 90 % of the time"
+          description: >-
+            The thread of this shard limits the throughput of its partitions. If all shards are
+            busy, raise broker.threads, or add CPUs or brokers. If only one is, a single partition
+            may get too many records; see 'A topic needs more partitions' in docs/operations.md.
       - alert: ConclaveSlowProduce
         # Fetch is not watched, because it waits for new records.
         expr: >-

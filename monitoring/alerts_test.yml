@@ -183,6 +183,40 @@ tests:
           - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}
       - {expr: *firing, eval_time: 3m, exp_samples: []}
 
+  - name: An offline directory at once, and a nearly full one after 5 minutes
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_directory_state{job="conclave", instance="b1", directory="/a", state="online"}', values: 1x20}
+      - {series: 'conclave_directory_state{job="conclave", instance="b1", directory="/a", state="offline"}', values: 0x20}
+      - {series: 'conclave_directory_state{job="conclave", instance="b1", directory="/b", state="offline"}', values: 0 1x2 0x16}
+      - {series: 'conclave_directory_total_bytes{job="conclave", instance="b2", directory="/a"}', values: 100x20}
+      - {series: 'conclave_directory_free_bytes{job="conclave", instance="b2", directory="/a"}', values: 9x10 50x9}
+      - {series: 'conclave_directory_total_bytes{job="conclave", instance="b2", directory="/b"}', values: 100x20}
+      - {series: 'conclave_directory_free_bytes{job="conclave", instance="b2", directory="/b"}', values: 11x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="ConclaveDirectoryOffline", instance="b1"}', value: 1}]
+      - expr: *firing
+        eval_time: 6m
+        exp_samples: [{labels: '{alertname="ConclaveDirectoryNearlyFull", instance="b2"}', value: 1}]
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+
+  - name: A shard that is always busy, but not one that is busy for a while
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x30}
+      - {series: 'conclave_shard_busy_seconds_total{job="conclave", instance="b1", shard="0"}', values: 0+58x30}
+      - {series: 'conclave_shard_busy_seconds_total{job="conclave", instance="b1", shard="1"}', values: 0+30x30}
+      - {series: 'conclave_shard_busy_seconds_total{job="conclave", instance="b2", shard="0"}', values: 0+60x10 600x19}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 15m, exp_samples: []}
+      - expr: *firing
+        eval_time: 25m
+        exp_samples: [{labels: '{alertname="ConclaveShardSaturated", instance="b1"}', value: 1}]
+
   - name: Reads wait for the disk for a long time
     interval: 1m
     input_series:

@@ -50,11 +50,12 @@ class Cluster:
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
     they have --client-config."""
 
-    def __init__(self, controllers=3, brokers=3, secure=False):
+    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
                                      "--controllers", controllers, "--brokers", brokers,
+                                     "--data-dirs", data_dirs,
                                      *(["--secure"] if secure else []))
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]

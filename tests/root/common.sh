@@ -7,10 +7,17 @@ new_host() { /usr/bin/python3 "$(dirname "$0")/../integration/loopback.py"; }
 host=$(new_host)
 # The tests use neither the user's cluster nor the user's list of clusters.
 export CONCLAVE_BOOTSTRAP=$host:1 XDG_STATE_HOME=$dir/state
-mounted=""
+mounted=()
 cleanup() {
+  local path
+  # A process that waits for a frozen file system cannot be killed.
+  for path in "${mounted[@]}"; do
+    if mountpoint -q "$path"; then fsfreeze --unfreeze "$path" 2>/dev/null || true; fi
+  done
   conclave cluster kill --all --dir "$dir/cluster" >/dev/null 2>&1 || true
-  [ -z "$mounted" ] || umount "$mounted" 2>/dev/null || umount -l "$mounted" || true
+  for path in "${mounted[@]}"; do
+    if mountpoint -q "$path"; then umount "$path" 2>/dev/null || umount -l "$path" || true; fi
+  done
   rm -rf "$dir"
 }
 trap cleanup EXIT
@@ -40,11 +47,11 @@ import json, sys
 print(sum(p["high_watermark"] for p in json.load(sys.stdin)["topics"][0]["partitions"]))'
 }
 
-# Mounts a new ext4 file system of 600 MB at the path.
+# Mounts a new ext4 file system of 600 MB at the path. Its image is the file PATH.image.
 mount_new_volume() {
-  truncate -s 600M "$dir/image"
-  mkfs.ext4 -q -m 0 "$dir/image"
+  truncate -s 600M "$1.image"
+  mkfs.ext4 -q -m 0 "$1.image"
   mkdir -p "$1"
-  mount -o loop "$dir/image" "$1"
-  mounted=$1
+  mounted+=("$1")
+  mount -o loop "$1.image" "$1"
 }

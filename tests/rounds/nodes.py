@@ -130,6 +130,8 @@ class Node:
         self.name = name
         self.folder = folder
         self.data = os.path.join(folder, "data")
+        # The data directories. Several are inside `data`, so that they lose power together.
+        self.data_dirs = [self.data]
         self.config = os.path.join(folder, "conclave.toml")
         self.program = program
         self.network = network
@@ -159,7 +161,7 @@ class Node:
 
 class Cluster:
     def __init__(self, directory, programs, network_of=lambda names: Loopback(), brokers=3,
-                 controllers=3, settings=""):
+                 controllers=3, settings="", data_dirs=1):
         self.directory = directory
         self.programs = programs
         names = [f"controller-{i}" for i in range(1, controllers + 1)]
@@ -171,6 +173,9 @@ class Cluster:
             os.makedirs(folder)
             program = programs.controller if name.startswith("c") else programs.broker
             self.nodes[name] = Node(name, folder, program, self.network)
+        if data_dirs > 1:
+            for node in self.brokers():
+                node.data_dirs = [os.path.join(node.data, str(i + 1)) for i in range(data_dirs)]
         self._format(settings)
         self.bootstrap = ",".join(self.nodes[n].address for n in names if n.startswith("b"))
 
@@ -183,15 +188,17 @@ class Cluster:
         for node in self.nodes.values():
             role, number = node.name.split("-")
             founding = ["--initial-voters", voters] if role == "controller" else []
-            must(self.programs.conclave, "storage", "format", "--data-dir", node.data, "--role",
-                 role, "--node-id", number, "--cluster-id", cluster, *founding)
+            for data in node.data_dirs:
+                must(self.programs.conclave, "storage", "format", "--data-dir", data, "--role",
+                     role, "--node-id", number, "--cluster-id", cluster, *founding)
             host = node.address.split(":")[0]
-            lines = [f'listener = "{node.address}"', f'http.listener = "{host}:0"',
-                     f'data.dir = "{node.data}"']
+            lines = [f'listener = "{node.address}"', f'http.listener = "{host}:0"']
             if role == "controller":
                 lines.append(f"node.id = {number}")
+                lines.append(f'data.dir = "{node.data}"')
             else:
                 lines.append(f"broker.id = {number}")
+                lines.append(f"data.dirs = {json.dumps(node.data_dirs)}")
                 addresses = ", ".join(f'"{n.address}"' for n in controllers)
                 lines.append(f"controllers = [{addresses}]")
                 lines.append(settings)

@@ -38,7 +38,9 @@ class Rounds:
         self.directory = tempfile.mkdtemp(prefix="rounds.", dir=options.dir)
         self.history = os.path.join(self.directory, "history")
         network = {"network_of": Namespaces} if options.network == "namespaces" else {}
-        self.cluster = Cluster(os.path.join(self.directory, "nodes"), self.programs, **network)
+        self.cluster = Cluster(os.path.join(self.directory, "nodes"), self.programs,
+                               settings=f"broker.threads = {options.threads}",
+                               data_dirs=options.data_dirs, **network)
         self.load = None
         self.counts = {}
         self.powered_down = []
@@ -207,10 +209,11 @@ class Rounds:
                 lost[what] += count
             # This machine keeps running, but the broker must treat incomplete writes as the result
             # of a power loss.
-            boot = os.path.join(node.data, "boot")
-            if os.path.exists(boot):
-                os.unlink(boot)
-                node.power.begin()
+            for data in node.data_dirs:
+                boot = os.path.join(data, "boot")
+                if os.path.exists(boot):
+                    os.unlink(boot)
+                    node.power.begin()
         print(f"  lost {lost['bytes']} bytes and {lost['names']} names", flush=True)
         self.random.shuffle(nodes)
         for node in nodes:
@@ -224,7 +227,8 @@ class Rounds:
         lines = []
         for node in self.cluster.brokers():
             for partition in range(PARTITIONS):
-                folder = os.path.join(node.data, f"{TOPIC}-{partition}")
+                places = [os.path.join(data, f"{TOPIC}-{partition}") for data in node.data_dirs]
+                (folder,) = filter(os.path.isdir, places)
                 with open(os.path.join(folder, "partition.json"), encoding="utf-8") as file:
                     topic = json.load(file)["topic_id"]
                 rows = []
@@ -278,6 +282,8 @@ def main():
     parser.add_argument("--faults", help="only these faults, separated by commas: kill, "
                         "kill_many, kill_all, stop, terminate, cut, cut_one_way")
     parser.add_argument("--acks", type=int, default=1000)
+    parser.add_argument("--data-dirs", type=int, default=1)
+    parser.add_argument("--threads", type=int, default=0)
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     parser.add_argument("--dir", help="directory in which the cluster is created")
     parser.add_argument("--keep", action="store_true", help="keep all files")
