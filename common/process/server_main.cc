@@ -29,8 +29,12 @@ absl::Status LoadAndRun(const ServerProgram& program, const std::string& path,
 std::string SettingsHelp(const ServerProgram& program) {
   std::string text = "Required settings:\n";
   std::string example = program.name;
+  // The example also has settings that are required unless another one replaces them.
+  const auto is_required = [&](const SettingDefinition& definition) {
+    return definition.required || program.example.contains(definition.key);
+  };
   for (const SettingDefinition& definition : program.schema.definitions()) {
-    if (!definition.required) continue;
+    if (!is_required(definition)) continue;
     absl::StrAppend(&text, "  ", definition.key, ": ", AllowedValues(definition), ". ",
                     definition.documentation, "\n");
     const auto value = program.example.find(definition.key);
@@ -41,7 +45,7 @@ std::string SettingsHelp(const ServerProgram& program) {
                   "\nAll settings and their defaults are described in ",
                   "docs/configuration.md. The optional settings are:\n ");
   for (const SettingDefinition& definition : program.schema.definitions()) {
-    if (!definition.required) absl::StrAppend(&text, " ", definition.key);
+    if (!is_required(definition)) absl::StrAppend(&text, " ", definition.key);
   }
   return text;
 }
