@@ -1,8 +1,10 @@
 """Lets the second disk of each broker fail in turn, while a producer sends 2,000 records a second.
 several_disks_test.sh mounts the disks, and thaws and unmounts them afterwards."""
 
+import glob
 import json
 import os
+import signal
 import subprocess
 import sys
 import threading
@@ -142,10 +144,24 @@ def start_unmounted(broker):
     broker.start()
 
 
+def has_exited(pid):
+    try:
+        with open(f"/proc/{pid}/stat", encoding="utf-8") as file:
+            return file.read().rpartition(")")[2].split()[0] == "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+
+
 def stop_while_frozen(broker):
+    nodes = conclave("cluster", "status", "--dir", CLUSTER)["nodes"]
+    pid = next(node["pid"] for node in nodes if node["name"] == f"broker-{broker.id}")
     must("fsfreeze", "--freeze", broker.disk)
-    broker.stop()
+    os.kill(pid, signal.SIGTERM)
+    # Linux keeps a process that has exited as a zombie while one of its threads waits for a disk.
+    wait_until(lambda: has_exited(pid), "the broker has exited")
     must("fsfreeze", "--unfreeze", broker.disk)
+    wait_until(lambda: not any(node["pid"] == pid for node in conclave(
+        "cluster", "status", "--dir", CLUSTER)["nodes"]), "the last thread has ended")
     broker.start()
 
 
@@ -164,6 +180,11 @@ def main():
             wait_until_in_sync()
             print(f"{fault.__name__}: {time.monotonic() - began:.1f} s", flush=True)
         load.finish()
+    except Exception:
+        subprocess.run(["conclave", "cluster", "health"], check=False)
+        subprocess.run(["conclave", "topic", "describe", "t"], check=False)
+        subprocess.run(["tail", "-n", "30", *glob.glob(f"{CLUSTER}/*/log")], check=False)
+        raise
     finally:
         load.producer.kill()
     stored = must("conclave", "consume", "t", "--from-beginning", "--exit-at-end").split()

@@ -7,6 +7,7 @@ for data in "$dir"/cluster/broker-*/data{,-2}; do
   mv "$data" "$dir/moved"
   mount_new_volume "$data"
   cp -a "$dir/moved/." "$data"
+  sync --file-system "$data"
   rm -r "$dir/moved"
 done
 start_cluster
