@@ -72,8 +72,10 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
   std::vector<Monitoring::Source> sources = {
       {threads.node(), [&node](MetricSamples& samples) { node.AddMetrics(samples); },
        std::bind_front(&ShardMetrics::Add, shards),
-       std::bind_front(&ShardMetrics::AddPartitions, shards)},
-      {threads.kafka(), [&listeners](MetricSamples& samples) { listeners.AddMetrics(samples); }}};
+       std::bind_front(&ShardMetrics::AddPartitions, shards)}};
+  for (size_t i = 0; i < threads.kafka().size(); ++i)
+    sources.push_back(
+        {*threads.kafka()[i], std::bind_front(&Listeners::AddMetrics, &listeners, i)});
   // A broker whose only disk hangs is not alive.
   for (Shard* shard : node.shards().shards()) {
     if (node.shards().directories().size() == 1)

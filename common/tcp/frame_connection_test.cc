@@ -44,7 +44,7 @@ class FrameTlsTest : public testing::Test {
   ~FrameTlsTest() override { executor_.Stop(); }
 
   uint16_t Serve(bool accepts_plain_text) {
-    const auto accept = [this](std::unique_ptr<ServerStream> stream) {
+    const auto accept = [this](size_t, std::unique_ptr<ServerStream> stream) {
       handlers_.emplace_back(std::move(stream));
     };
     return server_
@@ -69,7 +69,7 @@ class FrameTlsTest : public testing::Test {
   FrameServer server_{
       {16 << 20, 64 << 20,
        [](uint32_t, std::string_view) { return MakeError(v1::INVALID_REQUEST, "large"); }},
-      executor_};
+      {&executor_}};
   std::list<LoginHandler> handlers_;
 };
 

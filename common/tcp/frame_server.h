@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <list>
 #include <memory>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/budget/memory_share.h"
 #include "common/config/endpoint.h"
 #include "common/executor/executor.h"
 #include "common/tcp/frame_connection.h"
@@ -22,9 +24,10 @@
 namespace conclave {
 
 // Accepts TCP connections on any number of addresses, and passes each one on as a FrameConnection.
-// All connections run on one executor, and share the limits of memory.
+// Each listener gives its connections to the executors in turn, and a connection stays on its
+// executor. The limits of memory and those before the login hold for all executors together.
 //
-// Call Listen() from one thread. Destroy the server after the executor has stopped, and after all
+// Call Listen() from one thread. Destroy the server after the executors have stopped, and after all
 // its connections.
 class FrameServer {
  public:
@@ -36,22 +39,33 @@ class FrameServer {
     std::function<absl::Status(uint32_t length, std::string_view bytes)> explain_length;
   };
 
-  FrameServer(Options options, Executor& executor);
+  // Is called on the executor of the connection. `thread` is the index of that executor.
+  using Accept = std::function<void(size_t thread, std::unique_ptr<ServerStream>)>;
 
-  // Starts to listen, and returns the address with the port that was chosen. `accept` is called on
-  // the executor. Errors: those of conclave::Listen().
-  absl::StatusOr<Endpoint> Listen(const Endpoint& address, StreamAcceptor accept,
+  // There must be at least one executor.
+  FrameServer(const Options& options, const std::vector<Executor*>& executors);
+
+  // Starts to listen, and returns the address with the port that was chosen. Errors: those
+  // of conclave::Listen().
+  absl::StatusOr<Endpoint> Listen(const Endpoint& address, Accept accept,
                                   const ServerOptions& options = {});
 
-  // The memory in use. Call these on the executor.
-  size_t receiving_bytes() const { return receiving_.used_bytes(); }
-  size_t sending_bytes() const { return sending_.used_bytes(); }
+  // Return the memory that the connections of one executor use. Call them on that executor.
+  size_t receiving_bytes(size_t thread) const { return threads_[thread].receiving.used_bytes(); }
+  size_t sending_bytes(size_t thread) const { return threads_[thread].sending.used_bytes(); }
 
  private:
-  SocketPoller poller_;
-  ReceiveBudget receiving_;
-  SendBudget sending_;
-  const FrameConnection::Shared shared_;
+  struct Thread {
+    Thread(const Options& options, Executor& executor, const MemoryShare& receiving_memory,
+           const MemoryShare& sending_memory);
+
+    SocketPoller poller;
+    ReceiveBudget receiving;
+    SendBudget sending;
+    const FrameConnection::Shared shared;
+  };
+
+  std::deque<Thread> threads_;
   std::list<FrameConnection::Listener> listeners_;
   std::vector<std::unique_ptr<ConnectionAcceptor>> acceptors_;
 };

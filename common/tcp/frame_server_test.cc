@@ -88,10 +88,10 @@ class FrameServerTest : public testing::Test {
                        [](uint32_t, std::string_view bytes) {
                          return MakeError(v1::INVALID_REQUEST, std::string(bytes));
                        }},
-                      executor_};
+                      {&executor_}};
   std::list<EchoHandler> handlers_;
   std::promise<std::future<CloseCause>> accepted_;
-  const Endpoint address_ = *server_.Listen({"127.0.0.1", 0}, [this](auto stream) {
+  const Endpoint address_ = *server_.Listen({"127.0.0.1", 0}, [this](size_t, auto stream) {
     std::exchange(accepted_, {})
         .set_value(handlers_.emplace_back(std::move(stream)).closed.get_future());
   });

@@ -24,8 +24,8 @@ void ReceiveBudget::Add(uint64_t connection, size_t bytes) {
   const auto frame = admitted_.find(connection);
   if (frame == admitted_.end()) return;
   frame->second.bytes += bytes;
-  used_ += bytes;
-  while (used_ > limit_ && admitted_.size() > 1) {
+  memory_.Add(bytes);
+  while (memory_.IsExceeded(/*has_one_user=*/admitted_.size() == 1)) {
     const auto largest = std::ranges::max_element(
         admitted_, {}, [](const auto& entry) { return entry.second.bytes; });
     GiveUp(largest->first);
@@ -39,7 +39,11 @@ void ReceiveBudget::GiveUp(uint64_t connection) {
 
 void ReceiveBudget::Release(uint64_t connection) {
   waiting_.erase(connection);
-  if (const auto frame = admitted_.extract(connection)) used_ -= frame.mapped().bytes;
+  if (const auto frame = admitted_.extract(connection)) memory_.Remove(frame.mapped().bytes);
+  AdmitWaiting();
+}
+
+void ReceiveBudget::AdmitWaiting() {
   if (!HasRoom()) return;
   for (auto& [id, frame] : waiting_) {
     frame.admitted_at = executor_.clock().Now();
@@ -52,6 +56,8 @@ void ReceiveBudget::WatchSlowConnections() {
   if (timer_ || waiting_.empty()) return;
   timer_ = executor_.PostAfter(kPatience / 5, [this] {
     timer_.reset();
+    // Other executors may have freed memory.
+    AdmitWaiting();
     std::vector<uint64_t> slow;
     for (const auto& [connection, frame] : admitted_) {
       if (frame.admitted_at + kPatience <= executor_.clock().Now()) slow.push_back(connection);

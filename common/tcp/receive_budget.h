@@ -6,17 +6,20 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <utility>
 
+#include "common/budget/memory_share.h"
 #include "common/executor/executor.h"
 #include "common/types/time.h"
 
 namespace conclave {
 
-// Limits the memory of the frames that all connections are receiving. Only bytes that have arrived
-// count, so a client cannot take memory by announcing a length.
+// Limits the memory of the frames that the connections of one executor are receiving. Only bytes
+// that have arrived count, so a client cannot take memory by announcing a length.
 //
 // Above half of the limit, new frames wait, and those that have begun must end within kPatience.
-// Above the limit, the connection with the largest frame is given up.
+// Above the limit, the connection with the largest frame is given up. MemoryShare says how
+// several executors share the limit.
 //
 // Not thread-safe; use it on `executor`, which must outlive it.
 class ReceiveBudget {
@@ -32,8 +35,8 @@ class ReceiveBudget {
     std::function<void()> give_up;
   };
 
-  ReceiveBudget(size_t limit_bytes, Executor& executor)
-      : limit_(limit_bytes), executor_(executor) {}
+  ReceiveBudget(MemoryShare memory, Executor& executor)
+      : memory_(std::move(memory)), executor_(executor) {}
   ~ReceiveBudget();
 
   // Returns true if the frame may begin at once. Otherwise `on_admitted` follows. `connection` is a
@@ -44,7 +47,7 @@ class ReceiveBudget {
   // Ends the frame or the wait of a connection, if it has one.
   void Release(uint64_t connection);
 
-  size_t used_bytes() const { return used_; }
+  size_t used_bytes() const { return memory_.used_bytes(); }
 
  private:
   struct Frame {
@@ -53,13 +56,13 @@ class ReceiveBudget {
     MonotonicTime admitted_at = MonotonicTime::Never();
   };
 
-  bool HasRoom() const { return used_ < limit_ / 2; }
+  bool HasRoom() const { return !memory_.IsHalfUsed(); }
   void GiveUp(uint64_t connection);
+  void AdmitWaiting();
   void WatchSlowConnections();
 
-  const size_t limit_;
+  MemoryShare memory_;
   Executor& executor_;
-  size_t used_ = 0;
   std::map<uint64_t, Frame> admitted_;
   std::map<uint64_t, Frame> waiting_;
   std::optional<TimerId> timer_;

@@ -23,7 +23,7 @@ class ReceiveBudgetTest : public testing::Test {
   SimScheduler scheduler_;
   SimClock clock_{scheduler_};
   SimExecutor executor_{scheduler_, clock_};
-  ReceiveBudget budget_{100, executor_};
+  ReceiveBudget budget_{MemoryShare(100), executor_};
   std::vector<uint64_t> admitted_;
   std::vector<uint64_t> given_up_;
 };

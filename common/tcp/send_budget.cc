@@ -9,8 +9,8 @@ void SendBudget::Report(uint64_t connection, size_t unsent_bytes, std::function<
   Remove(connection);
   if (unsent_bytes == 0) return;
   backlogs_[connection] = {unsent_bytes, std::move(give_up)};
-  used_ += unsent_bytes;
-  while (used_ > limit_ && backlogs_.size() > 1) {
+  memory_.Add(unsent_bytes);
+  while (memory_.IsExceeded(/*has_one_user=*/backlogs_.size() == 1)) {
     const auto largest = std::ranges::max_element(
         backlogs_, {}, [](const auto& entry) { return entry.second.bytes; });
     largest->second.give_up();
@@ -19,7 +19,7 @@ void SendBudget::Report(uint64_t connection, size_t unsent_bytes, std::function<
 }
 
 void SendBudget::Remove(uint64_t connection) {
-  if (const auto backlog = backlogs_.extract(connection)) used_ -= backlog.mapped().bytes;
+  if (const auto backlog = backlogs_.extract(connection)) memory_.Remove(backlog.mapped().bytes);
 }
 
 }  // namespace conclave

@@ -5,14 +5,17 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <utility>
+
+#include "common/budget/memory_share.h"
 
 namespace conclave {
 
-// Limits the bytes that all connections have not been able to send. Above the limit, it gives up
-// the connection that has the most. Not thread-safe.
+// Limits the bytes that the connections of one executor have not been able to send. Above the
+// limit, it gives up the connection that has the most. Not thread-safe.
 class SendBudget {
  public:
-  explicit SendBudget(size_t limit_bytes) : limit_(limit_bytes) {}
+  explicit SendBudget(MemoryShare memory) : memory_(std::move(memory)) {}
 
   // Reports how many bytes a connection has left to send. `connection` is a unique id. `give_up` is
   // called, possibly before this returns, if the connection must drop its bytes and close. It must
@@ -20,7 +23,7 @@ class SendBudget {
   void Report(uint64_t connection, size_t unsent_bytes, std::function<void()> give_up);
   void Remove(uint64_t connection);
 
-  size_t used_bytes() const { return used_; }
+  size_t used_bytes() const { return memory_.used_bytes(); }
 
  private:
   struct Backlog {
@@ -28,8 +31,7 @@ class SendBudget {
     std::function<void()> give_up;
   };
 
-  const size_t limit_;
-  size_t used_ = 0;
+  MemoryShare memory_;
   std::map<uint64_t, Backlog> backlogs_;
 };
 

@@ -8,7 +8,7 @@ namespace conclave {
 namespace {
 
 TEST(SendBudgetTest, GivesUpTheLargestBacklogButNotTheOnlyOne) {
-  SendBudget budget(100);
+  SendBudget budget(MemoryShare(100));
   std::vector<uint64_t> given_up;
   const auto report = [&](uint64_t id, size_t bytes) {
     budget.Report(id, bytes, [&given_up, id] { given_up.push_back(id); });

@@ -20,10 +20,13 @@ constexpr int kWarningBurst = 30;
 }  // namespace
 
 KafkaServer::KafkaServer(Environment environment, ApiTable apis, KafkaLimits limits)
+    : KafkaServer(std::move(environment), std::move(apis), SharedLimits(limits, 1)) {}
+
+KafkaServer::KafkaServer(Environment environment, ApiTable apis, const SharedLimits& limits)
     : environment_(environment),
       apis_(std::move(apis)),
       limits_(limits),
-      memory_(limits.buffer_bytes / 2, environment.executor,
+      memory_(limits.settings.buffer_bytes / 2 / limits.servers, environment.executor,
               [this] {
                 for (const auto& [id, connection] : connections_) connection->UpdateReading();
               }),
@@ -31,15 +34,23 @@ KafkaServer::KafkaServer(Environment environment, ApiTable apis, KafkaLimits lim
               std::bind_front(&KafkaServer::OnHeld, this)},
       warnings_paid_at_(environment.executor.clock().Now()) {
   environment_.warn = std::bind_front(&KafkaServer::Warn, this);
-  environment_.buffer_bytes = limits.buffer_bytes;
-  environment_.max_login = limits.max_login;
+  environment_.buffer_bytes = limits.settings.buffer_bytes / limits.servers;
+  environment_.max_login = limits.settings.max_login;
+}
+
+bool KafkaServer::CountConnection() {
+  size_t count = *limits_.connections;
+  while (count < limits_.settings.max_connections) {
+    if (limits_.connections->compare_exchange_weak(count, count + 1)) return true;
+  }
+  return false;
 }
 
 void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStream> stream) {
-  if (connections_.size() >= limits_.max_connections) {
+  if (!CountConnection()) {
     statistics_.Closed(CloseReason::kLimit);
     return Warn(absl::StrCat("refused the Kafka client at ", stream->peer(), ", because there are ",
-                             connections_.size(),
+                             limits_.settings.max_connections,
                              " connections already; raise kafka.max.connections"));
   }
   const uint64_t id = ++last_id_;
@@ -54,7 +65,8 @@ void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStre
 void KafkaServer::Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why) {
   const std::unique_ptr<KafkaConnection> connection = std::move(connections_.extract(id).mapped());
   --counts_[connection->listener()];
-  held_bytes_ -= connection->held_bytes();
+  --*limits_.connections;
+  limits_.held.Remove(connection->held_bytes());
   if (!reason) return;
   statistics_.Closed(*reason);
   if (*reason == CloseReason::kIdle) return;
@@ -68,9 +80,11 @@ void KafkaServer::Close(uint64_t id, std::optional<CloseReason> reason, const ab
 // connection instead.
 void KafkaServer::OnHeld(const KafkaConnection& connection, size_t before) {
   const size_t now_held = connection.held_bytes();
-  held_bytes_ = held_bytes_ - before + now_held;
+  MemoryShare& held = limits_.held;
+  held.Remove(before);
+  held.Add(now_held);
   // A single request may exceed the limit.
-  while (now_held > before && held_bytes_ > std::max(limits_.buffer_bytes / 2, now_held)) {
+  while (now_held > before && held.IsExceeded(/*has_one_user=*/held.used_bytes() <= now_held)) {
     const auto largest = std::ranges::max_element(
         connections_, {}, [](const auto& entry) { return entry.second->held_bytes(); });
     Close(largest->first, CloseReason::kLimit,
@@ -82,11 +96,11 @@ void KafkaServer::OnHeld(const KafkaConnection& connection, size_t before) {
 }
 
 void KafkaServer::CloseIdleConnectionsLater() {
-  environment_.executor.PostAfter(limits_.max_idle / 4, [this] {
+  environment_.executor.PostAfter(limits_.settings.max_idle / 4, [this] {
     const MonotonicTime now = environment_.executor.clock().Now();
     std::vector<uint64_t> idle;
     for (const auto& [id, connection] : connections_) {
-      if (connection->idle_since() + limits_.max_idle <= now) idle.push_back(id);
+      if (connection->idle_since() + limits_.settings.max_idle <= now) idle.push_back(id);
     }
     for (const uint64_t id : idle) Close(id, CloseReason::kIdle, absl::OkStatus());
     watches_idle_connections_ = !connections_.empty();
@@ -97,14 +111,15 @@ void KafkaServer::CloseIdleConnectionsLater() {
 void KafkaServer::Warn(const std::string& text) {
   const MonotonicTime now = environment_.executor.clock().Now();
   if (warnings_paid_at_ > now + kWarningInterval * kWarningBurst) return;
-  warnings_paid_at_ = std::max(warnings_paid_at_, now) + kWarningInterval;
+  warnings_paid_at_ =
+      std::max(warnings_paid_at_, now) + kWarningInterval * static_cast<int64_t>(limits_.servers);
   LOG(WARNING) << text;
 }
 
 void KafkaServer::AddMetrics(MetricSamples& samples) const {
   statistics_.AddTo(samples);
   for (const auto& [listener, count] : counts_) AddKafkaConnections(listener, count, samples);
-  AddKafkaBuffer("waiting", memory_.used_bytes() + held_bytes_, samples);
+  AddKafkaBuffer("waiting", memory_.used_bytes() + limits_.held.used_bytes(), samples);
 }
 
 absl::Status KafkaServer::ExplainLength(uint32_t length, std::string_view bytes) {

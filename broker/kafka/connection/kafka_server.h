@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_
 #define CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -15,18 +16,35 @@
 #include "broker/kafka/connection/request_memory.h"
 #include "broker/kafka/exchange/api_table.h"
 #include "broker/kafka/exchange/environment.h"
+#include "common/budget/memory_share.h"
 #include "common/config/broker_config.h"
 #include "common/metrics/metric_samples.h"
 #include "common/transport/transport.h"
 
 namespace conclave::kafka {
 
-// Owns the connections of all Kafka listeners of a broker, and enforces the limits that concern
-// them together. It knows no sockets, so simulations can run it.
+// Owns those connections of all Kafka listeners that run on one executor. It enforces the limits of
+// the broker together with the servers of the other executors. It knows no sockets, so simulations
+// can run it.
 //
 // Use it on the executor of the environment, and destroy it after all executors have stopped.
 class KafkaServer {
  public:
+  // The limits of a broker that has `count` servers. Give each server a copy of the same object.
+  struct SharedLimits {
+    SharedLimits(const KafkaLimits& limits, size_t count)
+        : settings(limits), servers(count), held(limits.buffer_bytes / 2, count) {}
+
+    const KafkaLimits settings;
+    const size_t servers;
+    // Counts KafkaConnection::held_bytes().
+    MemoryShare held;
+    const std::shared_ptr<std::atomic<size_t>> connections =
+        std::make_shared<std::atomic<size_t>>(0);
+  };
+
+  KafkaServer(Environment environment, ApiTable apis, const SharedLimits& limits);
+  // Creates the only server of a broker.
   KafkaServer(Environment environment, ApiTable apis, KafkaLimits limits);
 
   // Serves a new connection. The messages of `stream` are frames without their lengths.
@@ -39,6 +57,8 @@ class KafkaServer {
   static absl::Status ExplainLength(uint32_t length, std::string_view bytes);
 
  private:
+  // Counts a new connection. Returns false if the broker has too many.
+  bool CountConnection();
   void Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why);
   void OnHeld(const KafkaConnection& connection, size_t before);
   void CloseIdleConnectionsLater();
@@ -47,7 +67,7 @@ class KafkaServer {
 
   Environment environment_;
   const ApiTable apis_;
-  const KafkaLimits limits_;
+  SharedLimits limits_;
   RequestMemory memory_;
   KafkaStatistics statistics_;
   const KafkaConnection::Shared shared_;
@@ -55,10 +75,9 @@ class KafkaServer {
   std::map<uint64_t, std::unique_ptr<KafkaConnection>> connections_;
   // The number of connections of each listener that has had one.
   std::map<std::string, size_t> counts_;
-  // The sum of KafkaConnection::held_bytes().
-  size_t held_bytes_ = 0;
   bool watches_idle_connections_ = false;
-  // Each warning moves this time forward by a second, from the present at the earliest.
+  // Each warning moves this time forward by a second for each server, from the present at the
+  // earliest.
   MonotonicTime warnings_paid_at_;
 };
 

@@ -5,21 +5,20 @@
 #include <functional>
 #include <utility>
 
-#include "broker/kafka/served_apis.h"
 #include "common/error/status_macros.h"
 
 namespace conclave::broker {
 
 Listeners::Listeners(const BrokerConfig& config, const MethodTable& methods,
                      const AdvertisedAddresses& addresses, Transport& transport, const NodeTls& tls,
-                     security::NodeGate& gate, Executor& kafka_executor)
+                     security::NodeGate& gate, std::vector<Executor*> kafka_executors)
     : config_(config),
       methods_(methods),
       addresses_(addresses),
       transport_(transport),
       tls_(tls),
       gate_(gate),
-      kafka_executor_(kafka_executor) {}
+      kafka_executors_(std::move(kafka_executors)) {}
 
 absl::Status Listeners::Start() {
   ASSIGN_OR_RETURN(grpc_.emplace_back(),
@@ -58,26 +57,21 @@ absl::StatusOr<std::string> Listeners::StartGrpc(const ListenerConfig& listener)
 }
 
 absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener) {
-  if (!frames_) {
+  if (!kafka_) {
     const bool has_logins = gate_.mode() != SecurityConfig::Mode::kOpen;
-    kafka_.emplace(
-        kafka::Environment{.methods = methods_,
-                           .addresses = addresses_,
-                           .executor = kafka_executor_,
-                           .self = config_.broker_id,
-                           .default_partitions = config_.default_partitions,
-                           .authenticator = has_logins ? &gate_.authenticator() : nullptr},
-        kafka::ServedApis(), config_.kafka);
-    frames_.emplace(
-        FrameServer::Options{config_.kafka.max_request_bytes, config_.kafka.buffer_bytes,
-                             &kafka::KafkaServer::ExplainLength},
-        kafka_executor_);
+    std::vector<kafka::Environment> environments;
+    for (Executor* executor : kafka_executors_) {
+      environments.push_back({.methods = methods_,
+                              .addresses = addresses_,
+                              .executor = *executor,
+                              .self = config_.broker_id,
+                              .default_partitions = config_.default_partitions,
+                              .authenticator = has_logins ? &gate_.authenticator() : nullptr});
+    }
+    kafka_.emplace(environments, config_.kafka);
   }
-  ASSIGN_OR_RETURN(
-      const Endpoint bound,
-      frames_->Listen(listener.address,
-                      std::bind_front(&kafka::KafkaServer::Accept, &*kafka_, listener.name),
-                      tls_.OptionsFor(listener.name)));
+  ASSIGN_OR_RETURN(const Endpoint bound,
+                   kafka_->Listen(listener.name, listener.address, tls_.OptionsFor(listener.name)));
   return ToString(bound);
 }
 
@@ -85,11 +79,8 @@ void Listeners::SetServing(bool serving) {
   for (const auto& server : grpc_) server->SetServing(serving);
 }
 
-void Listeners::AddMetrics(MetricSamples& samples) const {
-  if (!kafka_) return;
-  kafka_->AddMetrics(samples);
-  kafka::AddKafkaBuffer("receiving", frames_->receiving_bytes(), samples);
-  kafka::AddKafkaBuffer("sending", frames_->sending_bytes(), samples);
+void Listeners::AddMetrics(size_t thread, MetricSamples& samples) const {
+  if (kafka_) kafka_->AddMetrics(thread, samples);
 }
 
 }  // namespace conclave::broker

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_SERVER_LISTENERS_LISTENERS_H_
 #define CONCLAVE_BROKER_SERVER_LISTENERS_LISTENERS_H_
 
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -8,14 +9,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/kafka/connection/kafka_server.h"
 #include "broker/listener/advertised_addresses.h"
+#include "broker/server/listeners/kafka_network.h"
 #include "common/config/broker_config.h"
 #include "common/executor/executor.h"
 #include "common/metrics/metric_samples.h"
 #include "common/rpc/server.h"
 #include "common/security/access/node_gate.h"
-#include "common/tcp/frame_server.h"
 #include "common/tls/node/node_tls.h"
 #include "common/transport/transport.h"
 #include "conclave/v1/metadata_records.pb.h"
@@ -27,10 +27,10 @@ namespace conclave::broker {
 // All references must outlive this object. Destroy it after all executors have stopped.
 class Listeners {
  public:
-  // The connections of Kafka clients run on `kafka_executor`.
+  // The connections of Kafka clients run on `kafka_executors`.
   Listeners(const BrokerConfig& config, const MethodTable& methods,
             const AdvertisedAddresses& addresses, Transport& transport, const NodeTls& tls,
-            security::NodeGate& gate, Executor& kafka_executor);
+            security::NodeGate& gate, std::vector<Executor*> kafka_executors);
 
   // Starts to listen on all addresses. The error names the address that cannot be used.
   absl::Status Start();
@@ -42,8 +42,8 @@ class Listeners {
 
   // Sets the answer of gRPC's health service. Thread-safe after Start().
   void SetServing(bool serving);
-  // Must be called on `kafka_executor`.
-  void AddMetrics(MetricSamples& samples) const;
+  // Adds the values of one of `kafka_executors` to those in `samples`. Call it on that executor.
+  void AddMetrics(size_t thread, MetricSamples& samples) const;
 
  private:
   ServerOptions GrpcOptions(const std::string& listener) const;
@@ -57,11 +57,10 @@ class Listeners {
   Transport& transport_;
   const NodeTls& tls_;
   security::NodeGate& gate_;
-  Executor& kafka_executor_;
+  const std::vector<Executor*> kafka_executors_;
   std::vector<std::unique_ptr<Server>> grpc_;
-  // These two exist if there is a Kafka listener. The connections in `kafka_` need `frames_`.
-  std::optional<FrameServer> frames_;
-  std::optional<kafka::KafkaServer> kafka_;
+  // It exists if there is a Kafka listener.
+  std::optional<KafkaNetwork> kafka_;
   std::vector<v1::BrokerListener> further_;
 };
 

@@ -33,7 +33,8 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
                              const std::vector<DirectoryClaim>& directories, const Clock& clock)
     : clock_(clock), plan_(ThreadPlan::For(config, CountOnline(directories), UsableCpus())) {
   Add("broker", /*takes_lent_threads=*/true);
-  kafka_ = &Add("kafka", /*takes_lent_threads=*/true);
+  for (int i = 0; i < plan_.network; ++i)
+    kafka_.push_back(&Add(absl::StrCat("kafka-", i), /*takes_lent_threads=*/true));
   for (int i = 0; plan_.TotalShards() > 1 && i < plan_.TotalShards(); ++i)
     setup_.routers.push_back(&Add(absl::StrCat("router-", i), /*takes_lent_threads=*/true));
   auto shards = plan_.shards.begin();

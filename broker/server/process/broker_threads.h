@@ -24,7 +24,7 @@ class BrokerThreads {
 
   const ThreadPlan& plan() const { return plan_; }
   Executor& node() { return executors_.front(); }
-  Executor& kafka() { return *kafka_; }
+  const std::vector<Executor*>& kafka() const { return kafka_; }
   const ShardSet::Setup& shards() const { return setup_; }
 
   // Thread-safe.
@@ -41,7 +41,7 @@ class BrokerThreads {
   std::deque<ThreadExecutor> executors_;
   // Declared after the executors, because they post to them.
   std::deque<SyncPool> syncs_;
-  Executor* kafka_ = nullptr;
+  std::vector<Executor*> kafka_;
   std::vector<const ThreadExecutor*> shards_;
   ShardSet::Setup setup_;
 };

@@ -3,6 +3,12 @@
 #include <utility>
 
 namespace conclave::security {
+namespace {
+
+// No two stores of a process have the same version, except for version 1, which is always empty.
+std::atomic<uint64_t> last_policy_version = 1;
+
+}  // namespace
 
 void PolicyStore::Publish(const SecurityMetadata& security) {
   // The old value may be large, so it is destroyed after the lock is released.
@@ -12,12 +18,20 @@ void PolicyStore::Publish(const SecurityMetadata& security) {
       &*other.quotas == &*security_.quotas)
     return;
   std::swap(security_, other);
-  version_.fetch_add(1, std::memory_order_release);
+  version_.store(++last_policy_version, std::memory_order_release);
 }
 
+// Every request calls this. Each thread therefore keeps a copy, and locks only after a change.
 SecurityMetadata PolicyStore::Get() const {
+  thread_local uint64_t copied_version = 0;
+  thread_local SecurityMetadata copy;
+  if (copied_version == version()) return copy;
+  // The old value may be large, so it is destroyed after the lock is released.
+  const SecurityMetadata old = copy;
   const MutexLock lock(mutex_);
-  return security_;
+  copied_version = version();
+  copy = security_;
+  return copy;
 }
 
 void PolicyStore::SetOutdated(absl::Status why) {

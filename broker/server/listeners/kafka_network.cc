@@ -1,0 +1,44 @@
+#include "broker/server/listeners/kafka_network.h"
+
+#include <memory>
+#include <utility>
+
+#include "broker/kafka/served_apis.h"
+
+namespace conclave::broker {
+namespace {
+
+std::vector<Executor*> ExecutorsOf(const std::vector<kafka::Environment>& environments) {
+  std::vector<Executor*> executors;
+  for (const kafka::Environment& each : environments) executors.push_back(&each.executor);
+  return executors;
+}
+
+}  // namespace
+
+KafkaNetwork::KafkaNetwork(const std::vector<kafka::Environment>& environments,
+                           const KafkaLimits& limits)
+    : frames_({limits.max_request_bytes, limits.buffer_bytes, &kafka::KafkaServer::ExplainLength},
+              ExecutorsOf(environments)) {
+  const kafka::KafkaServer::SharedLimits shared(limits, environments.size());
+  for (const kafka::Environment& environment : environments)
+    servers_.emplace_back(environment, kafka::ServedApis(), shared);
+}
+
+absl::StatusOr<Endpoint> KafkaNetwork::Listen(const std::string& listener, const Endpoint& address,
+                                              const ServerOptions& options) {
+  const auto accept = [this, listener](size_t thread, std::unique_ptr<ServerStream> stream) {
+    servers_[thread].Accept(listener, std::move(stream));
+  };
+  return frames_.Listen(address, accept, options);
+}
+
+void KafkaNetwork::AddMetrics(size_t thread, MetricSamples& samples) const {
+  MetricSamples own;
+  servers_[thread].AddMetrics(own);
+  kafka::AddKafkaBuffer("receiving", frames_.receiving_bytes(thread), own);
+  kafka::AddKafkaBuffer("sending", frames_.sending_bytes(thread), own);
+  samples.Merge(own);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_BROKER_SERVER_LISTENERS_KAFKA_NETWORK_H_
+#define CONCLAVE_BROKER_SERVER_LISTENERS_KAFKA_NETWORK_H_
+
+#include <cstddef>
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/kafka/connection/kafka_server.h"
+#include "broker/kafka/exchange/environment.h"
+#include "common/config/broker_config.h"
+#include "common/config/endpoint.h"
+#include "common/executor/executor.h"
+#include "common/metrics/metric_samples.h"
+#include "common/tcp/frame_server.h"
+#include "common/transport/transport.h"
+
+namespace conclave::broker {
+
+// Serves all Kafka listeners of a broker on one or more executors. New connections go to the
+// executors in turn, and stay there. The limits hold for all executors together.
+//
+// Call Listen() from one thread. Destroy this object after all executors have stopped.
+class KafkaNetwork {
+ public:
+  // `environments` has one element for each executor, and must not be empty.
+  KafkaNetwork(const std::vector<kafka::Environment>& environments, const KafkaLimits& limits);
+
+  // Starts to listen, and returns the address with the port that was chosen. The error names the
+  // address that cannot be used.
+  absl::StatusOr<Endpoint> Listen(const std::string& listener, const Endpoint& address,
+                                  const ServerOptions& options);
+
+  // Adds the values of one executor to those in `samples`. Call it on that executor.
+  void AddMetrics(size_t thread, MetricSamples& samples) const;
+
+ private:
+  // The connections in `servers_` need `frames_`.
+  FrameServer frames_;
+  std::deque<kafka::KafkaServer> servers_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_LISTENERS_KAFKA_NETWORK_H_
