@@ -20,6 +20,7 @@ def load(context):
     os.environ["TEST_TMPDIR"] = context.directory
     sys.path.insert(0, os.path.join(context.root, "tests", "integration"))
     import conclave_cluster
+    conclave_cluster.CONCLAVE = context.program("tools/conclave")
     return conclave_cluster
 
 
@@ -80,6 +81,15 @@ class Running:
 
     def restart(self, name):
         self._cluster.restart(name)
+
+    def restart_brokers_with(self, setting):
+        """Adds a line to the configuration file of each broker, and restarts it."""
+        names = list(self.pids("broker"))
+        for name in names:
+            self._cluster.kill(name, "TERM")
+            self._cluster.configure(name, "broker.id =", f"{setting}\nbroker.id =")
+            self._cluster.restart(name)
+        self._cluster.wait_until_active(len(names))
 
 
 @contextlib.contextmanager

@@ -13,11 +13,13 @@ RECORD = 1024
 class Context:
     """Where the programs and the data are, how much to measure, and the results so far."""
 
-    def __init__(self, root, directory, quick, kafka):
+    def __init__(self, root, directory, quick, kafka, programs=None):
         self.root = root
         self.directory = directory
         self.quick = quick
         self.kafka = kafka
+        # A directory with the three programs of Conclave; None: they are in bazel-bin.
+        self.programs = programs
         self.round = 0
         # [[round, value], ...] by name, in the order in which the values were measured.
         self.figures = {}
@@ -27,6 +29,8 @@ class Context:
         self.raw = []
 
     def program(self, path):
+        if self.programs:
+            return os.path.join(self.programs, os.path.basename(path))
         return os.path.join(self.root, "bazel-bin", path)
 
     def add(self, name, value):

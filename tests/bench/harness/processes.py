@@ -1,6 +1,7 @@
 """Starts the programs of a benchmark, and ends each one by its own process id."""
 
 import contextlib
+import glob
 import json
 import os
 import subprocess
@@ -71,6 +72,22 @@ def cpu_seconds(pid):
         # The name in parentheses may contain spaces. The times come after it.
         fields = file.read().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def thread_seconds(pid):
+    """Returns the CPU time of each thread of a process, by the thread's id and name."""
+    times = {}
+    for task in glob.glob(f"/proc/{pid}/task/*"):
+        # A thread may end meanwhile.
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError), \
+                open(f"{task}/comm", encoding="utf-8") as name, \
+                open(f"{task}/schedstat", encoding="ascii") as counters:
+            thread = int(os.path.basename(task)), name.read().strip()
+            times[thread] = int(counters.read().split()[0]) / 1e9
+    if not times:
+        raise ProgramFailed(f"cannot read /proc/{pid}/task/*/schedstat: the process has ended, or "
+                            "the kernel does not have these files")
+    return times
 
 
 def resident_mib(pid):
