@@ -19,7 +19,7 @@ namespace conclave::kafka {
 // Why the broker has closed a connection.
 enum class CloseReason { kInvalidRequest, kLimit, kIdle, kFailedRequest };
 
-// Counts the requests and connections of all Kafka listeners, for metrics. Not thread-safe.
+// Counts the requests and connections of one KafkaServer, for metrics. Not thread-safe.
 class KafkaStatistics {
  public:
   // `error` is the first error in the response.

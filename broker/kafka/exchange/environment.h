@@ -18,7 +18,7 @@ class Authenticator;
 
 namespace conclave::kafka {
 
-// What all Kafka connections of a broker share. The references must outlive the connections.
+// What the Kafka connections of one executor share. The references must outlive the connections.
 struct Environment {
   // The operations of the broker. Every Kafka request is translated into calls of them.
   const MethodTable& methods;
@@ -26,7 +26,7 @@ struct Environment {
   // The executor of the connections and their handlers.
   Executor& executor;
   BrokerId self;
-  // The settings `num.partitions` and `kafka.buffer.bytes`.
+  // The setting `num.partitions`, and the part of `kafka.buffer.bytes` that this executor has.
   int32_t default_partitions = 1;
   size_t buffer_bytes = 0;
   // Checks logins with SASL; nullptr if the broker has no TLS.
