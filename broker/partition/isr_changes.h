@@ -22,7 +22,7 @@ namespace conclave::broker {
 // controller accepts a proposal, the leader learns this from the metadata. If the controller
 // refuses it, this class notifies the leader.
 //
-// Not thread-safe; used on the executor of the partitions, and destroyed after that has stopped.
+// Not thread-safe; used on the shard's executor, and destroyed after that has stopped.
 class IsrChanges {
  public:
   // `controllers` must call back on `executor`. All references must outlive this object.

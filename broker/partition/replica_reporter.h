@@ -14,7 +14,7 @@
 namespace conclave::broker {
 
 // Keeps the report about this shard's replicas up to date, and passes on each change. Not
-// thread-safe; use it on the executor of the partitions. All references must outlive this object.
+// thread-safe; use it on the shard's executor. All references must outlive this object.
 class ReplicaReporter {
  public:
   ReplicaReporter(const ShardScope& shard, const MetadataImage& image,

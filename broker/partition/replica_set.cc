@@ -55,6 +55,7 @@ ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory
           partitions_, pending_, [this](const PartitionId& id) { ReplaceDamagedLog(id); },
           environment_.transport, environment_.executor),
       isr_changes_(self(), partitions_, pending_, environment_.controllers, environment_.executor),
+      disk_(directory_->path()),
       file_work_(environment_.file_workers, environment_.executor),
       changes_(partitions_, pending_, run_state_, file_work_, disk_, environment_.executor.clock()),
       logs_(directory_, options_.file_delete_delay, run_state_, file_work_, environment_.executor,

@@ -26,6 +26,20 @@ TEST(MetricSamplesTest, SortsMetricsAndKeepsTheOrderOfTheirSamples) {
             "size_bytes 1.5\n");
 }
 
+TEST(MetricSamplesTest, MergeAddsEqualSeries) {
+  MetricSamples samples;
+  samples.Add(kRequests, 1, {{"method", "a"}});
+  MetricSamples other;
+  other.Add(kRequests, 4, {{"method", "b"}});
+  other.Add(kRequests, 2, {{"method", "a"}});
+  samples.Merge(other);
+  EXPECT_EQ(samples.ToText(),
+            "# HELP requests_total The number of requests.\n"
+            "# TYPE requests_total counter\n"
+            "requests_total{method=\"a\"} 3\n"
+            "requests_total{method=\"b\"} 4\n");
+}
+
 TEST(MetricSamplesTest, EscapesLabelValues) {
   MetricSamples samples;
   samples.Add(kSize, std::numeric_limits<double>::infinity(), {{"topic", "a\"b\\c\nd"}});

@@ -171,12 +171,12 @@ TEST_P(TransportTest, AUnaryCallIsAnswered) {
   Listen(std::move(table));
   v1::DeleteTopicsRequest request;
   request.add_names("a");
-  request.add_names(std::string(8 << 20, 'x'));  // Beyond gRPC's own default limit.
+  request.add_names(std::string(6 << 20, 'x'));  // Beyond gRPC's own default limit.
   const auto response = CallDelete(server_->endpoint(), request);
   ASSERT_TRUE(response.ok()) << response.status();
   ASSERT_EQ(response->topics_size(), 2);
   EXPECT_EQ(response->topics(0).name(), "a!");
-  EXPECT_EQ(response->topics(1).name().size(), (8u << 20) + 1);
+  EXPECT_EQ(response->topics(1).name().size(), (6u << 20) + 1);
 }
 
 TEST_P(TransportTest, AnErrorArrivesWithCodeMessageAndHint) {

@@ -10,7 +10,7 @@ namespace {
 
 // Tests DirectoriesAtStart, DirectoryChooser and the changes of directories together. Broker 1 has
 // the directories 0 and 1.
-class DirectoriesTest : public CoreHarness {
+class DirectoriesTest : public ::testing::Test, protected CoreHarness {
  protected:
   DirectoriesTest() {
     Restart(TwoDisks());

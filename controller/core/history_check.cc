@@ -34,13 +34,14 @@ absl::Status CheckBrokerHistory(const MetadataImage& image,
   const bool continues = image.contents().Continues(seen);
   if (continues && (is_same_quorum || KnowsAllTopics(image, request))) return absl::OkStatus();
   // Without a recovery, an older state would use leader epochs and producer ids a second time.
-  const std::string acceptance = is_same_quorum
-                                     ? "run 'conclave quorum recover' without --from-broker, and "
-                                       "then 'conclave quorum accept-history' on the stopped broker"
-                                     : absl::StrCat(
-                                           "stop the broker and run 'conclave quorum "
-                                           "accept-history --data-dir BROKER_DIR --quorum-id=",
-                                           image.history().quorum.ToString(), "'");
+  const std::string acceptance =
+      is_same_quorum
+          ? "run 'conclave quorum recover' without --from-broker, and "
+            "then 'conclave quorum accept-history' on the stopped broker"
+          : absl::StrCat(
+                "stop the broker and run 'conclave quorum "
+                "accept-history --data-dir BROKER_DIR --quorum-id=",
+                image.history().quorum.ToString(), "' with each of its data directories");
   return MakeError(
       v1::BROKER_FENCED,
       absl::StrCat(

@@ -28,6 +28,17 @@ TEST(SecurityHealthTest, LeadsThroughTheMoveToSecurity) {
   EXPECT_THAT(FindingsOf(security).at(0).next_step(), testing::HasSubstr("Remove the setting"));
 }
 
+TEST(SecurityHealthTest, NamesTheNodeThatStillTrustsAnOldAuthority) {
+  v1::DescribeBrokerResponse renewed;
+  renewed.mutable_security()->add_authorities("new");
+  v1::DescribeBrokerResponse missed = renewed;
+  missed.mutable_security()->add_authorities("old");
+  const auto findings =
+      FindSecurityProblems({}, {{BrokerId(1), renewed}, {BrokerId(2), missed}}, {});
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].why(), "the authority old is only in ca.crt of broker 2");
+}
+
 TEST(SecurityHealthTest, WarnsOfExpiryInProportionToTheLifetime) {
   v1::NodeSecurity security;
   v1::CertificateExpiry& certificate = *security.add_certificates();

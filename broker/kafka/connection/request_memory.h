@@ -11,7 +11,7 @@
 namespace conclave::kafka {
 
 // Counts the bytes of the requests that have arrived, but whose operations have not started. They
-// pile up if the executor of the partitions is slower than the network.
+// pile up if a shard is slower than the network.
 //
 // Use it on `executor`, and destroy it after that has stopped. Shares may end on any thread, and
 // may outlive it.

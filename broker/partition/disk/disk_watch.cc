@@ -13,10 +13,10 @@ bool DiskWatch::Check(MonotonicTime now) {
   const bool partitions_hang = last_tick_ && now - *last_tick_ >= kHang;
   if (!syncs_hang && !partitions_hang) return false;
   if (!last_hang_ || now - *last_hang_ >= kProbation) {
-    LOG(ERROR) << "the disk has not finished some work for " << kHang.milliseconds()
-               << " ms, or the process was paused. This broker leads no partition that another "
-                  "in-sync replica can lead, until "
-               << "the disk has worked for " << kProbation.milliseconds() / 1000 << " s";
+    LOG(ERROR) << "the disk of " << directory_ << " has not finished some work for "
+               << kHang.milliseconds() << " ms, or the process was paused. Other in-sync replicas "
+               << "lead the partitions in this directory until the disk has worked for "
+               << kProbation.milliseconds() / 1000 << " s";
   }
   last_hang_ = now;
   return true;

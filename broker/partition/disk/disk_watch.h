@@ -3,6 +3,8 @@
 
 #include <optional>
 #include <set>
+#include <string>
+#include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "common/executor/mutex.h"
@@ -14,15 +16,18 @@ namespace conclave::broker {
 // acknowledged, so other brokers must lead them. Thread-safe.
 //
 // The disk hangs in three cases: syncs are running, but none has finished for kHang; one sync is
-// still running although a sync that began kHang later has finished; or the thread of the
-// partitions has not called Tick() for kHang, because it waits for the disk itself.
+// still running although a sync that began kHang later has finished; or the shard
+// has not called Tick() for kHang, because it waits for the disk itself.
 class DiskWatch {
  public:
   static constexpr Duration kHang = Duration::Seconds(5);
   // The disk counts as healthy again if it has not hung for this time.
   static constexpr Duration kProbation = Duration::Seconds(60);
 
-  // The thread of the partitions calls this every second.
+  // `directory` names the disk in the log.
+  explicit DiskWatch(std::string directory) : directory_(std::move(directory)) {}
+
+  // The shard calls this every second.
   void Tick(MonotonicTime now);
   // Report the beginning and the end of a sync for which requests may wait.
   void SyncStarted(MonotonicTime now);
@@ -38,6 +43,7 @@ class DiskWatch {
   // Returns true if the disk hangs now.
   bool Check(MonotonicTime now) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
+  const std::string directory_;
   Mutex mutex_;
   std::optional<MonotonicTime> last_tick_ ABSL_GUARDED_BY(mutex_);
   // When each running sync began, and when the latest of the finished syncs began.

@@ -17,7 +17,7 @@ class DiskWatchTest : public testing::Test {
 
   const MonotonicTime kStart = MonotonicTime() + Duration::Seconds(100);
   MonotonicTime now_ = kStart;
-  DiskWatch watch_;
+  DiskWatch watch_{"data"};
 };
 
 TEST_F(DiskWatchTest, ADiskWithoutWorkIsHealthy) {

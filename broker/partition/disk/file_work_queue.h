@@ -16,7 +16,7 @@
 
 namespace conclave::broker {
 
-// Runs the file operations of partitions on worker threads, so that the executor of the partitions
+// Runs the file operations of partitions on worker threads, so that the shard
 // never waits for them. Each partition has at most one running job. Each lane has its own thread,
 // so that urgent work does not wait for long work of other partitions.
 //

@@ -12,7 +12,7 @@
 namespace conclave::broker {
 
 // Whether the partitions of a shard are in use, are being closed, or cannot go on because of an
-// error. Not thread-safe; use it on the executor of the partitions.
+// error. Not thread-safe; use it on the shard's executor.
 class RunState {
  public:
   // `on_fatal` must take the data directory offline. It is called at most once. `directory` must

@@ -18,7 +18,7 @@ void WriteFailures::Report(const PartitionId& id, const std::string& name, Opera
   const bool is_first = failures_.insert_or_assign({id, operation}, Failure{result, now}).second;
   LOG_IF(ERROR, is_first) << name
                           << ": cannot write to the log. If this lasts, other replicas lead "
-                          << "the partitions of this broker: " << Describe(result);
+                          << "the partitions of its data directory: " << Describe(result);
 }
 
 void WriteFailures::Expire(MonotonicTime now) {

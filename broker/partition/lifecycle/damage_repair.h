@@ -29,7 +29,7 @@ namespace conclave::broker {
 // or allows it in the topic's settings, and thereby accepts that the missing records are lost. If
 // another replica leads, the broker replaces the damaged log by a copy of the leader's log.
 //
-// Not thread-safe; use it on the executor of the partitions. All references must outlive this
+// Not thread-safe; use it on the shard's executor. All references must outlive this
 // object.
 class DamageRepair {
  public:

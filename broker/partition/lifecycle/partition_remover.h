@@ -14,7 +14,7 @@
 
 namespace conclave::broker {
 
-// Removes partitions from this shard. Not thread-safe; use it on the executor of the partitions.
+// Removes partitions from this shard. Not thread-safe; use it on the shard's executor.
 // All references must outlive this object.
 class PartitionRemover {
  public:

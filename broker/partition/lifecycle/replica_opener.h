@@ -24,7 +24,7 @@
 
 namespace conclave::broker {
 
-// Opens logs and makes replicas of them. Not thread-safe; use it on the executor of the partitions.
+// Opens logs and makes replicas of them. Not thread-safe; use it on the shard's executor.
 // All references must outlive this object, and it must outlive the replicas.
 class ReplicaOpener {
  public:
@@ -65,7 +65,7 @@ class ReplicaOpener {
   }
 
   // Returns the options for PartitionLog::Open(). Opening a log can take minutes, so call
-  // PartitionLog::Open() on a worker. Then call Add() on the executor of the partitions. For
+  // PartitionLog::Open() on a worker. Then call Add() on the shard's executor. For
   // kLossAccepted, the worker must set the quarantine directory.
   log::PartitionLog::OpenOptions OptionsFor(const PartitionId& id, Origin origin);
   // Adds the partition to the PartitionStates: as a replica, or as a damaged log if `log` is an

@@ -19,7 +19,7 @@ namespace conclave::broker {
 // Reads the batches of one partition without waiting for the disk. If the batches are not in
 // memory, it starts a read from the files, and the caller asks again when that has finished.
 //
-// Not thread-safe; use it on the executor of the partitions. Destroying it cancels the read.
+// Not thread-safe; use it on the shard's executor. Destroying it cancels the read.
 class BatchSource {
  public:
   // `on_ready` is called when a read from the files has finished. It may destroy this object.

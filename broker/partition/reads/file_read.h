@@ -18,7 +18,7 @@ namespace conclave::broker {
 // meanwhile; Take() returns the result only if it is still right. The caller must check itself that
 // the replica still has the role that it needs.
 //
-// Not thread-safe; use it on the executor of the partitions. Destroying it cancels the read.
+// Not thread-safe; use it on the shard's executor. Destroying it cancels the read.
 template <class Result>
 class FileRead {
  public:

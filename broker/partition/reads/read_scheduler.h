@@ -22,7 +22,7 @@ struct ReadClient {
   bool is_urgent = false;
 };
 
-// Runs reads from files on worker threads, so that the executor of the partitions never waits for
+// Runs reads from files on worker threads, so that the shard never waits for
 // them (docs/decisions/0045-reads.md). Each worker runs one read at a time. Clients take turns. The
 // first worker runs only urgent reads, unless it is the only one.
 //

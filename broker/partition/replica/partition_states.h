@@ -38,8 +38,8 @@ struct DamagedLog {
 };
 
 // The state of every partition on this broker. A partition is in exactly one state: its log is
-// being created, is open, or is closed because of damage. Not thread-safe; use it on the executor
-// of the partitions.
+// being created, is open, or is closed because of damage. Not thread-safe; use it on the shard's
+// executor.
 class PartitionStates {
  public:
   // Each of these returns nullptr if the partition is not on this broker or is in another state.

@@ -14,7 +14,7 @@ namespace conclave::broker {
 // Collects the replicas that have changed, and passes them to one later task. That task handles all
 // changes that were made until it runs, so that they share syncs and messages.
 //
-// Not thread-safe; use it on `executor`, the executor of the partitions. Destroy it after the
+// Not thread-safe; use it on `executor`, the shard's executor. Destroy it after the
 // executor has stopped.
 class PendingReplicas {
  public:

@@ -40,7 +40,7 @@ namespace conclave::broker {
 // One partition on this broker: its log, and its role in replication. The metadata decides whether
 // the replica is the leader, a follower, or has no role yet.
 //
-// Not thread-safe; use it on the executor of the partitions. Calls that change the replica have
+// Not thread-safe; use it on the shard's executor. Calls that change the replica have
 // further effects, such as syncs, messages to other replicas and callbacks. ProcessPending() and
 // ReplicaProcessor produce them later. Outside this folder, change a replica only through a
 // ReplicaHandle, which arranges that.

@@ -22,7 +22,7 @@ namespace conclave::broker {
 // Runs the FileChanges of replicas in the FileWorkQueue, and applies their results. No change
 // begins after the broker has begun to stop.
 //
-// Not thread-safe; use it on the executor of the partitions. All references must outlive this
+// Not thread-safe; use it on the shard's executor. All references must outlive this
 // object. Destroy it after the executors have stopped.
 class ReplicaChanges {
  public:

@@ -19,7 +19,7 @@ struct TopicTraffic {
 // The traffic of all topics with partitions on this broker. The replicas of a topic share one
 // TopicTraffic, so that its counters never decrease when a replica moves away.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class TrafficByTopic {
  public:
   std::shared_ptr<TopicTraffic> Of(const std::string& topic) {

@@ -19,7 +19,7 @@ namespace conclave::broker {
 // Passes the records of one leader to the replicas that follow it. If a log must change its files
 // first, such as for a new segment, its records wait here, while other partitions go on.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FollowerAppends {
  public:
   struct Message {

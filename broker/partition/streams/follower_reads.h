@@ -24,7 +24,7 @@ namespace conclave::broker {
 // turn. A stream has one such object for its in-sync replicas and one for the others, so that the
 // in-sync replicas never wait for a replica that catches up.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FollowerReads {
  public:
   static constexpr size_t kMaxFileReads = 4;

@@ -30,7 +30,7 @@ namespace conclave::broker {
 // positions of a follower's broker, sends records, and handles acknowledgements, for all partitions
 // that this broker leads and the other one follows.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FollowerStream : private MessageHandler<v1::FollowerMessage> {
  public:
   using Stream = TypedServerStream<v1::FollowerMessage, replication_methods::LeaderMessage>;

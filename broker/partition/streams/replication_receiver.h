@@ -24,7 +24,7 @@ namespace conclave::broker {
 // appends the batches that the leader sends, and acknowledges them. While one message is being
 // sent, acknowledgements gather for the next one.
 //
-// Not thread-safe; used on the executor of the partitions, and destroyed after that has stopped.
+// Not thread-safe; used on the shard's executor, and destroyed after that has stopped.
 class ReplicationReceiver {
  public:
   struct Options {

@@ -21,7 +21,7 @@ namespace conclave::broker {
 // The sender pushes appended records as soon as the stream accepts them. While one message is being
 // sent, records of many partitions gather for the next one.
 //
-// Not thread-safe; use it on `executor`, the executor of the partitions. All references must
+// Not thread-safe; use it on `executor`, the shard's executor. All references must
 // outlive this object.
 class ReplicationSender {
  public:

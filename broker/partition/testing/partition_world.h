@@ -117,7 +117,7 @@ class PartitionWorld {
   // Runs all lanes of `file_work`.
   SimExecutor files{scheduler, clock};
   FileWorkQueue file_work{{&files, &files, &files}, executor};
-  DiskWatch disk_watch;
+  DiskWatch disk_watch{"data"};
   std::unique_ptr<SimFileSystem> fs;
   std::shared_ptr<DataDirectory> directory;
   // The error after which the process would have ended.

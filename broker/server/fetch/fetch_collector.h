@@ -26,7 +26,7 @@ namespace conclave::broker {
 // after that only at partitions that have changed. The partitions take turns if a response is full.
 // It works in bounded steps, and never waits for the disk (docs/decisions/0045-reads.md).
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FetchCollector : private FetchCursor::Owner {
  public:
   // `client` is the name of the connection. The first response begins with the partition at index

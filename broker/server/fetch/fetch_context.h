@@ -24,7 +24,7 @@ struct FetchContext {
   const PartitionStates& partitions;
   ReadScheduler& reads;
   ReadBudget& budget;
-  // The executor of the partitions.
+  // The shard's executor.
   Executor& executor;
 
   // Calls `find_leader` for a part of a request, such as a v1::FetchPartition.

@@ -22,7 +22,7 @@ namespace conclave::broker {
 // response. Each read continues after the collected records. A read is repeated only if its result
 // was discarded.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FetchCursor : private ReplicaWatcher {
  public:
   // What the cursors of one fetch share.

@@ -24,7 +24,7 @@ namespace conclave::broker {
 // Sends committed records to consumers, and answers requests for offsets (fetch.proto). It owns the
 // requests in progress: each is a WaitingFetch, a FetchStream, a FetchSession or an OffsetListing.
 //
-// Not thread-safe; use it on the executor of the partitions. All references must outlive it.
+// Not thread-safe; use it on the shard's executor. All references must outlive it.
 class FetchService {
  public:
   // The service gets its part of the limits of a broker with so many `shards`.

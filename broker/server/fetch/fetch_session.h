@@ -26,7 +26,7 @@ namespace conclave::broker {
 // partitions that have changed, not on the size of the session. An error of a partition does not
 // end the session; it is in every response until the client changes or removes the partition.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
  public:
   using Stream = TypedServerStream<v1::FetchSessionRequest, fetch_methods::FetchResponse>;

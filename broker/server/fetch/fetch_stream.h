@@ -20,7 +20,7 @@ namespace conclave::broker {
 // message contains every partition, even those without records. An error of a partition ends the
 // stream, except for a malformed batch, which is reported and skipped.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FetchStream : private MessageHandler<v1::FetchRequest> {
  public:
   using Stream = TypedServerStream<v1::FetchRequest, fetch_methods::FetchResponse>;

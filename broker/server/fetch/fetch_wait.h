@@ -20,7 +20,7 @@ namespace conclave::broker {
 // shortly before the deadline. Otherwise a client would never get records from a slow disk.
 // The parts of a fetch for several shards count their bytes together, and end together.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class FetchWait {
  public:
   // `on_ready` is called once, when the response is due. It must destroy this object. The

@@ -19,7 +19,7 @@ namespace conclave::broker {
 // Answers one ListOffsets request. It handles one partition after the other, and searches for
 // timestamps and batches on a worker.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class OffsetListing {
  public:
   // `on_finished` is called after the response, and may destroy this object. `context` must outlive

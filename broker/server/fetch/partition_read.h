@@ -47,7 +47,7 @@ PartitionRead KeepBatches(log::LogRead read);
 PartitionRead DecodeBatches(const std::string& partition, const Buffer& batches, Offset position,
                             size_t max_bytes);
 
-// Returns true if decoding takes so little time that the executor of the partitions may do it.
+// Returns true if decoding takes so little time that the shard may do it.
 bool IsQuickToDecode(const Buffer& batches);
 
 }  // namespace conclave::broker

@@ -16,7 +16,7 @@ namespace conclave::broker {
 
 // A unary fetch. It responds when FetchWait says so.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class WaitingFetch {
  public:
   // `first_partition` is the entry of FetchTurns. `on_finished` is called after the response, and

@@ -28,7 +28,7 @@ namespace conclave::broker {
 // leader in one leader epoch. The coordinator has no I/O. The host loads its state, appends
 // its records, reports their commit, checks the leadership for its reads, and keeps its timers.
 //
-// Not thread-safe; use it on the executor of the partitions. All references must outlive it.
+// Not thread-safe; use it on the shard's executor. All references must outlive it.
 class GroupHost : private ReplicaWatcher, public std::enable_shared_from_this<GroupHost> {
  public:
   // Receives the coordinator's messages to members and clients.

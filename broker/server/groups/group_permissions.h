@@ -17,7 +17,7 @@ namespace conclave::broker {
 // Applies a client's permissions for topics to its requests about a group, and to their responses.
 // The permission for the group itself is checked elsewhere.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class GroupPermissions {
  public:
   // What is left to do after the check of a request.

@@ -20,7 +20,7 @@ namespace conclave::broker {
 // Applies the committed records of one replica of __consumer_offsets to a GroupImage, whatever the
 // role of the replica is. A new coordinator starts from this image (decision 0035).
 //
-// Not thread-safe; use it on the executor of the partitions, and own it with a std::shared_ptr.
+// Not thread-safe; use it on the shard's executor, and own it with a std::shared_ptr.
 class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_this<GroupReplayer> {
  public:
   // `on_progress` is called after each step of the replay, also after a failed one. The other

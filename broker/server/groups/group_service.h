@@ -28,7 +28,7 @@ namespace conclave::broker {
 // the groups whose partition of __consumer_offsets this broker leads. It creates that topic when it
 // is first needed.
 //
-// Not thread-safe; used on the executor of the partitions, and destroyed after that has stopped.
+// Not thread-safe; used on the shard's executor, and destroyed after that has stopped.
 // All references must outlive it.
 class GroupService {
  public:

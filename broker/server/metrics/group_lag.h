@@ -28,7 +28,7 @@ inline constexpr size_t kMaxGroupSeries = 1000;
 //
 // Each of the `shards` of a broker has its part of these limits.
 //
-// Must be called on `executor`, the executor of the partitions. `done` is called there, too;
+// Must be called on `executor`, the shard's executor. `done` is called there, too;
 // `samples` and all other references must stay valid until then.
 void AddGroupMetrics(const std::vector<const group::GroupImage*>& images,
                      const ReplicaSet& replicas, Transport& transport, Executor& executor,

@@ -12,7 +12,7 @@
 namespace conclave::broker {
 
 // Adds the metrics of each open replica of `topic` on this broker. Adds nothing for an unknown
-// topic. Must be called on `executor`, the executor of the partitions. `done` is called there, too;
+// topic. Must be called on `executor`, the shard's executor. `done` is called there, too;
 // `replicas` and `samples` must stay valid until then.
 void AddPartitionMetrics(const ReplicaSet& replicas, const std::string& topic, Executor& executor,
                          MetricSamples& samples, std::function<void()> done);

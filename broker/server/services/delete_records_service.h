@@ -16,7 +16,7 @@ namespace conclave::broker {
 // Deletes the oldest records of partitions that this broker leads (KIP-107; DeleteRecords in
 // admin.proto). It responds when every in-sync replica has deleted them, or after the timeout.
 //
-// Not thread-safe; use it on the executor of the partitions. All references must outlive it.
+// Not thread-safe; use it on the shard's executor. All references must outlive it.
 class DeleteRecordsService {
  public:
   DeleteRecordsService(ReplicaSet& replicas, Executor& executor)

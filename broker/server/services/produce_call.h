@@ -26,7 +26,7 @@ namespace conclave::broker {
 // when the batch is committed (acks=all), or after the append (acks=1 and acks=0). If an idempotent
 // producer sends a batch again, the response contains the offsets of the stored batch.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
  public:
   struct Context {

@@ -19,7 +19,7 @@ namespace conclave::broker {
 // A stream of produce requests from one client. Requests with acks=0 get no response. It stops
 // reading while too many requests wait, or while the client does not read its responses.
 //
-// Not thread-safe; use it on the executor of the partitions.
+// Not thread-safe; use it on the shard's executor.
 class ProduceStream : public MessageHandler<produce_methods::ProduceRequest>,
                       public std::enable_shared_from_this<ProduceStream> {
  public:

@@ -18,7 +18,7 @@ TEST(SecurityRuntimeTest, DoesNotStartWithFilesThatItCannotUse) {
   SecurityConfig config;
   config.tls_dir = "/tls";
   config.audit_file = directory;
-  const auto start = [&] { return SecurityRuntime::Start(config, NodeName(), directory, clock); };
+  const auto start = [&] { return SecurityRuntime::Start(config, NodeName(), {directory}, clock); };
   EXPECT_THAT(start().status().ToString(),
               testing::HasSubstr("cannot write the audit log " + directory));
   config.audit_file = directory + "/audit/audit.jsonl";

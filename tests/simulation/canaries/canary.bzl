@@ -33,15 +33,17 @@ def _faulty_library(name, source, main):
         alwayslink = True,
     )
 
-def canary(name, source, caught_by, first_seed = 1, size = "medium"):
+def canary(name, source, caught_by, first_seed = 1, needs = [], size = "medium"):
     """Tests that the simulation detects the bug in <name>.edit.
 
     Args:
       name: the name of the edit.
       source: the changed source file. It must be one of the `separate_srcs` of its library.
       caught_by: a part of the expected invariant's message.
-      first_seed: the seed to try first; all others follow. Set it to the seed that the test prints,
+      first_seed: the seed to try first; the next ones follow. Set it to the seed that the test prints,
         if the search takes long. A change of the simulation or of a protocol may make it outdated.
+      needs: the features of a seed that help to detect the bug; canary_main.cc lists them. The
+        search skips the seeds without them.
       size: the size of the test. A bug that only few seeds detect needs "large".
     """
     _faulty_library(name, source, [":canary_main"])
@@ -52,7 +54,7 @@ def canary(name, source, caught_by, first_seed = 1, size = "medium"):
             name,
             "'" + caught_by + "'",
             str(first_seed),
-        ],
+        ] + needs,
         tags = ["canary"],
         deps = [name],
     )

@@ -3,29 +3,51 @@
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <iostream>
+#include <map>
 #include <string>
+#include <vector>
 
 #include "tests/simulation/cluster/simulation.h"
 
 namespace conclave::cluster_sim {
 namespace {
 
-// Most bugs are detected within a few seeds. The correct code passes these seeds in
-// simulation_test.
+// The number of seeds to try. Most bugs are detected within a few.
 constexpr uint64_t kSeeds = 200;
 
-// Command line arguments: the name of the bug, a part of the expected invariant's message, and the
-// seed to try first.
+// Command line arguments: the name of the bug, a part of the expected invariant's message, the seed
+// to try first, and the features without which the bug cannot be detected.
 std::string g_canary;
 std::string g_caught_by;
 uint64_t g_first_seed = 1;
+std::vector<std::string> g_needs;
+
+bool HasNeededFeatures(uint64_t seed) {
+  const Swarm swarm = SwarmOf(seed);
+  const std::map<std::string, bool> features = {
+      {"compaction", !swarm.changelog_settings.empty()},
+      {"damaged_journals", swarm.damages_journals},
+      {"directories", swarm.cluster.directories > 1},
+      {"fsync", !swarm.acknowledges_unsynced},
+      {"journal", swarm.cluster.journal_file_bytes > 0},
+      {"kafka", swarm.cluster.has_kafka_listeners},
+      {"lasting_fault", swarm.has_lasting_fault},
+      {"little_key_memory", swarm.cluster.compaction.key_bytes <= 1'024},
+      {"lost_disks", swarm.loses_disks},
+      {"one_shard", swarm.cluster.max_shards == 1},
+      {"order", swarm.checks_order},
+  };
+  return std::ranges::all_of(g_needs, [&](const std::string& need) { return features.at(need); });
+}
 
 TEST(Canary, IsDetectedByTheExpectedInvariant) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   uint64_t others = 0;
-  for (uint64_t i = 0; i < kSeeds; ++i) {
-    const uint64_t seed = (g_first_seed - 1 + i) % kSeeds + 1;
+  for (uint64_t seed = g_first_seed, tried = 0; tried < kSeeds; ++seed) {
+    if (!HasNeededFeatures(seed)) continue;
+    ++tried;
     const RunResult result = RunSeed({.seed = seed});
     if (result.violation.empty()) continue;
     if (result.violation.find(g_caught_by) != std::string::npos) {
@@ -44,10 +66,11 @@ TEST(Canary, IsDetectedByTheExpectedInvariant) {
 
 int Main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
-  CHECK_EQ(argc, 4) << "usage: canary_test NAME CAUGHT_BY FIRST_SEED";
+  CHECK_GE(argc, 4) << "usage: canary_test NAME CAUGHT_BY FIRST_SEED [FEATURE...]";
   g_canary = argv[1];
   g_caught_by = argv[2];
   g_first_seed = std::stoull(argv[3]);
+  g_needs.assign(argv + 4, argv + argc);
   return RUN_ALL_TESTS();
 }
 

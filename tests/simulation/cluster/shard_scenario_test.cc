@@ -55,6 +55,14 @@ class Shards : public Scenario {
     }
     return stored;
   }
+  // The broker tolerates the failure of some syncs, such as that of a new journal file.
+  bool FailSecondDisk() {
+    for (int attempt = 0; attempt < 100; ++attempt) {
+      plane().DiskOf(kBroker, 1).FailSync(1);
+      if (Writable().size() < kPartitions) return true;
+    }
+    return false;
+  }
   std::set<int> PartitionsOn(int disk) {
     std::set<int> found;
     for (int i = 0; i < kPartitions; ++i) {
@@ -196,8 +204,7 @@ TEST_P(Shards, ATopicIsDeletedAndCreatedAgainWhileAShardIsSlow) {
 
 TEST_P(Shards, AFailedDirectoryReturnsWithItsRecords) {
   ASSERT_EQ(Writable().size(), size_t{kPartitions});
-  plane().DiskOf(kBroker, 1).FailSync(1);
-  while (Writable().size() == kPartitions) ASSERT_EQ(cluster_.violation(), "");
+  ASSERT_TRUE(FailSecondDisk());
   cluster_.RunFor(Duration::Seconds(40));
   EXPECT_EQ(Writable(), PartitionsOn(0));
   const auto findings = Findings(v1::HEALTH_PROBLEM_BROKER_DISK);
@@ -232,8 +239,7 @@ TEST_P(Shards, AFrozenDiskStopsOnlyItsOwnPartitions) {
 TEST_P(Shards, ABrokerEndsIfItCannotReportAFailedDirectory) {
   plane().LetFail(kBroker);
   for (int node = 0; node < ControlPlane::kControllers; ++node) plane().Kill(node);
-  plane().DiskOf(kBroker, 1).FailSync(1);
-  while (Writable().size() == kPartitions) ASSERT_EQ(cluster_.violation(), "");
+  ASSERT_TRUE(FailSecondDisk());
   cluster_.RunFor(Duration::Seconds(25));
   EXPECT_TRUE(plane().IsUp(kBroker));
   cluster_.RunFor(Duration::Seconds(10));

@@ -28,7 +28,6 @@
 #include "tests/simulation/cluster/reassignment_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
-#include "tests/simulation/cluster/swarm.h"
 #include "tests/simulation/controllers/quorum_workload.h"
 
 namespace conclave::cluster_sim {
@@ -54,7 +53,7 @@ class Run : private control_sim::ControlPlane::Observer {
   Run(const RunOptions& options, RunResult& result)
       : result_(result),
         random_(options.seed),
-        swarm_(Draw(random_.Fork("swarm"), options)),
+        swarm_(Draw(options)),
         cluster_(options.seed, WithTrace(swarm_.cluster, options.trace)),
         recorder_(cluster_),
         metadata_(result.coverage) {
@@ -95,8 +94,8 @@ class Run : private control_sim::ControlPlane::Observer {
   }
 
  private:
-  static Swarm Draw(const Random& random, const RunOptions& options) {
-    Swarm swarm = Swarm::Draw(random);
+  static Swarm Draw(const RunOptions& options) {
+    Swarm swarm = SwarmOf(options.seed);
     if (options.sends_a_second > 0) swarm.KeepOneProducer(options.sends_a_second);
     return swarm;
   }
@@ -475,6 +474,8 @@ class Run : private control_sim::ControlPlane::Observer {
 };
 
 }  // namespace
+
+Swarm SwarmOf(uint64_t seed) { return Swarm::Draw(Random(seed).Fork("swarm")); }
 
 RunResult RunSeed(const RunOptions& options) {
   RunResult result;

@@ -7,6 +7,7 @@
 
 #include "common/types/time.h"
 #include "tests/simulation/cluster/coverage.h"
+#include "tests/simulation/cluster/swarm.h"
 
 namespace conclave::cluster_sim {
 
@@ -34,6 +35,9 @@ struct RunResult {
 // injects faults, then ends them, waits until the cluster has recovered, and reads everything. The
 // seed determines the result.
 RunResult RunSeed(const RunOptions& options);
+
+// Returns what RunSeed() simulates for this seed.
+Swarm SwarmOf(uint64_t seed);
 
 std::string ReplayCommand(uint64_t seed);
 

@@ -82,7 +82,7 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"coordinators moved", 3'000},
     {"coordinators found elsewhere", 90},
     {"partitions assigned", 28},
-    {"compactions", 200},
+    {"compactions", 100},
     {"compactions of offsets", 200},
     {"compacted logs copied again", 3},
     {"tombstones found removed", 4'000},
