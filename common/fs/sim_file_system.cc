@@ -9,6 +9,7 @@
 #include <limits>
 #include <map>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -32,12 +33,14 @@ absl::Status Dead(const char* operation, const std::string& path) {
                    absl::StrCat(operation, " ", path, ": the simulated machine has stopped"));
 }
 
-std::vector<std::string> PartsOf(const std::string& path) {
-  std::vector<std::string> parts;
+// The result refers to `path`.
+using PathParts = std::vector<std::string_view>;
+PathParts PartsOf(std::string_view path) {
+  PathParts parts;
+  parts.reserve(8);
   for (size_t begin = 0; begin <= path.size();) {
-    size_t end = path.find('/', begin);
-    if (end == std::string::npos) end = path.size();
-    const std::string part = path.substr(begin, end - begin);
+    const size_t end = std::min(path.find('/', begin), path.size());
+    const std::string_view part = path.substr(begin, end - begin);
     if (!part.empty() && part != ".") parts.push_back(part);
     begin = end + 1;
   }
@@ -49,7 +52,7 @@ constexpr size_t kSectorBytes = 512;
 
 struct Node;
 using NodePtr = std::shared_ptr<Node>;
-using Names = std::map<std::string, NodePtr>;
+using Names = std::map<std::string, NodePtr, std::less<>>;
 
 // A file or a directory.
 struct Node {
@@ -192,11 +195,10 @@ class SimFileSystem::Disk {
   Place Find(const std::string& path) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
     Place place;
     place.node = root;
-    const std::vector<std::string> parts = PartsOf(path);
-    for (const std::string& part : parts) {
+    for (const std::string_view part : PartsOf(path)) {
       if (place.node == nullptr) return {nullptr, "", nullptr, ENOENT};
       if (!place.node->is_directory) return {nullptr, "", nullptr, ENOTDIR};
-      place.directory = place.node;
+      place.directory = std::move(place.node);
       place.name = part;
       const auto it = place.directory->names.find(part);
       place.node = it == place.directory->names.end() ? nullptr : it->second;
@@ -232,22 +234,19 @@ class SimFileSystem::Disk {
   }
 
   void SyncNames(const NodePtr& directory) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
-    std::vector<bool> due(pending.size(), false);
+    // The newest change comes first.
+    std::vector<size_t> due;
     for (size_t i = pending.size(); i-- > 0;) {
-      due[i] = pending[i].Touches(directory);
-      for (size_t later = i + 1; later < pending.size() && !due[i]; ++later) {
-        due[i] = due[later] && pending[i].Concerns(pending[later]);
-      }
+      if (pending[i].Touches(directory) || std::ranges::any_of(due, [&](size_t later) {
+            return pending[i].Concerns(pending[later]);
+          }))
+        due.push_back(i);
     }
-    std::vector<NameChange> others;
-    for (size_t i = 0; i < pending.size(); ++i) {
-      if (due[i]) {
-        pending[i].Apply(&Node::durable_names);
-      } else {
-        others.push_back(std::move(pending[i]));
-      }
+    for (auto i = due.rbegin(); i != due.rend(); ++i) {
+      pending[*i].Apply(&Node::durable_names);
+      pending[*i].settings.clear();
     }
-    pending = std::move(others);
+    std::erase_if(pending, [](const NameChange& change) { return change.settings.empty(); });
   }
 
   void SyncAll() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex) {
@@ -557,8 +556,8 @@ absl::Status SimFileSystem::Rename(const std::string& from, const std::string& t
     }
     if (!new_place.node->names.empty()) return IoError("rename", both, ENOTEMPTY);
   }
-  const std::vector<std::string> from_parts = PartsOf(from);
-  const std::vector<std::string> to_parts = PartsOf(to);
+  const PathParts from_parts = PartsOf(from);
+  const PathParts to_parts = PartsOf(to);
   if (old_place.node->is_directory && to_parts.size() > from_parts.size() &&
       std::equal(from_parts.begin(), from_parts.end(), to_parts.begin())) {
     return IoError("rename", both, EINVAL);
@@ -707,7 +706,7 @@ uint64_t SimFileSystem::DurableSize(const std::string& path) const {
   const MutexLock lock(disk_->mutex);
   const NodePtr seen = disk_->Find(path).node;
   NodePtr durable = disk_->root;
-  for (const std::string& part : PartsOf(path)) {
+  for (const std::string_view part : PartsOf(path)) {
     const auto it = durable->durable_names.find(part);
     if (it == durable->durable_names.end()) return 0;
     durable = it->second;

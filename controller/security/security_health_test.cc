@@ -36,7 +36,7 @@ TEST(SecurityHealthTest, NamesTheNodeThatStillTrustsAnOldAuthority) {
   const auto findings =
       FindSecurityProblems({}, {{BrokerId(1), renewed}, {BrokerId(2), missed}}, {});
   ASSERT_EQ(findings.size(), 1u);
-  EXPECT_EQ(findings[0].why(), "the authority old is only in ca.crt of broker 2");
+  EXPECT_EQ(findings[0].cause(), "the authority old is only in ca.crt of broker 2");
 }
 
 TEST(SecurityHealthTest, WarnsOfExpiryInProportionToTheLifetime) {

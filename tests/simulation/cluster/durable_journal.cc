@@ -54,9 +54,9 @@ void DurableJournal::Update() {
 std::optional<journal::StoredJournalGroup> DurableJournal::ReadGroup(const std::string& path,
                                                                      uint64_t position) const {
   // Most groups have one block.
-  auto group = journal::DecodeJournalGroup(
-      disk_.ReadDurable(path, position, journal::kJournalBlockBytes), key_);
-  if (group) return group;
+  const std::string block = disk_.ReadDurable(path, position, journal::kJournalBlockBytes);
+  auto group = journal::DecodeJournalGroup(block, key_);
+  if (group || !block.starts_with("CJG1")) return group;
   return journal::DecodeJournalGroup(disk_.ReadDurable(path, position, kMaxGroupBytes), key_);
 }
 

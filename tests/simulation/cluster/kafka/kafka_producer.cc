@@ -16,6 +16,8 @@ std::vector<kafka::ErrorCode> RetriableProduceErrors(bool is_after_failure) {
   using enum kafka::ErrorCode;
   std::vector errors = {kNotLeaderOrFollower, kUnknownTopicOrPartition,      kRequestTimedOut,
                         kNotEnoughReplicas,   kNotEnoughReplicasAfterAppend, kKafkaStorageError};
+  // The leader's clock may be hours behind. Kafka refuses the records then, too.
+  errors.push_back(kInvalidTimestamp);
   if (is_after_failure) errors.push_back(kOutOfOrderSequenceNumber);
   return errors;
 }
