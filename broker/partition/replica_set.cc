@@ -89,6 +89,7 @@ ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory
       compactor_(options_.compaction, partitions_, changes_, reads_, run_state_, opener_.space(),
                  environment_.executor, environment_.background),
       lease_(partitions_, pending_, environment_.executor, [this] { OnLeaseChanged(); }) {
+  if (shared_.was_away) remover_.SetWasAway();
   opener_.set_aside().SetOnChange([this] { reporter_.Update(); });
   processor_.SetOnIdle([this] { CloseWhenIdle(); });
   file_work_.SetOnIdle([this] { CloseWhenIdle(); });
@@ -422,6 +423,7 @@ void ReplicaSet::EverySecond() {
   environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
   if (run_state_.has_failed()) return;
   opener_.space().Refresh();
+  if (!opener_.space().failure().ok()) return run_state_.Fail(opener_.space().failure());
   opener_.write_failures().Expire(environment_.executor.clock().Now());
   if (!opener_.set_aside().entries().empty()) RefreshSetAside();
   if (!opener_.space().Check().ok()) {

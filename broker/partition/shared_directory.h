@@ -18,6 +18,8 @@ struct SharedDirectory {
   DirectoryStart start;
   // See ReplicaSet::ReportProgress() for the steps.
   ShardBarrier barrier;
+  // True if the broker may have run without this directory. Set before the shards are created.
+  bool was_away = false;
 };
 
 }  // namespace conclave::broker

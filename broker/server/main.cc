@@ -1,7 +1,9 @@
 // The program conclave-broker: keeps partitions and serves clients.
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <future>
 #include <memory>
 #include <optional>
@@ -95,11 +97,25 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
           [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
 }
 
+// Continues an audit log that exists. A new one goes to the first disk that is not full.
+std::string ChooseAuditFile(const std::vector<std::string>& directories) {
+  std::error_code unknown;
+  auto chosen = std::ranges::find_if(directories, [&](const std::string& directory) {
+    return std::filesystem::exists(DefaultAuditFile(directory), unknown);
+  });
+  if (chosen == directories.end()) {
+    chosen = std::ranges::find_if(directories, [&](const std::string& directory) {
+      return std::filesystem::space(directory, unknown).available >= 1 << 20;
+    });
+  }
+  return DefaultAuditFile(chosen == directories.end() ? directories.front() : *chosen);
+}
+
 absl::StatusOr<std::unique_ptr<security::SecurityRuntime>> StartSecurity(
     const Settings& settings, SecurityConfig config, const NodeName& name,
     const std::vector<std::string>& online, const Clock& clock) {
   if (!config.audit_file.empty() && !settings.IsGiven("audit.file"))
-    config.audit_file = DefaultAuditFile(online.front());
+    config.audit_file = ChooseAuditFile(online);
   return security::SecurityRuntime::Start(config, name, online, clock);
 }
 
@@ -125,7 +141,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(const auto guard, StartSecurity(settings, config.security, name, online, clock));
   BrokerThreads threads(config, directories, clock);
   Executor& executor = threads.node();
-  LOG(INFO) << "the broker has " << threads.plan().TotalShards() << " shards; see broker.threads";
+  LOG(INFO) << "the broker has " << threads.plan().TotalShards()
+            << " shards, at least one for each directory; see broker.threads";
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport(tls->client_security(), static_cast<size_t>(threads.plan().network));
   Listeners* health = nullptr;

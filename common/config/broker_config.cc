@@ -118,14 +118,16 @@ const SettingsSchema& BrokerSettings() {
                 "monitoring systems. Without this setting, the broker also starts if the port "
                 "is in use, and then serves none of them."),
             OptionalPath("data.dir", "(required without data.dirs)",
-                         "Directory for the logs of the partitions."),
+                         "Directory for the logs of the partitions. For several disks, set "
+                         "data.dirs instead."),
             OptionalPathList("data.dirs", "data.dir",
                              "Directories for the logs, one on each disk, separated by commas. The "
                              "broker keeps working if some of them fail."),
-            IntegerSetting("broker.threads", 0, 0, 128,
-                           "Number of threads that work on partitions; at least one for each "
-                           "directory. The threads for the network follow it. 0: three quarters of "
-                           "the CPUs that the broker may use."),
+            IntegerSetting(
+                "broker.threads", 0, 0, 128,
+                "Number of threads that work on partitions; at least one for each "
+                "directory. The number of network threads grows with it. 0: three quarters of "
+                "the CPUs that the broker may use."),
             RequiredEndpointList("controllers",
                                  "Controllers at which the broker registers. Name all of them: the "
                                  "broker needs another one when one is down."),

@@ -320,6 +320,7 @@ bool PosixFileSystem::IsLockedByAnother(const absl::Status& error) {
 
 absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& path,
                                                             OpenMode mode) {
+  if ((Flags(mode) & O_CREAT) != 0) RETURN_IF_ERROR(CheckTie());
   if (IsLongLived(mode)) descriptors_->MakeRoom();
   // O_NONBLOCK prevents waiting for the other end if the path is a named pipe. The flag has no
   // effect on files.
@@ -335,6 +336,7 @@ absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& p
 }
 
 absl::Status PosixFileSystem::CreateDirectory(const std::string& path) {
+  RETURN_IF_ERROR(CheckTie());
   if (mkdir(path.c_str(), 0755) == 0) return absl::OkStatus();
   const int error = errno;
   struct stat info;
@@ -389,6 +391,7 @@ absl::StatusOr<bool> PosixFileSystem::Exists(const std::string& path) {
 }
 
 absl::StatusOr<uint64_t> PosixFileSystem::FreeBytes(const std::string& path) {
+  RETURN_IF_ERROR(CheckTie());
   struct statvfs info;
   if (statvfs(path.c_str(), &info) != 0) return IoError("statvfs", path, errno);
   return uint64_t{info.f_bavail} * info.f_frsize;
@@ -401,7 +404,23 @@ std::string PosixFileSystem::BootId() {
   return *text + boot_id_suffix_;
 }
 
-void PosixFileSystem::TieBootIdTo(const std::string& directory) {
+absl::Status PosixFileSystem::CheckTie() const {
+  if (tied_path_.empty()) return absl::OkStatus();
+  struct stat now = {};
+  if (stat(tied_path_.c_str(), &now) != 0 && errno != ENOENT)
+    return IoError("stat", tied_path_, errno);
+  if (now.st_dev == tied_device_ && now.st_ino == tied_inode_) return absl::OkStatus();
+  return MakeError(v1::STORAGE_ERROR, tied_path_ +
+                                          " was unmounted, moved or deleted while it was in use. "
+                                          "Bring it back, and restart the broker");
+}
+
+void PosixFileSystem::TieTo(const std::string& directory) {
+  if (struct stat now = {}; stat(directory.c_str(), &now) == 0) {
+    tied_path_ = directory;
+    tied_device_ = now.st_dev;
+    tied_inode_ = now.st_ino;
+  }
   struct statx info = {};
   const bool is_known = statx(AT_FDCWD, directory.c_str(), 0, STATX_BTIME, &info) == 0 &&
                         (info.stx_mask & STATX_BTIME) != 0;

@@ -34,10 +34,13 @@ class PosixFileSystem : public FileSystem {
   // Returns true for the error of Lock() that means that another process has the lock.
   static bool IsLockedByAnother(const absl::Status& error);
 
-  // Includes the creation time of `directory` in BootId(). If somebody replaces the directory by a
-  // copy, which may lack earlier writes, the id then changes as after a reboot. This needs a file
-  // system that stores creation times. Call it before other threads use this object.
-  void TieBootIdTo(const std::string& directory);
+  // Makes this the file system of one data directory. Call it before other threads use this object.
+  // - BootId() includes the creation time of `directory`, if the disk stores it. If somebody
+  // replaces
+  //   the directory by a copy, which may lack earlier writes, the id changes as after a reboot.
+  // - If the path later leads to another directory, such as an empty mount point, FreeBytes() and
+  //   the creation of files and directories return STORAGE_ERROR.
+  void TieTo(const std::string& directory);
 
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, OpenMode mode) override;
   absl::Status CreateDirectory(const std::string& path) override;
@@ -57,9 +60,15 @@ class PosixFileSystem : public FileSystem {
   const DurationHistogram& sync_durations() const { return *sync_durations_; }
 
  private:
+  absl::Status CheckTie() const;
+
   const std::shared_ptr<DescriptorCache> descriptors_;
   std::shared_ptr<DurationHistogram> sync_durations_ = std::make_shared<DurationHistogram>();
   std::string boot_id_suffix_;
+  // The path, the device and the inode of the directory; the path is empty without TieTo().
+  std::string tied_path_;
+  uint64_t tied_device_ = 0;
+  uint64_t tied_inode_ = 0;
 };
 
 }  // namespace conclave

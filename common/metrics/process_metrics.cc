@@ -25,10 +25,9 @@ constexpr Metric kMaxFiles{"process_max_fds", MetricType::kGauge,
                            "The maximum number of open file descriptors."};
 constexpr Metric kStart{"process_start_time_seconds", MetricType::kGauge,
                         "The time at which the process started, in seconds since 1970."};
-constexpr Metric kThreadCpu{
-    "conclave_thread_cpu_seconds_total", MetricType::kCounter,
-    "The processor time of the threads with this name, in seconds. A thread whose time grows by "
-    "almost one second per second is saturated."};
+constexpr Metric kThreadCpu{"conclave_thread_cpu_seconds_total", MetricType::kCounter,
+                            "The processor time of the threads with this name, in seconds. Threads "
+                            "of one kind, such as all shards, are added together."};
 
 constexpr Metric kSync{
     "conclave_sync_duration_seconds", MetricType::kHistogram,

@@ -4,6 +4,7 @@
 #include "controller/core/core_harness.h"
 #include "controller/core/directory_health.h"
 #include "controller/core/invariants.h"
+#include "controller/core/stop_check.h"
 
 namespace conclave::controller {
 namespace {
@@ -93,6 +94,14 @@ TEST_F(DirectoriesTest, AnUnmountedDirectoryReturnsWithItsReplicas) {
   Restart(mounted);
   EXPECT_EQ(P(single_, 1).leader, BrokerId(1));
   EXPECT_EQ(P(single_, 1).note, "");
+}
+
+TEST_F(DirectoriesTest, APartitionThatIsOfflineAlreadyDoesNotPreventAStop) {
+  Restart(WithoutSecondDisk());
+  const auto obstacles = FindObstaclesToStop(core.committed(), BrokerId(1), {});
+  ASSERT_EQ(obstacles->at(0).partitions(0).topic(), "single");
+  EXPECT_THAT(obstacles->at(0).partitions(0).partitions(),
+              testing::ElementsAre(DiskOf(single_, 0) == Disk(0) ? 0 : 1));
 }
 
 TEST_F(DirectoriesTest, AReplacedDirectoryIsLostAlthoughAnotherOneIsOffline) {

@@ -56,8 +56,9 @@ std::string LostNote(BrokerId broker, DirectoryId directory) {
   return absl::StrCat(
       "possible loss of acknowledged records: broker ", broker.value(),
       " returned without directory ", directory.ToString(),
-      ", which had the last in-sync replica. To continue with the remaining records, "
-      "elect another replica with 'conclave topic elect-leader --unclean'");
+      ", which had the last in-sync replica. To continue with the records of the other replicas, "
+      "or "
+      "with an empty partition if there are none, use 'conclave topic elect-leader --unclean'");
 }
 
 }  // namespace

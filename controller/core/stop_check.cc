@@ -20,6 +20,8 @@ std::optional<Need> NeedOf(const MetadataImage& image, const Topic& topic,
                            const Partition& partition, BrokerId stopped,
                            const std::set<BrokerId>& away) {
   if (!partition.InIsr(stopped)) return std::nullopt;
+  // A replica in a directory that is offline serves nobody.
+  if (!image.FindBroker(stopped)->IsOnline(partition.DirectoryOn(stopped))) return std::nullopt;
   const auto others = static_cast<size_t>(
       std::count_if(partition.isr.begin(), partition.isr.end(), [&](BrokerId id) {
         const Broker* broker = image.FindBroker(id);

@@ -73,9 +73,32 @@ class DirectoriesTest(unittest.TestCase):
             self.assertGreater(directory["log_bytes"], 0)
             self.assertGreater(directory["total_bytes"], directory["free_bytes"])
             self.assertRegex(text, f"{directory['path']} +{directory['id']} +online")
+        listed = self.cluster.json("broker", "describe", 1, "--replicas")["replicas"]
+        for path in node["data_dirs"]:
+            self.assertEqual([r["partition"] for r in listed if (r["directory"], r["topic"]) == (path, "both")],
+                             self.logs_in(path, "both"))
         self.assertIn("there is no broker 9", self.cluster.cli("broker", "describe", 9).stderr)
         self.assertIn("--data-dirs cannot change", self.cluster.cli(
             "cluster", "start", "--dir", self.cluster.dir, "--data-dirs", 3).stderr)
+
+    def test_the_last_copy_in_a_lost_directory_is_not_deleted(self):
+        with Cluster(controllers=1, brokers=2, data_dirs=2) as cluster:
+            def restart_with(old, new):
+                cluster.must("cluster", "kill", "broker-1", "--dir", cluster.dir)
+                cluster.configure("broker-1", old, new)
+                cluster.must("cluster", "restart", "broker-1", "--dir", cluster.dir)
+
+            cluster.must("topic", "create", "last", "--partitions", 4, "--replicas", 1)
+            cluster.must("produce", "last", "--key-separator", ":", stdin=LINES)
+            second = cluster.node("broker-1")["data_dirs"][1]
+            [partition] = self.logs_in(second, "last")
+            restart_with(', "data-2"]', "] # removed")
+            cluster.must("topic", "elect-leader", "last", "--partition", partition, "--unclean")
+            cluster.must("topic", "reassign", "last", "--partition", partition, "--to", 2)
+            wait_until(lambda: cluster.json("broker", "describe", 1)["replicas"] == 1, "the replica has moved")
+            restart_with("] # removed", ', "data-2"]')
+            wait_until(lambda: self.logs_in(second, "last") == [], "the log is moved away")
+            self.assertEqual(len(os.listdir(os.path.join(second, "stray"))), 1)
 
     def test_a_directory_that_is_not_mounted_returns_with_its_records(self):
         self.create("single", replicas=1)

@@ -22,7 +22,8 @@ absl::Status WriteBoot(FileSystem& fs, const std::string& data_directory, Broker
 void ForgetBoot(FileSystem& fs, const std::string& data_directory) {
   const absl::Status removed = fs.RemoveFile(JoinPath(data_directory, kBootFile));
   if (removed.ok() || absl::IsNotFound(removed)) return;
-  LOG(ERROR) << "the next start may report damage where data was never written: "
+  LOG(ERROR) << "cannot remove the boot id, so the next start may report damage where data was "
+                "never written: "
              << removed.message();
 }
 

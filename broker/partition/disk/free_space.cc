@@ -20,11 +20,8 @@ void FreeSpace::AboutToWrite(uint64_t bytes) {
 void FreeSpace::Refresh() {
   written_since_refresh_ = 0;
   const auto free = fs_.FreeBytes(directory_);
-  if (!free.ok()) {
-    LOG(ERROR) << "cannot read the free disk space of " << directory_ << ": "
-               << Describe(free.status());
-    return;
-  }
+  failure_ = free.status();
+  if (!free.ok()) return;
   free_bytes_ = *free;
   const uint64_t min_for_new = min_bytes_ * kNewReplicaFactor;
   status_for_new_replica_ =

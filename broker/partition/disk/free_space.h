@@ -30,6 +30,8 @@ class FreeSpace {
   // written an eighth of the reserve.
   void AboutToWrite(uint64_t bytes);
 
+  // Why the last call of Refresh() could not read the free space; OK if it could.
+  const absl::Status& failure() const { return failure_; }
   // The free bytes at the last call of Refresh().
   uint64_t free_bytes() const { return free_bytes_; }
   // Returns OK, or OUT_OF_RESOURCES with advice for the operator.
@@ -48,6 +50,7 @@ class FreeSpace {
   const uint64_t refresh_bytes_;
   uint64_t free_bytes_ = 0;
   absl::Status status_;
+  absl::Status failure_;
   absl::Status status_for_new_replica_;
   uint64_t written_since_refresh_ = 0;
 };

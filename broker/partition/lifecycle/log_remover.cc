@@ -57,7 +57,8 @@ void LogRemover::Moved(const PartitionId& id, const std::string& from, const std
       LOG(WARNING)
           << "moved " << from << " to " << to
           << ", because it may contain records that the cluster does not have: the "
-             "metadata does not know its topic or is older than its records, or the log is "
+             "metadata does not know its topic or is older than its records, the directory was "
+             "offline or lost, or the log is "
              "damaged and the leader may lack some of its records. Delete it if you do not "
              "need the records";
       return;

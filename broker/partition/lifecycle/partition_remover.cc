@@ -59,6 +59,7 @@ Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
 // from before the recovery may then be the last copy.
 Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
   const Partition* partition = image_.FindPartition(id);
+  if (partition != nullptr && was_away_) return Folder::kStray;
   if (partition == nullptr || image_.recovered_from().empty()) return FolderForUnassigned(id);
   const Replica* replica = partitions_.FindReplica(id);
   const int32_t last_epoch = replica == nullptr ? 0 : replica->log().last_epoch().value();

@@ -29,6 +29,10 @@ class PartitionRemover {
         logs_(logs),
         stop_following_(std::move(stop_following)) {}
 
+  // Reports that the directory may have been offline or lost. An operator may then have given up
+  // its records, so its unassigned logs are not deleted at the start.
+  void SetWasAway() { was_away_ = true; }
+
   // Ends the role of the partition and moves its log, open or damaged, to `folder`. Does nothing if
   // the partition has no log here.
   void Remove(const PartitionId& id, DataDirectory::Quarantine folder);
@@ -53,6 +57,7 @@ class PartitionRemover {
   Checkpointer& checkpointer_;
   LogRemover& logs_;
   const std::function<void(const PartitionId&)> stop_following_;
+  bool was_away_ = false;
 };
 
 }  // namespace conclave::broker

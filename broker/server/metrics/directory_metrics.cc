@@ -28,10 +28,10 @@ constexpr Metric kDirectoryFree{"conclave_directory_free_bytes", MetricType::kGa
 constexpr Metric kDirectoryLogs{
     "conclave_directory_log_bytes", MetricType::kGauge,
     "The size of all logs in a data directory, in bytes, by directory."};
-constexpr Metric kShardBusy{
-    "conclave_shard_busy_seconds_total", MetricType::kCounter,
-    "The time for which the thread of a shard has worked, in seconds, by shard. A rate near 1 "
-    "means that the shard limits the throughput of its partitions."};
+constexpr Metric kShardBusy{"conclave_shard_busy_seconds_total", MetricType::kCounter,
+                            "The time for which the thread of a shard has worked, in seconds, by "
+                            "shard. It includes waits for a CPU or the disk. A rate near 1 "
+                            "means that the shard limits the throughput of its partitions."};
 constexpr const Metric* kDirectoryMetrics[] = {&kFull,           &kHangs,          &kWritesFail,
                                                &kDirectoryState, &kDirectoryTotal, &kDirectoryFree,
                                                &kDirectoryLogs,  &kShardBusy};

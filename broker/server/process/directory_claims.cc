@@ -1,5 +1,7 @@
 #include "broker/server/process/directory_claims.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
@@ -14,6 +16,14 @@
 namespace conclave::broker {
 namespace {
 
+// A file system that is frozen still answers reads and syncs. This change needs no free space.
+absl::Status TryToWrite(FileSystem& fs, const std::string& path) {
+  // Only the owner may change the time, so an error says nothing about the disk.
+  std::error_code ignored;
+  std::filesystem::last_write_time(path, std::filesystem::last_write_time(path, ignored), ignored);
+  return fs.SyncDirectory(path);
+}
+
 absl::StatusOr<DirectoryClaim> Claim(DirectoryClaim claim, BrokerId broker) {
   PosixFileSystem& fs = *claim.fs;
   claim.identity = OpenIdentity(fs, claim.path, NodeRole::kBroker, broker.value());
@@ -23,14 +33,13 @@ absl::StatusOr<DirectoryClaim> Claim(DirectoryClaim claim, BrokerId broker) {
   }
   auto lock = LockDirectory(fs, claim.path);
   if (!lock.ok() && PosixFileSystem::IsLockedByAnother(lock.status())) return lock.status();
-  // The sync shows whether the disk works.
-  if (const absl::Status works = lock.ok() ? fs.SyncDirectory(claim.path) : lock.status();
+  if (const absl::Status works = lock.ok() ? TryToWrite(fs, claim.path) : lock.status();
       !works.ok()) {
     claim.identity = works;
     return claim;
   }
   claim.lock = *std::move(lock);
-  fs.TieBootIdTo(claim.path);
+  fs.TieTo(claim.path);
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(claim.path, error);
   claim.total_bytes = error ? 0 : space.capacity;
@@ -53,10 +62,32 @@ absl::Status CheckPair(const DirectoryClaim& first, const DirectoryClaim& second
                        "the setting, and format each directory with 'conclave storage format'");
 }
 
+// The general advice to format a directory would give up a disk that is only not mounted.
+void AdviseToMount(std::vector<DirectoryClaim>& claims) {
+  const auto online =
+      std::ranges::find_if(claims, [](const auto& each) { return each.identity.ok(); });
+  for (DirectoryClaim& claim : claims) {
+    if (ErrorCodeOf(claim.identity.status()) != v1::INVALID_CONFIG) continue;
+    claim.identity = MakeError(
+        v1::INVALID_CONFIG, absl::StrCat(claim.path,
+                                         " is not formatted, or does not exist. If its disk is not "
+                                         "mounted, mount it. Format only a new disk: ",
+                                         "conclave storage format --data-dir ",
+                                         std::filesystem::absolute(claim.path).string(), " --like ",
+                                         std::filesystem::absolute(online->path).string()));
+  }
+}
+
 absl::Status CheckDistinctPaths(const std::vector<std::string>& paths) {
   std::vector<std::string> normal;
-  for (const std::string& path : paths)
-    normal.push_back((std::filesystem::absolute(path) / "").lexically_normal().string());
+  for (const std::string& path : paths) {
+    std::error_code not_a_link;
+    const std::filesystem::path absolute = std::filesystem::absolute(path);
+    const std::filesystem::path target = std::filesystem::read_symlink(absolute, not_a_link);
+    normal.push_back(((not_a_link ? absolute : absolute.parent_path() / target) / "")
+                         .lexically_normal()
+                         .string());
+  }
   for (size_t i = 0; i < paths.size(); ++i) {
     for (size_t other = 0; other < paths.size(); ++other) {
       if (other == i || !normal[i].starts_with(normal[other])) continue;
@@ -88,6 +119,8 @@ absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(const BrokerConfig&
   const auto deadline =
       std::chrono::steady_clock::now() + std::chrono::nanoseconds(timeout.nanoseconds());
   for (size_t i = 0; i < claims.size(); ++i) {
+    LOG_IF(WARNING, results[i].wait_for(std::chrono::seconds(2)) != std::future_status::ready)
+        << "the broker waits for the disk of " << claims[i].path << ", which does not answer";
     if (claims.size() > 1 && results[i].wait_until(deadline) != std::future_status::ready) continue;
     ASSIGN_OR_RETURN(claims[i], results[i].get());
     for (size_t other = 0; other < i; ++other) RETURN_IF_ERROR(CheckPair(claims[other], claims[i]));
@@ -95,6 +128,7 @@ absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(const BrokerConfig&
   const bool is_any_online =
       std::ranges::any_of(claims, [](const auto& each) { return each.identity.ok(); });
   if (!is_any_online) return claims.front().identity.status();
+  AdviseToMount(claims);
   return claims;
 }
 

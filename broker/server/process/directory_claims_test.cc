@@ -44,11 +44,24 @@ TEST_F(DirectoryClaimsTest, AnEmptyMountPointIsOfflineAndStaysEmpty) {
   const auto claims = ClaimAll({Empty("a"), Formatted("b", 1), root_ + "/missing"});
   ASSERT_TRUE(claims.ok()) << claims.status();
   EXPECT_FALSE((*claims)[0].identity.ok());
+  EXPECT_THAT((*claims)[0].identity.status().ToString(), HasSubstr("--like " + root_ + "/b"));
   EXPECT_TRUE((*claims)[1].identity.ok());
   EXPECT_FALSE((*claims)[2].identity.ok());
   EXPECT_TRUE(std::filesystem::is_empty(root_ + "/a"));
   EXPECT_FALSE(std::filesystem::exists(root_ + "/missing"));
   EXPECT_FALSE(ClaimAll({Empty("a"), root_ + "/missing"}).ok());
+}
+
+TEST_F(DirectoryClaimsTest, WritesNothingAfterTheDiskIsUnmounted) {
+  const std::string path = Formatted("a", 1);
+  const auto claims = ClaimAll({path});
+  FileSystem& fs = *claims->front().fs;
+  std::filesystem::rename(path, path + "-detached");
+  Empty("a");
+  EXPECT_THAT(fs.FreeBytes(path).status().ToString(), HasSubstr("unmounted, moved or deleted"));
+  EXPECT_FALSE(WriteFileAtomically(fs, path + "/checkpoint", "").ok());
+  EXPECT_FALSE(fs.CreateDirectory(path + "/snapshots").ok());
+  EXPECT_TRUE(std::filesystem::is_empty(path));
 }
 
 TEST_F(DirectoryClaimsTest, RefusesASlipInTheSettings) {
@@ -58,6 +71,8 @@ TEST_F(DirectoryClaimsTest, RefusesASlipInTheSettings) {
   };
   EXPECT_THAT(refusal(good + "/"), HasSubstr("Name each disk once"));
   EXPECT_THAT(refusal(good + "/inner"), HasSubstr("Name each disk once"));
+  std::filesystem::create_symlink("good", root_ + "/link");
+  EXPECT_THAT(refusal(root_ + "/link"), HasSubstr("Name each disk once"));
   EXPECT_THAT(refusal(Formatted("copy", 1)), HasSubstr("one is a copy of the other"));
   EXPECT_THAT(refusal(Formatted("cluster", 2, 1, 2)), HasSubstr("different clusters"));
   EXPECT_THAT(refusal(Formatted("broker", 3, 2)), HasSubstr("broker 2"));

@@ -14,10 +14,12 @@ void RoutedFetchStream::OnMessage(v1::FetchRequest request) {
   if (!parts_.empty())
     return End(MakeError(v1::INVALID_REQUEST, "a fetch stream accepts only one request"));
   if (const absl::Status valid = CheckFetchRequest(request); !valid.ok()) return End(valid);
+  max_bytes_ = request.max_bytes();
   v1::FetchRequest items = TakeItems(request);
   std::map<int, v1::FetchRequest> requests;
   for (int i = 0; i < items.partitions_size(); ++i) {
     order_.push_back(finder_.ShardOf(items.partitions(i)));
+    start_offsets_.push_back(items.partitions(i).offset());
     MoveItem(items, i, requests.try_emplace(order_.back(), request).first->second);
   }
   for (auto& [shard, part] : requests) {
@@ -50,7 +52,20 @@ void RoutedFetchStream::SendFirstResponse() {
   for (const int shard : std::exchange(order_, {}))
     MoveItem(first_responses_.at(shard), next[shard]++, joined);
   first_responses_.clear();
-  stream_->Send(joined);
+  // Each shard may have sent one oversized batch. Those beyond the limit follow one by one.
+  fetch_methods::FetchResponse first = joined;
+  std::vector<int> postponed;
+  size_t turn = 0;
+  DropExcess(first, max_bytes_, turn, [&](int index) {
+    postponed.push_back(index);
+    return start_offsets_[static_cast<size_t>(index)];
+  });
+  stream_->Send(first);
+  for (const int index : postponed) {
+    fetch_methods::FetchResponse later;
+    MoveItem(joined, index, later);
+    stream_->Send(later);
+  }
 }
 
 // The last message of a shard says which partition has the error, so the client must get it.

@@ -35,6 +35,8 @@ class RoutedFetchStream : public RoutedStream<v1::FetchRequest, fetch_methods::F
   std::vector<int> order_;
   std::map<int, fetch_methods::FetchResponse> first_responses_;
   std::optional<absl::Status> end_;
+  int32_t max_bytes_ = 0;
+  std::vector<int64_t> start_offsets_;
   // The shards that wait for the client's stream.
   std::set<int> waiting_;
 };

@@ -58,6 +58,14 @@ absl::Status NotLeader(const ReplicaSet& replicas, const PartitionId& id, Broker
   if (partition.leader == self) {
     const LogCreation* creation = replicas.partitions().FindCreation(id);
     if (creation != nullptr && !creation->error.ok()) return creation->error;
+    // A router avoids a shard that is stuck.
+    if (replicas.is_serving() && !replicas.scope().IsAssigned(id, &partition)) {
+      return MakeError(
+          v1::LEADER_NOT_AVAILABLE,
+          absl::StrCat(
+              "broker ", self.value(), " leads ", named,
+              ", but cannot use its log now. Its disk may hang; see 'conclave cluster health'"));
+    }
     return MakeError(
         v1::LEADER_NOT_AVAILABLE,
         absl::StrCat("broker ", self.value(), " is becoming the leader of ", named, "; try again"));

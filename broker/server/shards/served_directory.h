@@ -53,6 +53,14 @@ class ServedDirectory {
                   const MetadataImage& image, Executor& executor, Events events);
 
   int shard_count() const { return shared_ ? static_cast<int>(setup_.shards.size()) : 0; }
+  // The broker epoch of the last process that has used the directory; 0 if it is not known.
+  BrokerEpoch previous_epoch() const {
+    return shared_ ? shared_->data->previous_epoch() : BrokerEpoch();
+  }
+  // See SharedDirectory::was_away.
+  void SetWasAway() {
+    if (shared_) shared_->was_away = true;
+  }
   // Call this once, before all functions below. The shards get the numbers from `first_number` on.
   void CreateShards(const Shard::Context& context, int first_number);
 

@@ -22,7 +22,12 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup) {
             .shard_count();
   }
   if (context.shards == 0) return directories_.front().failure();
+  BrokerEpoch newest;
+  for (const ServedDirectory& directory : directories_)
+    newest = std::max(newest, directory.previous_epoch());
   for (ServedDirectory& directory : directories_) {
+    if (directories_.size() > 1 && (directory.previous_epoch() < newest || newest == BrokerEpoch()))
+      directory.SetWasAway();
     directory.CreateShards(context, static_cast<int>(shards_.size()));
     for (const ServedDirectory::Member& member : directory.members())
       shards_.push_back(member.shard.get());
@@ -122,11 +127,24 @@ void ShardSet::WatchHang(ServedDirectory& directory) {
 void ShardSet::Close(std::function<void(const absl::Status&)> done) {
   const auto open = std::make_shared<size_t>(directories_.size());
   const auto first_error = std::make_shared<absl::Status>();
+  const MonotonicTime start = executor_.clock().Now();
   for (ServedDirectory& directory : directories_) {
-    directory.Close([open, first_error, done](const absl::Status& closed) {
+    directory.Close([=, this, &directory](const absl::Status& closed) {
       first_error->Update(closed);
-      if (--*open == 0) done(*first_error);
+      if (--*open == 0) return done(*first_error);
+      if (!closed.ok() || !directory.failure().ok()) return;
+      // Nothing else shows that a disk without requests hangs.
+      const Duration patience = kClosePatience + (executor_.clock().Now() - start) * 4;
+      executor_.PostAfter(patience, [this] { GiveUpClosing(); });
     });
+  }
+}
+
+void ShardSet::GiveUpClosing() {
+  for (ServedDirectory& directory : directories_) {
+    directory.EndClosing(MakeError(
+        v1::REQUEST_TIMED_OUT, absl::StrCat("the disk of ", directory.path(),
+                                            " takes much longer than the others, and may hang")));
   }
 }
 

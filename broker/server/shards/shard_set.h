@@ -30,6 +30,8 @@ class ShardSet {
   // A directory that hangs for this long during its recovery goes offline, so that the others
   // start.
   static constexpr Duration kStartHangTimeout = Duration::Seconds(30);
+  // After one directory has closed, the others get this long, and four times the time that it took.
+  static constexpr Duration kClosePatience = Duration::Seconds(20);
 
   // All are called on `executor`.
   struct Events {
@@ -88,6 +90,7 @@ class ShardSet {
   void ForEachMember(const std::function<void(const ServedDirectory::Member&)>& visit) const;
   void OnProgress();
   void EverySecond();
+  void GiveUpClosing();
   void WatchHang(ServedDirectory& directory);
   void CheckFailureReport(const ServedDirectory& directory);
 

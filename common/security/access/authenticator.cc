@@ -112,8 +112,11 @@ void Authenticator::FromPassword(const std::string& user, const std::string& pas
     return done(Refuse(PasswordChecker::WrongPassword(), mechanism, client));
   }
   passwords_.Check(user, password, client.peer, executor,
-                   [this, user, mechanism, client,
-                    done = std::move(done)](const absl::StatusOr<std::string>& key) mutable {
+                   [this, user, mechanism, client, outdated = shared_.policy.outdated(),
+                    done = std::move(done)](absl::StatusOr<std::string> key) mutable {
+                     // The users may have arrived only during the check.
+                     if (!outdated.ok() && key.status() == PasswordChecker::WrongPassword())
+                       key = outdated;
                      done(Conclude(PasswordLogin(user, key), user, mechanism, client));
                    });
 }

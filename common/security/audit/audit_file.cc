@@ -39,9 +39,12 @@ absl::Status RotateAuditFiles(const std::string& path) {
 }  // namespace
 
 absl::Status AuditFile::Open() {
-  // If this fails, the write reports the path.
-  std::error_code ignored;
-  std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
+  std::error_code error;
+  std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), error);
+  if (error && std::filesystem::path(path_).has_parent_path()) {
+    return MakeError(v1::STORAGE_ERROR, absl::StrCat("cannot write the audit log ", path_, ": ",
+                                                     error.message(), "; see audit.file"));
+  }
   return Write("", /*sync=*/false);
 }
 

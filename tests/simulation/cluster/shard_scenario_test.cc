@@ -189,6 +189,22 @@ TEST_P(Shards, AStreamBeginsWithAllPartitionsAndReportsAnError) {
   EXPECT_EQ(failed.closed, v1::OFFSET_OUT_OF_RANGE);
 }
 
+TEST_P(Shards, TheFirstMessageOfAStreamKeepsItsLimit) {
+  Writable();
+  FetchResponses responses;
+  const auto stream = Open(fetch_methods::kFetchStream, responses);
+  v1::FetchRequest request = FetchOfAll();
+  request.set_max_bytes(1);
+  stream->Send(request);
+  cluster_.RunFor(Duration::Seconds(1));
+  std::multiset<int> received;
+  for (const v1::FetchResponse& response : responses.all) {
+    ASSERT_LE(WithRecords(response).size(), 1u);
+    for (const int partition : WithRecords(response)) received.insert(partition);
+  }
+  EXPECT_EQ(received, (std::multiset{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11}));
+}
+
 TEST_P(Shards, ATopicIsDeletedAndCreatedAgainWhileAShardIsSlow) {
   for (int round = 0; round < 3; ++round) {
     SimExecutor& slow =
@@ -221,6 +237,14 @@ TEST_P(Shards, AFailedDirectoryReturnsWithItsRecords) {
   EXPECT_EQ(Writable().size(), size_t{kPartitions});
   for (const int partition : PartitionsOn(1))
     EXPECT_GE(cluster_.ReadAll("t", partition).size(), 2u);
+}
+
+TEST_P(Shards, AnIdleDiskThatHangsDoesNotPreventAStop) {
+  cluster_.RunFor(Duration::Seconds(10));
+  plane().HangDisk(kBroker, Duration::Seconds(600), 1);
+  ASSERT_EQ(cluster_.CreateTopic("other", 1, 1), "");
+  plane().StopBroker(kBroker);
+  EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(40), [&] { return !plane().IsUp(kBroker); }));
 }
 
 TEST_P(Shards, AFrozenDiskStopsOnlyItsOwnPartitions) {

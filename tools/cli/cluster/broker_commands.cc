@@ -9,8 +9,10 @@
 #include "common/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
+#include "tools/cli/base/size_text.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/cluster/directory_text.h"
+#include "tools/cli/cluster/replica_list.h"
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {
@@ -142,7 +144,32 @@ void PrintBrokerAsText(const v1::BrokerDescription& broker, const OwnReport& rep
   PrintTable({"DIRECTORY", "PROBLEM"}, problems);
 }
 
-int DescribeOneBroker(const Globals& globals, int32_t id) {
+int PrintReplicas(const Globals& globals, AdminSession& session, int32_t id,
+                  const OwnReport& report) {
+  const auto topics =
+      session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
+  if (!topics.ok()) return Report(topics.status());
+  Json replicas = Json::Array();
+  std::vector<std::vector<std::string>> rows;
+  for (const ListedReplica& each :
+       ListReplicas(id, *topics, report.value_or(v1::DescribeBrokerResponse()))) {
+    replicas.Add({{"directory", each.directory},
+                  {"topic", each.topic},
+                  {"partition", each.partition},
+                  {"state", each.state},
+                  {"size_bytes", each.size_bytes ? Json(*each.size_bytes) : Json()}});
+    rows.push_back({each.directory, each.topic, std::to_string(each.partition), each.state,
+                    each.size_bytes ? SizeText(*each.size_bytes) : "-"});
+  }
+  if (globals.json()) {
+    PrintJson({{"id", id}, {"replicas", replicas}});
+  } else {
+    PrintTable({"DIRECTORY", "TOPIC", "PARTITION", "STATE", "SIZE"}, rows);
+  }
+  return kDone;
+}
+
+int DescribeOneBroker(const Globals& globals, int32_t id, bool lists_replicas) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto cluster =
         session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
@@ -155,6 +182,7 @@ int DescribeOneBroker(const Globals& globals, int32_t id) {
           absl::StrCat("there is no broker ", id, "; 'conclave broker list' shows all brokers")));
     }
     const OwnReport report = AskBroker(session, *broker);
+    if (lists_replicas) return PrintReplicas(globals, session, id, report);
     globals.json() ? PrintBrokerAsJson(*broker, report) : PrintBrokerAsText(*broker, report);
     return kDone;
   });
@@ -188,15 +216,21 @@ void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
   list->OnParsed([&globals, &run] { run = [&globals] { return ListBrokers(globals); }; });
   auto id = std::make_shared<int32_t>();
   Command* describe = broker->AddCommand(
-      "describe", "Show a broker and its data directories, with their state, free space and logs");
+      "describe", "Show a broker and its data directories, with their state and free space");
   describe->AddOption("id", *id, "The broker.id of the broker")
       ->Required()
       ->Check(Range(0, INT32_MAX));
+  auto lists_replicas = std::make_shared<bool>(false);
+  describe->AddFlag("--replicas", *lists_replicas,
+                    "List the replicas of each directory instead, with their sizes");
   describe->Footer(
       "A directory is online, full, writes_fail, hangs or offline. A shard is a thread that works "
       "on partitions.\nSee 'Several disks' in docs/operations.md.");
-  describe->OnParsed(
-      [&globals, &run, id] { run = [&globals, id] { return DescribeOneBroker(globals, *id); }; });
+  describe->OnParsed([&globals, &run, id, lists_replicas] {
+    run = [&globals, id, lists_replicas] {
+      return DescribeOneBroker(globals, *id, *lists_replicas);
+    };
+  });
   AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
   Command* unregister = broker->AddCommand(
       "unregister",

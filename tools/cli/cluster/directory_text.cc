@@ -25,21 +25,22 @@ bool AreLogsKnown(const v1::DirectoryDescription& directory) {
 }  // namespace
 
 std::vector<std::string> DirectoryHeadings() {
-  return {"DIRECTORY", "ID", "STATE", "SIZE", "FREE", "LOGS", "LOG SIZE", "SHARDS"};
+  return {"DIRECTORY", "ID", "STATE", "SIZE", "FREE", "REPLICAS", "THEIR SIZE", "SHARDS"};
 }
 
 std::vector<std::string> DirectoryRow(const v1::DirectoryDescription& directory) {
   const std::string id = IdText(directory.id());
   const bool has_size = IsSizeKnown(directory);
   const bool has_logs = AreLogsKnown(directory);
-  return {directory.path(),
-          id.empty() ? "-" : id,
-          DirectoryStateName(directory.state()),
-          has_size ? SizeText(directory.total_bytes()) : "-",
-          has_size ? SizeText(directory.free_bytes()) : "-",
-          has_logs ? std::to_string(directory.logs()) : "-",
-          has_logs ? SizeText(directory.log_bytes()) : "-",
-          std::to_string(directory.shards())};
+  return {
+      directory.path(),
+      id.empty() ? "-" : id,
+      DirectoryStateName(directory.state()),
+      has_size ? SizeText(directory.total_bytes()) : "-",
+      has_size ? SizeText(directory.free_bytes()) : "-",
+      has_logs ? std::to_string(directory.logs()) : "-",
+      has_logs ? SizeText(directory.log_bytes()) : "-",
+      directory.state() == v1::DIRECTORY_STATE_OFFLINE ? "-" : std::to_string(directory.shards())};
 }
 
 Json DirectoryJson(const v1::DirectoryDescription& directory) {

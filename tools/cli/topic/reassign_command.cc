@@ -137,7 +137,7 @@ int Reassign(const Globals& globals, const ReassignArguments& arguments) {
     if (moving > 0 && !arguments.validate_only) {
       std::cerr
           << "conclave: " << moving << (moving == 1 ? " partition moves" : " partitions move")
-          << " when all its new replicas are in sync; 'conclave topic describe' shows the progress"
+          << " when all new replicas are in sync; 'conclave topic describe' shows the progress"
           << std::endl;
     }
     return exit_code;

@@ -99,7 +99,10 @@ std::string NoteOf(const v1::PartitionDescription& partition) {
       copied.Add(broker);
     }
   }
-  if (!copied.empty()) add(absl::StrCat("copying to ", Joined(copied)));
+  if (!copied.empty())
+    add(absl::StrCat(
+        partition.leader() < 0 ? "waits for a leader, and then copies to " : "copying to ",
+        Joined(copied)));
   if (partition.removing_size() > 0) {
     add(absl::StrCat("removing from ", Joined(partition.removing()),
                      " when the others are in sync"));
