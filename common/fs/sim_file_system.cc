@@ -237,10 +237,9 @@ class SimFileSystem::Disk {
     // The newest change comes first.
     std::vector<size_t> due;
     for (size_t i = pending.size(); i-- > 0;) {
-      if (pending[i].Touches(directory) || std::ranges::any_of(due, [&](size_t later) {
-            return pending[i].Concerns(pending[later]);
-          }))
-        due.push_back(i);
+      bool is_due = pending[i].Touches(directory);
+      for (const size_t later : due) is_due = is_due || pending[i].Concerns(pending[later]);
+      if (is_due) due.push_back(i);
     }
     for (auto i = due.rbegin(); i != due.rend(); ++i) {
       pending[*i].Apply(&Node::durable_names);

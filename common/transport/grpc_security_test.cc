@@ -67,7 +67,7 @@ class GrpcSecurityTest : public testing::Test {
 
   const TestCertificates test_;
   const std::shared_ptr<TlsFiles> broker_ = test_.Broker("broker");
-  const SystemClock clock_;
+  const SystemClock clock_{};
   ThreadExecutor executor_{clock_, {}};
   GrpcTransport servers_;
   std::unique_ptr<Server> server_;
