@@ -22,8 +22,8 @@ constexpr size_t kMaxAcls = 100'000;
 
 Batches AclBatches(std::vector<v1::Acl> acls, bool removed, Now now) {
   // New denials come first, and old ones go last.
-  std::ranges::stable_partition(acls,
-                                [removed](const v1::Acl& acl) { return acl.deny() != removed; });
+  std::stable_partition(acls.begin(), acls.end(),
+                        [removed](const v1::Acl& acl) { return acl.deny() != removed; });
   BatchBuilder builder(now.wall);
   for (v1::Acl& acl : acls) {
     v1::MetadataRecord record;
