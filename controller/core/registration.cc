@@ -124,14 +124,22 @@ absl::Status CheckReplaceable(const Broker& old, const Broker& broker, const Ses
   const std::string who =
       absl::StrCat("broker id ", old.id.value(), " is in use by a live process at ", old.endpoint,
                    " (epoch ", old.epoch.value(), ")");
+  const bool is_connected = sessions.IsConnected(old.id);
   if (!SharesDirectory(old, broker)) {
-    return MakeError(v1::DUPLICATE_BROKER_REGISTRATION,
+    if (is_connected) {
+      return MakeError(v1::DUPLICATE_BROKER_REGISTRATION,
+                       absl::StrCat(who,
+                                    " with other directories. Give one of the two brokers another "
+                                    "broker.id. If the disk was replaced, stop the old process "
+                                    "and start this one when its session has ended"));
+    }
+    // The old process may have ended. After an election, every broker gets time to connect again.
+    return MakeError(v1::BROKER_SESSION_ALIVE,
                      absl::StrCat(who,
-                                  " with other directories. Give one of the two brokers another "
-                                  "broker.id. If the disk was replaced, stop the old process "
-                                  "and start this one when its session has ended"));
+                                  " with other directories, which is not connected; retry after "
+                                  "its session has ended"));
   }
-  if (sessions.IsConnected(old.id)) {
+  if (is_connected) {
     return MakeError(v1::BROKER_SESSION_ALIVE,
                      absl::StrCat(who, " that is still connected; retry after it has stopped"));
   }

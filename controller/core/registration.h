@@ -18,10 +18,10 @@ namespace conclave::controller {
 // then fenced in the same change. Replicas in directories that the broker no longer has are removed
 // from their ISRs, even if they are the last members.
 //
-// Errors: BROKER_SESSION_ALIVE (retriable) while the old stream is open.
-// DUPLICATE_BROKER_REGISTRATION (final) if a live process with other directories has the same
-// broker id, or if one of the directories belongs to another broker. A repeated request of the
-// registered incarnation returns its existing epoch.
+// Errors: BROKER_SESSION_ALIVE (retriable) while the old stream is open, or while a process with
+// other directories may still connect again. DUPLICATE_BROKER_REGISTRATION (final) if such a
+// process is connected, or if one of the directories belongs to another broker. A repeated request
+// of the registered incarnation returns its existing epoch.
 //
 // The last stop was clean if `clean_stop_epoch` equals the broker's previous epoch. After an
 // unclean stop, replicas under FLUSH_POLICY_REPLICATED may lack acknowledged records, so they are

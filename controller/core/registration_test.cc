@@ -84,9 +84,10 @@ TEST_F(RegistrationTest, RegistrationIsRetriableWhileTheOldStreamIsOpen) {
 TEST_F(RegistrationTest, RegistrationWithOtherDirectoriesFailsWhileTheIdIsInUse) {
   Start(1);
   EXPECT_EQ(CodeOf(Registration(1, 2, 7)), v1::DUPLICATE_BROKER_REGISTRATION);
-  Break(1);
-  EXPECT_EQ(CodeOf(Registration(1, 2, 7)), v1::DUPLICATE_BROKER_REGISTRATION);
   EXPECT_FALSE(IsRetriable(v1::DUPLICATE_BROKER_REGISTRATION));
+  // A broker with a new disk waits for the end of its own former session.
+  Break(1);
+  EXPECT_EQ(CodeOf(Registration(1, 2, 7)), v1::BROKER_SESSION_ALIVE);
 }
 
 TEST_F(RegistrationTest, R20bTheSameBrokerLeadsAgainOnlyUnderANewEpoch) {
