@@ -75,6 +75,7 @@ kafka::FetchRequest KafkaConsumer::RequestFor(const Session& session, const Posi
 kafka::Future<bool> KafkaConsumer::FetchFrom(std::string leader, Positions wanted) {
   Session& session = sessions_[leader];
   const history::Time invoke = recorder_.Now();
+  if (client_.topic_id().IsNone()) session.has_lacked_topic_id = true;
   auto fetching =
       client_.SocketTo(leader).Call(17, RequestFor(session, wanted), KafkaClient::kTimeout);
   const auto response = co_await fetching;
@@ -92,6 +93,7 @@ kafka::Future<bool> KafkaConsumer::FetchFrom(std::string leader, Positions wante
       client_.ExpectOneOf("Fetch", result.error_code, RetriableFetchErrors());
       has_worked = has_worked && result.error_code == kafka::ErrorCode::kNone;
       if (!wanted.contains(result.partition_index)) {
+        if (session.has_lacked_topic_id) continue;
         client_.cluster().Break("a fetch session has answered for a forgotten partition");
       } else if (!result.records.empty() && client_.random().Chance(0.9)) {
         Take(result, invoke);

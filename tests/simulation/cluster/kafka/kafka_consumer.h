@@ -33,6 +33,9 @@ class KafkaConsumer {
     int32_t epoch = 0;
     // What the broker was told last.
     Positions told;
+    // The client has no topic id while all controllers are down. Without the right id, a request
+    // does not remove a partition from the session.
+    bool has_lacked_topic_id = false;
   };
 
   kafka::Future<bool> Run();
