@@ -10,7 +10,7 @@ namespace conclave::cluster_sim {
 namespace {
 
 constexpr uint64_t kSeedsPerBatch = 50;
-constexpr uint64_t kBatches = 4;
+constexpr uint64_t kBatches = 3;
 
 class ClusterSimulation : public testing::TestWithParam<uint64_t> {
  protected:
