@@ -4,6 +4,7 @@ to its memory, and other clients must still be served."""
 import contextlib
 import re
 import resource
+import select
 import socket
 import struct
 import unittest
@@ -119,7 +120,11 @@ class StrangersTest(unittest.TestCase):
             connection.sendall(first)
             for piece in pieces:
                 connection.sendall(piece)
-        self.assertNotIsInstance(raised.exception, TimeoutError)
+        if isinstance(raised.exception, TimeoutError):
+            # If the broker closes a connection while its window is zero, Linux sends no reset.
+            closed = select.poll()
+            closed.register(connection, select.POLLRDHUP)
+            self.assertTrue(closed.poll(0), "the broker has neither read the bytes nor closed the connection")
 
     def test_a_token_of_16_kib_arrives(self):
         # This character has a long Huffman code, so the header needs a CONTINUATION frame.
