@@ -55,7 +55,7 @@ class Cluster:
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
                                      "--controllers", controllers, "--brokers", brokers,
-                                     "--data-dirs", data_dirs,
+                                     *(["--data-dirs", data_dirs] if data_dirs > 1 else []),
                                      *(["--secure"] if secure else []))
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
