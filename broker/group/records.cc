@@ -8,6 +8,7 @@
 #include "broker/group/image.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/feature/level_gate.h"
 #include "conclave/v1/group_records.pb.h"
 
 namespace conclave::group {
@@ -216,6 +217,19 @@ GroupRecord HoldingTombstone(const std::string& group, const std::string& member
 }
 GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partition) {
   return {OffsetKeyBytes(group, partition), std::nullopt};
+}
+
+absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level) {
+  v1::GroupRecordKey key;
+  v1::GroupRecordValue value;
+  if (!key.ParseFromString(record.key) || (record.value && !value.ParseFromString(*record.value)))
+    return MakeError(v1::INVALID_REQUEST, "a text in the state of the group is not valid UTF-8");
+  if (record.value && level >= kTestLevel) {
+    value.set_test_mark(true);
+    record.value = value.SerializeAsString();
+  }
+  RETURN_IF_ERROR(CheckLevel(key, level));
+  return CheckLevel(value, level);
 }
 
 absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {

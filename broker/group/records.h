@@ -11,6 +11,7 @@
 #include "broker/group/assignor.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/types.h"
+#include "common/feature/release.h"
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
@@ -86,6 +87,10 @@ GroupRecord MemberTombstone(const std::string& group, const std::string& member)
 GroupRecord TargetTombstone(const std::string& group, const std::string& member);
 GroupRecord HoldingTombstone(const std::string& group, const std::string& member);
 GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partition);
+
+// Every record passes this function before it is appended to the log of a cluster with the feature
+// level `level`. Returns the errors of CheckLevel().
+absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level);
 
 enum class RecordKind { kGroup, kMember, kTarget, kHolding, kOffset, kGeneration };
 

@@ -65,7 +65,8 @@ absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfi
                                                                ClusterId cluster_id,
                                                                Environment environment) {
   std::unique_ptr<BrokerNode> node(new BrokerNode(config, cluster_id, std::move(environment)));
-  RETURN_IF_ERROR(node->shards_.Open(node->ShardContext(), node->environment_.shards));
+  RETURN_IF_ERROR(node->shards_.Open(node->ShardContext(), node->environment_.shards,
+                                     node->environment_.release));
   const std::vector<std::string>& voters = node->shards_.controllers();
   if (!voters.empty()) node->active_controller_->SetLearned(voters);
   return node;
@@ -226,6 +227,7 @@ v1::RegisterBrokerRequest BrokerNode::Registration(
   registration.set_endpoint(endpoint);
   registration.mutable_listeners()->Add(listeners.begin(), listeners.end());
   registration.set_rack(config_.rack);
+  *registration.mutable_release() = environment_.release.ToProto();
   return registration;
 }
 
@@ -286,6 +288,7 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   Forward(table, admin_methods::kDescribeQuorum, Repeatable::kYes);
   Forward(table, admin_methods::kChangeVoters, Repeatable::kYes);
   Forward(table, admin_methods::kTransferLeader, Repeatable::kYes);
+  Forward(table, admin_methods::kUpgradeCluster, Repeatable::kYes);
   Forward(table, admin_methods::kGetHealth, Repeatable::kYes);
   Forward(table, admin_methods::kCheckStop, Repeatable::kYes);
   Forward(table, security_methods::kAlterUsers, Repeatable::kNo);
@@ -318,6 +321,7 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
     response.set_broker_id(config_.broker_id.value());
     if (sees_state && environment_.describe_security)
       environment_.describe_security(*response.mutable_security());
+    if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
     AddConfiguration(config_, with_settings, response);
     respond(std::move(response));
   };
@@ -349,6 +353,9 @@ void BrokerNode::OnVoters() {
 }
 
 void BrokerNode::OnMetadata(const MetadataDelta& delta) {
+  if (const absl::Status supported = image().CheckSupportedBy(environment_.release);
+      !supported.ok())
+    return Fail(supported);
   shards_.StoreMetadata(metadata_.voters());
   addresses_.Update(image());
   gate_->policy().Publish(image().security());
@@ -378,7 +385,7 @@ void BrokerNode::UpdateBrokerEpoch() {
   const Broker* self = image().FindBroker(config_.broker_id);
   if (self == nullptr || self->epoch != *epoch) return;
   image_has_registration_ = true;
-  shards_.PostToAll([epoch = *epoch](ReplicaSet& replicas) { replicas.SetBrokerEpoch(epoch); });
+  shards_.SetBrokerEpoch(*epoch);
   // This heartbeat contains the new metadata index, so the controller can unfence the broker.
   session_->SendHeartbeat();
 }

@@ -21,6 +21,7 @@
 #include "broker/server/unreachable_brokers.h"
 #include "common/config/broker_config.h"
 #include "common/executor/executor.h"
+#include "common/feature/release.h"
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/failover_caller.h"
@@ -53,6 +54,7 @@ class BrokerNode {
     std::shared_ptr<security::NodeGate> gate = nullptr;
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
+    Release release = ThisRelease();
   };
 
   // Opens the data directories. Returns the error of the first one if none can be used.

@@ -134,6 +134,11 @@ void AdminClient::ChangeVoters(v1::ChangeVotersRequest request,
   Call(admin_methods::kChangeVoters, std::move(request), Repeatable::kYes, std::move(done));
 }
 
+void AdminClient::UpgradeCluster(v1::UpgradeClusterRequest request,
+                                 Done<v1::UpgradeClusterResponse> done) {
+  Call(admin_methods::kUpgradeCluster, std::move(request), Repeatable::kYes, std::move(done));
+}
+
 void AdminClient::TransferLeader(v1::TransferLeaderRequest request,
                                  Done<v1::TransferLeaderResponse> done) {
   Call(admin_methods::kTransferLeader, std::move(request), Repeatable::kYes, std::move(done));

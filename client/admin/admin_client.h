@@ -82,6 +82,8 @@ class AdminClient {
   // These two requests take one step each. Repeat them until the response has no `waiting_for`.
   void ChangeVoters(v1::ChangeVotersRequest request, Done<v1::ChangeVotersResponse> done);
   void TransferLeader(v1::TransferLeaderRequest request, Done<v1::TransferLeaderResponse> done);
+  // Takes one step to raise the feature level; see v1::UpgradeClusterRequest.
+  void UpgradeCluster(v1::UpgradeClusterRequest request, Done<v1::UpgradeClusterResponse> done);
   // Asks all active brokers about themselves; see health.proto. A broker that does not answer has
   // an error in the result.
   void DescribeBrokers(v1::DescribeBrokerRequest request, Done<BrokerAnswers> done);

@@ -72,6 +72,7 @@ v1::RegisterBrokerRecord ToRegistration(const Broker& broker) {
     added.set_last_epoch(directory.last_epoch.value());
   }
   record.set_rack(broker.rack);
+  *record.mutable_release() = broker.release.ToProto();
   for (const auto& [name, listener] : broker.listeners) {
     v1::BrokerListener& added = *record.add_listeners();
     added.set_name(name);
@@ -97,6 +98,7 @@ absl::StatusOr<Broker> BrokerFromRegistration(const v1::RegisterBrokerRecord& re
   broker.epoch = epoch;
   broker.endpoint = record.endpoint();
   broker.rack = record.rack();
+  broker.release = Release::FromProto(record.release());
   if (record.broker_id() < 0) return InvalidRegistration(record, "the id is negative");
   if (epoch.value() <= 0) return InvalidRegistration(record, "the broker epoch is not positive");
   if (record.endpoint().empty()) return InvalidRegistration(record, "it has no endpoint");

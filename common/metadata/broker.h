@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/feature/release.h"
 #include "common/types/ids.h"
 #include "conclave/v1/metadata_records.pb.h"
 
@@ -53,6 +54,8 @@ struct Broker {
   };
   // The listeners besides the one at `endpoint`, by name.
   std::map<std::string, Listener, std::less<>> listeners = {};
+  // What the process runs.
+  Release release = {};
 
   // Returns the address for the clients of a listener; empty if the broker has no such listener.
   // The empty name means the default listener.

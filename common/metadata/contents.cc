@@ -1,9 +1,13 @@
 #include "common/metadata/contents.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
+
+#include "common/feature/level_gate.h"
 
 namespace conclave {
 namespace {
@@ -70,6 +74,8 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   for (const auto& [name, user] : security.users->users()) *proto.add_users() = user;
   for (v1::Acl& acl : security.acls->ToList()) *proto.add_acls() = std::move(acl);
   for (v1::Quota& quota : security.quotas->ToList()) *proto.add_quotas() = std::move(quota);
+  proto.mutable_feature_level()->set_feature_level(feature_level);
+  proto.mutable_feature_level()->set_required_level(required_level);
   proto.set_next_producer_id(next_producer_id.value());
   for (const TopicId& id : deleted_topics->in_order()) proto.add_deleted_topic_ids(id.ToBytes());
   if (!history.quorum.IsNone()) proto.set_quorum_id(history.quorum.ToBytes());
@@ -84,6 +90,8 @@ v1::MetadataSnapshot MetadataContents::ToSnapshot() const {
   v1::MetadataSnapshot snapshot;
   *snapshot.mutable_image() = ToProto();
   *snapshot.mutable_position() = history.ToProto().position();
+  const absl::Status fits = CheckLevel(snapshot, feature_level);
+  CHECK(fits.ok()) << fits;
   return snapshot;
 }
 

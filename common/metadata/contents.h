@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/feature/release.h"
 #include "common/metadata/broker.h"
 #include "common/metadata/copy_on_write.h"
 #include "common/metadata/deleted_topics.h"
@@ -37,6 +38,8 @@ struct MetadataContents {
   CopyOnWrite<TopicMap> topics;
   CopyOnWrite<DeletedTopics> deleted_topics;
   SecurityMetadata security;
+  FeatureLevel feature_level = kFirstLevel;
+  FeatureLevel required_level = kFirstLevel;
 
   // Returns true if these contents have every change that has led to the state `seen`. A state
   // without a quorum id is a part of every history.
@@ -46,6 +49,7 @@ struct MetadataContents {
 
   // Converts everything except the position. Equal contents give equal messages.
   v1::MetadataImageProto ToProto() const;
+  // Ends the process if the result has a field above the feature level, which is a bug.
   v1::MetadataSnapshot ToSnapshot() const;
 
   friend bool operator==(const MetadataContents&, const MetadataContents&) = default;

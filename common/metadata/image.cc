@@ -66,6 +66,12 @@ const std::set<PartitionId>& MetadataImage::PartitionsLedBy(BrokerId broker) con
   return FindSet(partitions_led_by_, broker);
 }
 
+absl::Status MetadataImage::CheckSupportedBy(const Release& release) const {
+  absl::Status supported = release.CheckSupports(required_level(), "the cluster");
+  supported.Update(release.CheckSupports(feature_level(), "the cluster"));
+  return supported;
+}
+
 bool operator==(const MetadataImage& a, const MetadataImage& b) {
   return a.contents_ == b.contents_;
 }

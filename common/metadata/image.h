@@ -76,6 +76,12 @@ class MetadataImage {
   // The topics that were deleted last. No new topic can get one of their ids.
   const DeletedTopics& deleted_topics() const { return *contents_.deleted_topics; }
   const SecurityMetadata& security() const { return contents_.security; }
+  // Nodes may write everything up to feature_level(). All nodes must support required_level(),
+  // which is greater between the two steps of an upgrade.
+  FeatureLevel feature_level() const { return contents_.feature_level; }
+  FeatureLevel required_level() const { return contents_.required_level; }
+  // Returns UNSUPPORTED_VERSION unless `release` supports both.
+  absl::Status CheckSupportedBy(const Release& release) const;
   size_t partition_count() const { return partition_count_; }
 
   // Return nullptr if the item does not exist. The pointers are valid until the image changes.

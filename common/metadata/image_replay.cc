@@ -26,6 +26,10 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
     record.mutable_cluster()->set_quorum_id(proto.quorum_id());
     RETURN_IF_ERROR(visit(record));
   }
+  if (proto.has_feature_level()) {
+    *record.mutable_feature_level() = proto.feature_level();
+    RETURN_IF_ERROR(visit(record));
+  }
   for (const v1::TopicRecord& topic : proto.topics()) {
     *record.mutable_topic() = topic;
     RETURN_IF_ERROR(visit(record));

@@ -71,6 +71,8 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.acl());
     case v1::MetadataRecord::kQuota:
       return Replay(record.quota());
+    case v1::MetadataRecord::kFeatureLevel:
+      return Replay(record.feature_level());
     case v1::MetadataRecord::RECORD_NOT_SET:
       break;
   }
@@ -158,6 +160,23 @@ absl::Status MetadataReplay::Replay(const v1::Quota& record) {
   const absl::Status valid = CheckQuota(record);
   if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
   EditSecurity().quotas.Edit().Put(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::FeatureLevelRecord& record) {
+  MetadataContents& contents = image_.contents_;
+  if (record.feature_level() < contents.feature_level ||
+      record.required_level() < contents.required_level ||
+      record.required_level() < record.feature_level()) {
+    return InvalidRecord("a feature level would fall, or is above the required level");
+  }
+  undo_.push_back(
+      [&contents, feature = contents.feature_level, required = contents.required_level] {
+        contents.feature_level = feature;
+        contents.required_level = required;
+      });
+  contents.feature_level = record.feature_level();
+  contents.required_level = record.required_level();
   return absl::OkStatus();
 }
 

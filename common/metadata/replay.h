@@ -48,6 +48,7 @@ class MetadataReplay {
   absl::Status Replay(const v1::User& record);
   absl::Status Replay(const v1::AclRecord& record);
   absl::Status Replay(const v1::Quota& record);
+  absl::Status Replay(const v1::FeatureLevelRecord& record);
   // Returns the security metadata for a change, which RollBack() undoes.
   SecurityMetadata& EditSecurity();
 

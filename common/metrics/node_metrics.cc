@@ -7,14 +7,16 @@
 #include <filesystem>
 
 #include "common/config/endpoint.h"
+#include "common/feature/release.h"
 #include "common/metrics/open_descriptors.h"
-#include "common/process/version.h"
 
 namespace conclave {
 namespace {
 
 constexpr Metric kBuild{"conclave_build_info", MetricType::kGauge,
                         "Always 1. The label version is the version of the program."};
+constexpr Metric kHighestLevel{"conclave_highest_feature_level", MetricType::kGauge,
+                               "The highest feature level that the program supports."};
 constexpr Metric kConnections{
     "conclave_connections", MetricType::kGauge,
     "The number of open connections from clients and other nodes to the node's listener."};
@@ -26,8 +28,8 @@ constexpr Metric kTotalBytes{"conclave_disk_total_bytes", MetricType::kGauge,
 constexpr Metric kFreeBytes{"conclave_disk_free_bytes", MetricType::kGauge,
                             "The free bytes on the disk of the data directory."};
 
-constexpr const Metric* kNodeMetrics[] = {&kBuild, &kConnections, &kIndex, &kTotalBytes,
-                                          &kFreeBytes};
+constexpr const Metric* kNodeMetrics[] = {&kBuild, &kHighestLevel, &kConnections,
+                                          &kIndex, &kTotalBytes,   &kFreeBytes};
 
 bool IsConnectionAt(int descriptor, uint16_t port) {
   union {
@@ -55,7 +57,8 @@ void AddConnections(uint16_t port, MetricSamples& samples) {
 }  // namespace
 
 void AddNodeMetrics(const std::string& listener, MetricSamples& samples) {
-  samples.Add(kBuild, 1, {{"version", kProgramVersion}});
+  samples.Add(kBuild, 1, {{"version", ThisRelease().version}});
+  samples.Add(kHighestLevel, ThisRelease().highest_level);
   if (const auto endpoint = ParseEndpoint(listener); endpoint.ok()) {
     AddConnections(endpoint->port, samples);
   }

@@ -28,6 +28,8 @@ inline constexpr Method<v1::DescribeQuorumRequest, v1::DescribeQuorumResponse> k
     "/conclave.v1.AdminService/DescribeQuorum"};
 inline constexpr Method<v1::ChangeVotersRequest, v1::ChangeVotersResponse> kChangeVoters{
     "/conclave.v1.AdminService/ChangeVoters"};
+inline constexpr Method<v1::UpgradeClusterRequest, v1::UpgradeClusterResponse> kUpgradeCluster{
+    "/conclave.v1.AdminService/UpgradeCluster"};
 inline constexpr Method<v1::TransferLeaderRequest, v1::TransferLeaderResponse> kTransferLeader{
     "/conclave.v1.AdminService/TransferLeader"};
 inline constexpr Method<v1::DescribeClusterRequest, v1::DescribeClusterResponse> kDescribeCluster{

@@ -25,6 +25,7 @@ namespace conclave::controller {
 
 ControllerCore::ControllerCore(Options options, const Random& random)
     : session_timeout_(options.broker_session_timeout),
+      initial_level_(options.initial_level),
       random_(random.Fork("controller")),
       sessions_(options.broker_session_timeout, options.broker_session_grace),
       balance_(options.leader_balance_interval),
@@ -129,6 +130,12 @@ absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now n
   const uint64_t high = random.Next();
   record.mutable_cluster()->set_quorum_id(QuorumId::FromRandom(high, random.Next()).ToBytes());
   builder.Add(std::move(record));
+  if (known.IsNone() && initial_level_ > kFirstLevel) {
+    v1::MetadataRecord level;
+    level.mutable_feature_level()->set_feature_level(initial_level_);
+    level.mutable_feature_level()->set_required_level(initial_level_);
+    builder.Add(std::move(level));
+  }
   return Change<NoResponse>{builder.Take(), {}};
 }
 

@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "common/feature/release.h"
 #include "common/metadata/image.h"
 #include "common/random/random.h"
 #include "common/types/ids.h"
@@ -50,6 +51,8 @@ class ControllerCore {
     // The time between two checks of LeaderBalance; zero disables them.
     Duration leader_balance_interval = Duration::Seconds(300);
     Duration power_loss_election_wait = Duration::Seconds(30);
+    // The feature level of a new cluster.
+    FeatureLevel initial_level = kFirstLevel;
   };
 
   ControllerCore(Options options, const Random& random);
@@ -158,6 +161,7 @@ class ControllerCore {
   bool MayStop(const Broker& broker) const;
 
   const Duration session_timeout_;
+  const FeatureLevel initial_level_;
   Random random_;
   MetadataImage committed_;
 

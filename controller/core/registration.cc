@@ -84,6 +84,8 @@ absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
     directory.set_offline(found.offline());
   }
   record.set_rack(request.rack());
+  *record.mutable_release() = request.release();
+  record.mutable_release()->set_version(ShortenedReport(request.release().version()));
   // The epoch is the index of the record, which is not known yet. Any positive number will do here.
   auto broker = BrokerFromRegistration(record, BrokerEpoch(1));
   if (!broker.ok()) return invalid(std::string(broker.status().message()));
@@ -154,6 +156,7 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
   RETURN_IF_ERROR(CheckClusterId(image, request.cluster_id()));
   ASSIGN_OR_RETURN(auto broker, ReadRequest(request));
   RETURN_IF_ERROR(CheckDirectories(image, broker));
+  RETURN_IF_ERROR(image.CheckSupportedBy(broker.release));
   Change<v1::RegisterBrokerResponse> change;
   BatchBuilder builder(now.wall);
   if (const Broker* old = image.FindBroker(broker.id); old != nullptr) {

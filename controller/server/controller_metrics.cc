@@ -14,6 +14,8 @@ constexpr Metric kActive{
     "1 if this is the active controller. The sum over all controllers must be 1."};
 constexpr Metric kBrokers{"conclave_brokers", MetricType::kGauge,
                           "The number of brokers by state: active, fenced or stopping."};
+constexpr Metric kFeatureLevel{"conclave_feature_level", MetricType::kGauge,
+                               "The feature level of the cluster."};
 constexpr Metric kTopics{"conclave_topics", MetricType::kGauge, "The number of topics."};
 constexpr Metric kPartitions{"conclave_partitions", MetricType::kGauge,
                              "The number of partitions."};
@@ -50,7 +52,7 @@ constexpr Metric kFull{"conclave_controller_disk_full", MetricType::kGauge,
 constexpr const Metric* kAll[] = {&kActive,    &kBrokers,      &kTopics,        &kPartitions,
                                   &kOffline,   &kUnderMinimum, &kAtMinimum,     &kUnderReplicated,
                                   &kElections, &kLogEntries,   &kSnapshotIndex, &kSnapshotFailures,
-                                  &kFull};
+                                  &kFull,      &kFeatureLevel};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -107,6 +109,7 @@ void AddControllerMetrics(const MetadataImage& image, bool is_active,
   samples.Add(kElections, static_cast<double>(elections.preferred()), {{"kind", "preferred"}});
   samples.Add(kElections, static_cast<double>(elections.unclean()), {{"kind", "unclean"}});
   if (!is_active) return;
+  samples.Add(kFeatureLevel, image.feature_level());
   samples.Add(kTopics, static_cast<double>(image.topics().size()));
   samples.Add(kPartitions, static_cast<double>(image.partition_count()));
   AddBrokers(image, samples);

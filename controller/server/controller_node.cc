@@ -8,9 +8,11 @@
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/feature/level_gate.h"
 #include "common/metrics/node_metrics.h"
 #include "controller/server/metadata_log.h"
 #include "controller/server/quorum_requests.h"
+#include "controller/upgrade/batch_gate.h"
 
 namespace conclave::controller {
 namespace {
@@ -63,13 +65,16 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       executor_(environment_.executor),
       snapshots_(environment_.fs, config.data_dir),
       disk_(environment_.fs, config.data_dir, executor_, environment_.snapshot_executor),
+      stored_level_(environment_.fs, config.data_dir, executor_, environment_.snapshot_executor,
+                    [] {}),
       gate_(environment_.gate != nullptr ? environment_.gate : security::OpenGate(executor_)),
       raft_transport_(environment_.transport, executor_,
                       environment_.random.Fork("raft transport")),
       core_({.broker_session_timeout = config.broker_session_timeout,
              .broker_session_grace = config.broker_session_grace,
              .leader_balance_interval = config.leader_balance_interval,
-             .power_loss_election_wait = config.power_loss_election_wait},
+             .power_loss_election_wait = config.power_loss_election_wait,
+             .initial_level = environment_.release.highest_level},
             environment_.random.Fork("controller")),
       watches_(identity.cluster_id,
                {.image = [this]() -> const MetadataImage& { return core_.committed(); },
@@ -106,6 +111,7 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
     std::unique_ptr<raft::LogStorage> storage, Environment environment) {
   std::unique_ptr<ControllerNode> node(
       new ControllerNode(config, identity, std::move(environment)));
+  RETURN_IF_ERROR(node->stored_level_.Load(node->environment_.release));
   auto raft = raft::RaftNode::Create(RaftOptions(config, identity), std::move(recovered),
                                      std::move(storage),
                                      {.port = node->raft_transport_,
@@ -154,12 +160,15 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
     const v1::MetadataBatch& batch = committed->batch();
     if (core_.active()) elections_.Count(core_.committed(), batch);
     const MetadataPosition position{entry.index, entry.term};
-    if (absl::Status applied = core_.Committed(position, batch); !applied.ok()) {
+    absl::Status applied = CheckLevel(batch, core_.committed().feature_level());
+    if (applied.ok()) applied = core_.Committed(position, batch);
+    if (!applied.ok()) {
       return Fail(MakeError(
           ErrorCodeOf(applied),
           absl::StrCat("entry ", entry.index.value(), " of the metadata log cannot be applied: ",
                        std::string(applied.message()))));
     }
+    if (!FollowLevel()) return;
     batches.push_back(*std::move(committed));
   }
   raft_->SetQuorumId(core_.committed().history().quorum);
@@ -186,11 +195,18 @@ void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
   LOG(INFO) << "Loaded the snapshot of index " << snapshot.index() << " with "
             << image->topics().size() << " topics";
   core_.Restore(*std::move(image));
+  if (!FollowLevel()) return;
   raft_->SetQuorumId(core_.committed().history().quorum);
   gate_->policy().Publish(core_.committed().security());
   applied_index_ = snapshot.index();
   watches_.CloseAll(
       MakeError(v1::METADATA_BEHIND, "the controller has loaded a snapshot; connect again"));
+}
+
+bool ControllerNode::FollowLevel() {
+  const absl::Status supported = core_.committed().CheckSupportedBy(environment_.release);
+  supported.ok() ? stored_level_.Raise(core_.committed().required_level()) : Fail(supported);
+  return supported.ok();
 }
 
 raft::SnapshotWriter::Serialize ControllerNode::CaptureState() {
@@ -243,7 +259,13 @@ void ControllerNode::OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> 
 
 void ControllerNode::OnFatal(const absl::Status& why) { Fail(why); }
 
-bool ControllerNode::Append(const Batches& batches) {
+bool ControllerNode::Append(Batches batches) {
+  if (batches.empty()) return true;
+  if (const absl::Status admitted = AdmitBatches(batches, core_.speculative().feature_level());
+      !admitted.ok()) {
+    Fail(admitted);
+    return false;
+  }
   for (const v1::MetadataBatch& batch : batches) {
     std::string bytes = batch.SerializeAsString();
     // Every controller must be able to parse the batch once it is in the log.

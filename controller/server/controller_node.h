@@ -12,8 +12,10 @@
 #include "absl/status/statusor.h"
 #include "common/config/controller_config.h"
 #include "common/executor/executor.h"
+#include "common/feature/release.h"
 #include "common/fs/file_system.h"
 #include "common/identity/identity.h"
+#include "common/identity/stored_level.h"
 #include "common/random/random.h"
 #include "common/rpc/server.h"
 #include "common/security/access/node_gate.h"
@@ -55,6 +57,7 @@ class ControllerNode : private raft::RaftListener {
     std::shared_ptr<security::NodeGate> gate = nullptr;
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
+    Release release = ThisRelease();
   };
 
   // The maximum number of requests that wait for a commit. Further requests are refused with
@@ -62,7 +65,7 @@ class ControllerNode : private raft::RaftListener {
   static constexpr size_t kMaxPendingRequests = 10'000;
 
   // Creates a node from the state that was loaded from `storage`. Returns the errors of
-  // RaftNode::Create.
+  // RaftNode::Create and ReadStoredLevel().
   static absl::StatusOr<std::unique_ptr<ControllerNode>> Create(
       const ControllerConfig& config, const Identity& identity, raft::RecoveredState recovered,
       std::unique_ptr<raft::LogStorage> storage, Environment environment);
@@ -110,6 +113,8 @@ class ControllerNode : private raft::RaftListener {
   void AddHealthMethods(MethodTable& table);
   void AddSecurityMethods(MethodTable& table);
   void GetHealth(Responder<v1::GetHealthResponse> respond);
+  void UpgradeCluster(const v1::UpgradeClusterRequest& request,
+                      Responder<v1::UpgradeClusterResponse> respond);
   v1::DescribeControllerResponse DescribeController() const;
   void CheckStop(const v1::CheckStopRequest& request, Responder<v1::CheckStopResponse> respond);
   v1::DescribeQuorumResponse DescribeQuorum() const;
@@ -153,7 +158,7 @@ class ControllerNode : private raft::RaftListener {
   void ReleaseOnceConfirmed(PendingReplies::Release release);
   // Proposes the batches to Raft, in order. Returns false if one of them cannot be appended: this
   // controller is then no longer active.
-  bool Append(const Batches& batches);
+  bool Append(Batches batches);
   // Returns the position of the last entry in the log. A reply may be based on any entry up to it.
   MetadataPosition LastPosition() const;
   void Deactivate();
@@ -165,6 +170,9 @@ class ControllerNode : private raft::RaftListener {
   bool Continues(const v1::HistoryMark& seen) const;
   absl::Status CheckHistory(const v1::BrokerHeartbeat& heartbeat) const;
   absl::Status OpenSession(const v1::BrokerHeartbeat& first);
+  // Returns false if this program cannot go on with the committed feature level. Stores it
+  // otherwise.
+  bool FollowLevel();
   controller::Now Now() const;
   void ArmCoreTimer();
   void OnWatchTimer();
@@ -176,6 +184,7 @@ class ControllerNode : private raft::RaftListener {
   Executor& executor_;
   SnapshotDirectory snapshots_;
   DiskMonitor disk_;
+  StoredLevel stored_level_;
   const std::shared_ptr<security::NodeGate> gate_;
   raft::RaftTransport raft_transport_;
   std::unique_ptr<raft::RaftNode> raft_;

@@ -26,6 +26,9 @@
 #include "controller/server/quorum_requests.h"
 #include "controller/server/survey.h"
 #include "controller/server/topic_permissions.h"
+#include "controller/upgrade/batch_gate.h"
+#include "controller/upgrade/upgrade_step.h"
+#include "controller/upgrade/version_health.h"
 
 namespace conclave::controller {
 namespace {
@@ -42,6 +45,12 @@ v1::BrokerHistory HistoryOf(const RequestContext& context) {
 template <class Response>
 void ControllerNode::Answer(absl::StatusOr<Change<Response>> change, Responder<Response> respond) {
   if (!core_.active()) return respond(NotController());
+  // A client may ask for something that the feature level does not allow yet.
+  if (const absl::Status admitted =
+          change.ok() ? AdmitBatches(change->batches, core_.speculative().feature_level())
+                      : absl::OkStatus();
+      !admitted.ok())
+    return respond(admitted);
   if (change.ok() && !Append(change->batches)) {
     return respond(MakeError(v1::CONTROLLER_CHANGED,
                              "the controller lost its leadership before the change was committed. "
@@ -215,6 +224,14 @@ void ControllerNode::AddQuorumStep(MethodTable& table, const Method<Request, Res
 void ControllerNode::AddQuorumMethods(MethodTable& table) {
   AddQuorumStep(table, admin_methods::kChangeVoters, &ChangeVoters);
   AddQuorumStep(table, admin_methods::kTransferLeader, &TransferLeader);
+  table.Unary<v1::UpgradeClusterRequest, v1::UpgradeClusterResponse>(
+      admin_methods::kUpgradeCluster, executor_,
+      [this](const v1::UpgradeClusterRequest& request, const RequestContext& context,
+             Responder<v1::UpgradeClusterResponse> respond) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok())
+          return respond(ours);
+        UpgradeCluster(request, std::move(respond));
+      });
   table.Unary<v1::DescribeQuorumRequest, v1::DescribeQuorumResponse>(
       admin_methods::kDescribeQuorum, executor_,
       [this](v1::DescribeQuorumRequest request, RequestContext context,
@@ -313,30 +330,55 @@ void ControllerNode::AddHealthMethods(MethodTable& table) {
 }
 
 void ControllerNode::GetHealth(Responder<v1::GetHealthResponse> respond) {
-  AskBrokers(
-      core_.committed(), environment_.transport, executor_,
-      [this, respond](const BrokerAnswers& brokers) {
-        AskControllers(
-            DescribeQuorum(), brokers, environment_.transport, executor_,
-            [this, respond = respond, brokers](const ControllerAnswers& controllers) mutable {
-              if (!core_.active()) return respond(NotController());
-              v1::GetHealthResponse health =
-                  AssessHealth({core_.committed(), core_.reports(), core_.FencedReasons(),
-                                DescribeQuorum(), VoterSilence(config_.heartbeat_interval), brokers,
-                                core_.other_histories(), controllers});
-              for (v1::HealthFinding& finding :
-                   FindSecurityProblems(core_.committed().security(), brokers, controllers)) {
-                *health.add_findings() = std::move(finding);
-              }
-              respond(std::move(health));
-            });
+  AskAllNodes(
+      core_.committed(), DescribeQuorum(), environment_.transport, executor_,
+      [this, respond](const BrokerAnswers& brokers, const ControllerAnswers& controllers) mutable {
+        if (!core_.active()) return respond(NotController());
+        const MetadataImage& image = core_.committed();
+        v1::GetHealthResponse health =
+            AssessHealth({image, core_.reports(), core_.FencedReasons(), DescribeQuorum(),
+                          VoterSilence(config_.heartbeat_interval), brokers,
+                          core_.other_histories(), controllers});
+        for (const auto& findings :
+             {FindSecurityProblems(image.security(), brokers, controllers),
+              FindVersionProblems(
+                  image, ListNodeVersions(image, DescribeQuorum(), brokers, controllers))}) {
+          health.mutable_findings()->Add(findings.begin(), findings.end());
+        }
+        respond(std::move(health));
       });
+}
+
+void ControllerNode::UpgradeCluster(const v1::UpgradeClusterRequest& request,
+                                    Responder<v1::UpgradeClusterResponse> respond) {
+  // An observer that runs may become a voter, so it counts like one.
+  const auto members = [this] {
+    v1::DescribeQuorumResponse quorum = DescribeQuorum();
+    for (const v1::QuorumMember& observer : quorum.observers()) {
+      if (observer.state() != v1::QUORUM_MEMBER_STATE_UNREACHABLE) *quorum.add_voters() = observer;
+    }
+    return quorum;
+  };
+  AskAllNodes(core_.committed(), members(), environment_.transport, executor_,
+              [this, request, respond, members](const BrokerAnswers& brokers,
+                                                const ControllerAnswers& controllers) mutable {
+                if (!core_.active()) return respond(NotController());
+                const MetadataImage& image = core_.speculative();
+                Answer(
+                    PlanUpgradeStep(image, ListNodeVersions(image, members(), brokers, controllers),
+                                    request, Now()),
+                    std::move(respond));
+              });
 }
 
 v1::DescribeControllerResponse ControllerNode::DescribeController() const {
   v1::DescribeControllerResponse response;
   response.set_node_id(config_.node_id.value());
   if (environment_.describe_security) environment_.describe_security(*response.mutable_security());
+  *response.mutable_version()->mutable_release() = environment_.release.ToProto();
+  response.mutable_version()->set_stored_level(stored_level_.level());
+  response.mutable_version()->set_problem(
+      ToValidUtf8(std::string(stored_level_.failure().message())));
   const QuorumId quorum = core_.committed().history().quorum;
   if (!quorum.IsNone()) response.set_quorum_id(quorum.ToBytes());
   response.set_disk_problem(ToValidUtf8(disk_.Problem(raft_->last_snapshot_result())));

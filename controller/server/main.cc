@@ -15,6 +15,7 @@
 #include "common/executor/thread_executor.h"
 #include "common/fs/posix_file_system.h"
 #include "common/identity/identity.h"
+#include "common/identity/stored_level.h"
 #include "common/metrics/monitoring.h"
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
@@ -45,6 +46,8 @@ absl::StatusOr<Opened> OpenData(FileSystem& fs, const ControllerConfig& config) 
   ASSIGN_OR_RETURN(auto identity, OpenIdentity(fs, config.data_dir, NodeRole::kController,
                                                config.node_id.value()));
   opened.identity = identity;
+  // RocksDB changes its files when it opens them.
+  RETURN_IF_ERROR(ReadStoredLevel(fs, config.data_dir, ThisRelease()).status());
   ASSIGN_OR_RETURN(auto lock, LockDirectory(fs, config.data_dir));
   opened.lock = std::move(lock);
   ASSIGN_OR_RETURN(auto log, raft::RocksDbLogStorage::Open(JoinPath(config.data_dir, "raft")));

@@ -61,4 +61,16 @@ void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswer
       std::move(done));
 }
 
+void AskAllNodes(const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
+                 Transport& transport, Executor& executor,
+                 std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done) {
+  AskBrokers(image, transport, executor,
+             [quorum, &transport, &executor, done](const BrokerAnswers& brokers) {
+               AskControllers(quorum, brokers, transport, executor,
+                              [brokers, done](const ControllerAnswers& controllers) {
+                                done(brokers, controllers);
+                              });
+             });
+}
+
 }  // namespace conclave::controller

@@ -28,6 +28,11 @@ void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswer
                     Transport& transport, Executor& executor,
                     std::function<void(ControllerAnswers)> done);
 
+// Calls AskBrokers(), and then AskControllers().
+void AskAllNodes(const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
+                 Transport& transport, Executor& executor,
+                 std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done);
+
 }  // namespace conclave::controller
 
 #endif  // CONCLAVE_CONTROLLER_SERVER_SURVEY_H_

@@ -2,7 +2,7 @@
 // cluster on this machine.
 #include <string>
 
-#include "common/process/version.h"
+#include "common/feature/release.h"
 #include "common/transport/grpc_log.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -34,7 +34,7 @@ int main(int argc, char** argv) {
       "'produce' exits with 1 if any record fails, whatever the reason. If a signal stops a "
       "command before it is complete, a shell shows 128 plus the number of the "
       "signal.",
-      std::string("conclave ") + conclave::kProgramVersion + " (unreleased)");
+      "conclave " + conclave::ThisRelease().version);
   Command& root = line.root();
   Globals globals;
   root.AddOption("--bootstrap", globals.bootstrap,

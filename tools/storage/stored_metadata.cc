@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/identity/stored_level.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "raft/storage/rocksdb_log_storage.h"
 #include "raft/storage/snapshot_codec.h"
@@ -82,6 +83,7 @@ absl::StatusOr<StoredMetadata> ReadStoredMetadata(FileSystem& fs, const std::str
                      ". Check the path, or see 'conclave storage format --help'"));
   }
   if (!identity.ok()) return identity.status();
+  RETURN_IF_ERROR(ReadStoredLevel(fs, directory, ThisRelease()).status());
   ASSIGN_OR_RETURN(const auto snapshots, SnapshotDirectory(fs, directory).Read());
   StoredMetadata stored{.directory = directory, .identity = *identity};
   for (const auto& damaged : snapshots.damaged) stored.damage.emplace_back(damaged.why.message());
@@ -95,6 +97,7 @@ absl::StatusOr<StoredMetadata> ReadStoredMetadata(FileSystem& fs, const std::str
     stored.image =
         MakeError(v1::STORAGE_ERROR, directory + " has no valid snapshot of the metadata");
   }
+  if (stored.image.ok()) RETURN_IF_ERROR(stored.image->CheckSupportedBy(ThisRelease()));
   return stored;
 }
 

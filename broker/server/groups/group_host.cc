@@ -167,7 +167,8 @@ absl::StatusOr<bool> GroupHost::TryAppend(const group::Append& append) {
 
 absl::StatusOr<Buffer> GroupHost::BatchOf(const group::Append& append) const {
   BatchBuilder builder;
-  for (const group::GroupRecord& record : append.records) {
+  for (group::GroupRecord record : append.records) {
+    RETURN_IF_ERROR(group::AdmitRecord(record, replicas_.image().feature_level()));
     RecordView view;
     view.timestamp_ms = executor_.clock().WallNow().unix_millis();
     view.key = record.key;

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/identity/stored_level.h"
 
 namespace conclave::broker {
 namespace {
@@ -31,6 +32,8 @@ absl::StatusOr<DirectoryClaim> Claim(DirectoryClaim claim, BrokerId broker) {
     const bool is_foreign = ReadIdentity(fs, claim.path).ok();
     return is_foreign ? absl::StatusOr<DirectoryClaim>(claim.identity.status()) : claim;
   }
+  const absl::Status level = ReadStoredLevel(fs, claim.path, ThisRelease()).status();
+  if (ErrorCodeOf(level) == v1::UNSUPPORTED_VERSION) return level;
   auto lock = LockDirectory(fs, claim.path);
   if (!lock.ok() && PosixFileSystem::IsLockedByAnother(lock.status())) return lock.status();
   if (const absl::Status works = lock.ok() ? TryToWrite(fs, claim.path) : lock.status();

@@ -27,8 +27,8 @@ struct DirectoryClaim {
 // offline. So is one of several that does not answer within `timeout`.
 //
 // Returns an error if all are offline, or if the settings name a directory wrongly: twice, one of
-// another node or cluster, or one that another process uses. See PosixFileSystem::ForOneOf() for
-// `fs`.
+// another node or cluster, one of a newer version, or one that another process uses. See
+// PosixFileSystem::ForOneOf() for `fs`.
 absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(
     const BrokerConfig& config, const PosixFileSystem& fs,
     Duration timeout = Duration::Seconds(30));

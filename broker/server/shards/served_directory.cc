@@ -23,17 +23,21 @@ std::string AbsolutePath(const std::string& path) {
 }  // namespace
 
 ServedDirectory::ServedDirectory(DirectorySetup setup, const journal::Journal::Options& journal,
-                                 const MetadataImage& image, Executor& executor, Events events)
-    : setup_(std::move(setup)), executor_(executor), events_(std::move(events)) {
-  failure_ = Open(journal, image);
+                                 const Release& release, const MetadataImage& image,
+                                 Executor& executor, Events events)
+    : setup_(std::move(setup)), image_(image), executor_(executor), events_(std::move(events)) {
+  failure_ = Open(journal, release);
 }
 
 absl::Status ServedDirectory::Open(const journal::Journal::Options& journal,
-                                   const MetadataImage& image) {
+                                   const Release& release) {
   RETURN_IF_ERROR(setup_.id.status());
+  level_.emplace(*setup_.fs, setup_.path, executor_, *setup_.shards.front().background,
+                 [this] { PassEpoch(); });
+  RETURN_IF_ERROR(level_->Load(release));
   const auto shards = static_cast<int>(setup_.shards.size());
   ASSIGN_OR_RETURN(auto data, DataDirectory::Open(*setup_.fs, setup_.path, journal, shards));
-  store_.emplace(image, *setup_.fs, setup_.path, executor_, *setup_.shards.front().background);
+  store_.emplace(image_, *setup_.fs, setup_.path, executor_, *setup_.shards.front().background);
   RETURN_IF_ERROR(store_->Load());
   shared_.emplace(std::move(data), shards);
   recovering_ = shards;
@@ -98,6 +102,30 @@ void ServedDirectory::Start() {
 
 void ServedDirectory::Tick() {
   for (Member& member : members_) ++member.silent_ticks;
+}
+
+void ServedDirectory::StoreLevel() {
+  if (failure_.ok()) level_->Raise(image_.required_level());
+}
+
+void ServedDirectory::SetBrokerEpoch(BrokerEpoch epoch) {
+  new_epoch_ = epoch;
+  PassEpoch();
+}
+
+// Without an epoch the partitions have no roles, so no data of a higher level reaches their logs. A
+// directory that was online during the upgrade has stored the level before it took effect.
+void ServedDirectory::PassEpoch() {
+  if (!new_epoch_) return;
+  if (failure_.ok() && level_->level() < image_.feature_level()) {
+    if (!level_->failure().ok()) Fail(level_->failure());
+    return;
+  }
+  for (const Member& member : members_) {
+    member.shard->executor().Post(
+        [&shard = *member.shard, epoch = *new_epoch_] { shard.replicas().SetBrokerEpoch(epoch); });
+  }
+  new_epoch_.reset();
 }
 
 void ServedDirectory::Fail(const absl::Status& why) {

@@ -14,6 +14,8 @@
 #include "broker/server/shards/directory_setup.h"
 #include "broker/server/shards/metadata_store.h"
 #include "broker/server/shards/shard.h"
+#include "common/feature/release.h"
+#include "common/identity/stored_level.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/health.pb.h"
 
@@ -50,7 +52,8 @@ class ServedDirectory {
   // Opens the directory, which blocks. If that fails, the directory is offline and has no shards.
   // `image` is the metadata of the node.
   ServedDirectory(DirectorySetup setup, const journal::Journal::Options& journal,
-                  const MetadataImage& image, Executor& executor, Events events);
+                  const Release& release, const MetadataImage& image, Executor& executor,
+                  Events events);
 
   int shard_count() const { return shared_ ? static_cast<int>(setup_.shards.size()) : 0; }
   // The broker epoch of the last process that has used the directory; 0 if it is not known.
@@ -67,6 +70,10 @@ class ServedDirectory {
   void Start();
   // Call this every second.
   void Tick();
+  // Stores the level that the metadata requires.
+  void StoreLevel();
+  // Passes the epoch to the shards, as soon as the directory has stored the feature level.
+  void SetBrokerEpoch(BrokerEpoch epoch);
   // Takes the directory offline.
   void Fail(const absl::Status& why);
   // Stores the metadata, closes the logs, and writes the clean-stop marker. `done` is called once.
@@ -85,6 +92,8 @@ class ServedDirectory {
   bool HangsNow() const;
   std::deque<Member>& members() { return members_; }
   const std::deque<Member>& members() const { return members_; }
+  // The directory must be online.
+  const StoredLevel& stored_level() const { return *level_; }
   // Returns nullptr if the directory is offline.
   MetadataStore* stored_metadata() { return failure_.ok() ? &*store_ : nullptr; }
 
@@ -95,15 +104,20 @@ class ServedDirectory {
   v1::DirectoryDescription Describe() const;
 
  private:
-  absl::Status Open(const journal::Journal::Options& journal, const MetadataImage& image);
+  absl::Status Open(const journal::Journal::Options& journal, const Release& release);
+  void PassEpoch();
   Shard::Events EventsOf(Member& member);
   void OnShardClosed(const absl::StatusOr<BrokerEpoch>& closed);
 
   const DirectorySetup setup_;
+  const MetadataImage& image_;
   Executor& executor_;
   const Events events_;
   std::optional<SharedDirectory> shared_;
   std::optional<MetadataStore> store_;
+  std::optional<StoredLevel> level_;
+  // The epoch that the shards do not know yet.
+  std::optional<BrokerEpoch> new_epoch_;
   std::deque<Member> members_;
   absl::Status failure_;
   // The numbers of shards that have not reached these points.

@@ -7,18 +7,26 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/shards/heartbeat_report.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {
 
-absl::Status ShardSet::Open(Shard::Context context, Setup setup) {
+absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& release) {
+  release_ = release;
+  for (const DirectorySetup& directory : setup.directories) {
+    if (!directory.id.ok()) continue;
+    const absl::Status read = ReadStoredLevel(*directory.fs, directory.path, release).status();
+    if (ErrorCodeOf(read) == v1::UNSUPPORTED_VERSION) return read;
+  }
   self_ = context.config.broker_id;
   router_executors_ = std::move(setup.routers);
   const ServedDirectory::Events events{[this] { OnProgress(); }, events_.on_report,
                                        events_.on_unconfirmed};
   for (DirectorySetup& directory : setup.directories) {
     context.shards +=
-        directories_.emplace_back(std::move(directory), setup.journal, image_, executor_, events)
+        directories_
+            .emplace_back(std::move(directory), setup.journal, release, image_, executor_, events)
             .shard_count();
   }
   if (context.shards == 0) return directories_.front().failure();
@@ -153,12 +161,31 @@ void ShardSet::PostToAll(const std::function<void(ReplicaSet&)>& task) {
 }
 
 void ShardSet::OnMetadata(const MetadataDelta& delta) {
+  for (ServedDirectory& directory : directories_) directory.StoreLevel();
   const auto image = std::make_shared<const MetadataImage>(image_);
   PostToAll([image, delta = std::make_shared<const MetadataDelta>(delta)](ReplicaSet& replicas) {
     replicas.OnMetadata(*image, *delta);
   });
   for (Router& router : routers_)
     router.executor().Post([&router, image] { router.SetImage(*image); });
+}
+
+void ShardSet::SetBrokerEpoch(BrokerEpoch epoch) {
+  for (ServedDirectory& directory : directories_) directory.SetBrokerEpoch(epoch);
+}
+
+v1::NodeVersion ShardSet::DescribeVersion() const {
+  v1::NodeVersion version;
+  *version.mutable_release() = release_.ToProto();
+  version.set_stored_level(release_.highest_level);
+  for (const ServedDirectory& directory : directories_) {
+    if (!directory.failure().ok()) continue;
+    const StoredLevel& stored = directory.stored_level();
+    version.set_stored_level(std::min(version.stored_level(), stored.level()));
+    if (!stored.failure().ok())
+      version.set_problem(ToValidUtf8(std::string(stored.failure().message())));
+  }
+  return version;
 }
 
 void ShardSet::StoreMetadata(const std::vector<std::string>& controllers) {

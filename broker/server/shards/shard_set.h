@@ -56,8 +56,9 @@ class ShardSet {
   ShardSet(const MetadataImage& image, Executor& executor, Events events)
       : image_(image), executor_(executor), events_(std::move(events)) {}
 
-  // Opens the directories, which blocks. Returns the error of the first one if all are offline.
-  absl::Status Open(Shard::Context context, Setup setup);
+  // Opens the directories, which blocks. Returns the error of the first one if all are offline,
+  // and UNSUPPORTED_VERSION if `release` does not support the feature level of any of them.
+  absl::Status Open(Shard::Context context, Setup setup, const Release& release);
   // `gate` checks the parts of requests.
   void AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate);
   void Start();
@@ -67,6 +68,8 @@ class ShardSet {
 
   // Reports that the node's metadata has changed by `delta`.
   void OnMetadata(const MetadataDelta& delta);
+  // Lets the partitions take their roles. The metadata must contain the registration.
+  void SetBrokerEpoch(BrokerEpoch epoch);
   // Runs `task` for each shard on its executor, after all earlier changes.
   void PostToAll(const std::function<void(ReplicaSet&)>& task);
 
@@ -77,6 +80,7 @@ class ShardSet {
 
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
   void AddReports(v1::BrokerHeartbeat& heartbeat) const;
+  v1::NodeVersion DescribeVersion() const;
   std::set<PartitionId> Unconfirmed() const;
   std::set<BrokerId> UnreachableLeaders() const;
 
@@ -98,6 +102,7 @@ class ShardSet {
   Executor& executor_;
   const Events events_;
   BrokerId self_;
+  Release release_;
   std::deque<ServedDirectory> directories_;
   std::vector<Shard*> shards_;
   // The operations of each shard for the routers.

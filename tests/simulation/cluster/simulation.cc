@@ -29,6 +29,7 @@
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
 #include "tests/simulation/controllers/quorum_workload.h"
+#include "tests/simulation/controllers/upgrade_workload.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -81,6 +82,8 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.cluster.directories > 1) directories.Begin();
       control_sim::QuorumWorkload quorum(cluster_.plane(), random_.Fork("quorum"));
       if (swarm_.changes_quorum) quorum.Start();
+      control_sim::UpgradeWorkload upgrade(cluster_.plane(), random_.Fork("upgrade"));
+      if (swarm_.upgrades) upgrade.Start();
       cluster_.RunFor(swarm_.faults_for);
       directories.End();
       if (order_) order_->Stop();
@@ -88,6 +91,7 @@ class Run : private control_sim::ControlPlane::Observer {
       if (moves_) moves_->Stop();
       if (changelog_moves_) changelog_moves_->Stop();
       if (swarm_.changes_quorum) Finish(quorum);
+      if (swarm_.upgrades && cluster_.violation().empty()) Finish(upgrade);
       if (cluster_.violation().empty()) Recover();
     }
     Report();
@@ -385,6 +389,15 @@ class Run : private control_sim::ControlPlane::Observer {
     result_.coverage.Count("addresses of controllers changed", quorum.counters().moves);
     result_.coverage.Count("transfers of the quorum's leadership", quorum.counters().transfers);
     result_.coverage.Count("snapshots damaged", quorum.counters().damages);
+  }
+
+  void Finish(control_sim::UpgradeWorkload& upgrade) {
+    if (upgrade.is_raised()) result_.coverage.Count("levels raised during faults");
+    upgrade.Finish();
+    Await(kWholeWithin, "the feature level is not raised", [&] { return upgrade.is_raised(); });
+    result_.coverage.Count("nodes upgraded", upgrade.counters().upgraded);
+    result_.coverage.Count("nodes taken back", upgrade.counters().taken_back);
+    result_.coverage.Count("upgrades refused", upgrade.counters().refused);
   }
 
   void CheckFinal() {

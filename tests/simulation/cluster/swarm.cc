@@ -1,5 +1,7 @@
 #include "tests/simulation/cluster/swarm.h"
 
+#include "tests/simulation/controllers/upgrade_workload.h"
+
 namespace conclave::cluster_sim {
 namespace {
 
@@ -121,6 +123,10 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.retained_entries = quorum.Below(10);
   DrawPowerLoss(random.Fork("power loss"), swarm);
   DrawShards(random.Fork("shards"), swarm);
+  Random upgrade = random.Fork("upgrade");
+  swarm.upgrades = upgrade.Chance(0.15);
+  if (!swarm.upgrades && upgrade.Chance(0.1))
+    swarm.cluster.release = control_sim::UpgradeWorkload::NewRelease();
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.cluster.has_kafka_listeners = !swarm.retention && random.Fork("kafka").Chance(0.35);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
@@ -131,7 +137,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   producers = 1;
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
-  offsets = admin = checks_order = changes_quorum = has_lasting_fault = false;
+  offsets = admin = upgrades = checks_order = changes_quorum = has_lasting_fault = false;
   cluster.has_kafka_listeners = false;
   between_removals.reset();
   between_moves.reset();

@@ -47,6 +47,8 @@ struct Swarm {
   bool has_lasting_fault = false;
   // Whether an operator replaces and moves controllers; see QuorumWorkload.
   bool changes_quorum = false;
+  // Whether an operator upgrades the nodes; see UpgradeWorkload.
+  bool upgrades = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

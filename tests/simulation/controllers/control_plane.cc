@@ -93,6 +93,7 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
       host(node).disk = std::make_unique<SimRaftDisk>(raft::FormatInitialVoters(Voters()));
     }
     host(node).endpoint = EndpointOf(node);
+    host(node).release = options.release;
     for (size_t i = 0; i < kMaxDisks; ++i) {
       SimDisk& disk = host(node).disks[i];
       disk.path = kDataDir + (i == 0 ? "" : std::to_string(i + 1));
@@ -269,7 +270,8 @@ void ControlPlane::StartController(int node) {
        .fs = DiskOf(node),
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
        .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); },
-       .gate = h.gate});
+       .gate = h.gate,
+       .release = h.release});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.controller = *std::move(made);
   if (RaftOf(node).lacks_snapshot() && !h.has_damaged_snapshots)
@@ -315,7 +317,8 @@ void ControlPlane::StartBroker(int node) {
              WriteTrace(NameOf(node) + (serving ? " is active" : " is fenced"));
              host(node).serving = serving;
            },
-       .gate = h.gate});
+       .gate = h.gate,
+       .release = h.release});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.broker = *std::move(made);
   ObserveReplicas(node);

@@ -14,6 +14,7 @@
 #include "broker/partition/testing/executor_syncs.h"
 #include "broker/server/broker_node.h"
 #include "client/admin/admin_client.h"
+#include "common/feature/release.h"
 #include "common/fs/sim_file_system.h"
 #include "common/metadata/image.h"
 #include "common/random/random.h"
@@ -82,6 +83,8 @@ class ControlPlane {
     bool has_kafka_listeners = false;
     // The nodes check certificates and permissions; see sim_certificates.h.
     bool is_secured = false;
+    // The program with which all nodes begin.
+    Release release = ThisRelease();
     // The output for a readable trace, or null. Must outlive this object.
     std::ostream* text = nullptr;
   };
@@ -142,6 +145,9 @@ class ControlPlane {
   void HangDisk(int node, Duration duration, int disk = 0);
   // Like HangDisk(), but the shards of the disk wait, too, as if an append did not return.
   void FreezeDisk(int broker, Duration duration, int disk);
+  // The node runs this program from its next start on.
+  void Install(int node, const Release& release) { host(node).release = release; }
+  const Release& InstalledOn(int node) const { return host(node).release; }
   // Gives a broker that is down an empty directory with a new id.
   void ReplaceDisk(int broker, int disk);
   void StepWallClock(int node, Duration step);
@@ -222,6 +228,7 @@ class ControlPlane {
     std::unique_ptr<SimKafkaListener> kafka;
     std::unique_ptr<SimRaftDisk> disk;
     Endpoint endpoint;
+    Release release;
     bool has_damaged_snapshots = false;
     uint64_t starts = 0;
     bool serving = false;

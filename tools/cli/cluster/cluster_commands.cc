@@ -530,6 +530,7 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
                    "Check the health of a cluster, or run a whole cluster on this machine, for "
                    "trials and tests");
   AddHealthCommand(*cluster, globals, run);
+  AddUpgradeCommand(*cluster, globals, run);
   auto arguments = std::make_shared<ClusterArguments>();
   const auto add = [&](const char* verb, const char* help,
                        int (*command)(const Globals&, const ClusterArguments&)) {

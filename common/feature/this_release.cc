@@ -1,0 +1,18 @@
+#include <string>
+
+#include "common/feature/release.h"
+
+namespace conclave {
+
+Release ThisRelease() {
+  // CONTRIBUTING.md says when these change.
+  const Release release{
+      .version = "0.1.0", .lowest_level = kFirstLevel, .highest_level = kFirstLevel};
+#ifdef CONCLAVE_TEST_LEVEL
+  return {release.version + "+test", release.lowest_level, kTestLevel};
+#else
+  return release;
+#endif
+}
+
+}  // namespace conclave

@@ -1,0 +1,86 @@
+#include "tests/simulation/controllers/upgrade_workload.h"
+
+#include "common/error/error.h"
+#include "common/identity/stored_level.h"
+
+namespace conclave::control_sim {
+
+Release UpgradeWorkload::NewRelease() {
+  const Release old = ThisRelease();
+  return {old.version + "+test", old.lowest_level, kTestLevel};
+}
+
+void UpgradeWorkload::Schedule() {
+  plane_.scheduler().After(Duration::Milliseconds(random_.Between(100, 3'000)), [this] {
+    if (is_raised_) return;
+    Act();
+    Schedule();
+  });
+}
+
+void UpgradeWorkload::Act() {
+  if (is_finishing_ || random_.Chance(0.35)) return Raise();
+  const auto first = static_cast<int>(random_.Below(static_cast<uint64_t>(plane_.nodes())));
+  const bool goes_back = may_go_back_ && !is_asking_ && random_.Chance(0.2);
+  const Release release = goes_back ? ThisRelease() : NewRelease();
+  for (int i = 0; i < plane_.nodes(); ++i) {
+    const int node = (first + i) % plane_.nodes();
+    if (plane_.InstalledOn(node) != release) return Replace(node, release);
+  }
+}
+
+void UpgradeWorkload::Finish() {
+  is_finishing_ = true;
+  for (int node = 0; node < plane_.nodes(); ++node) {
+    if (plane_.InstalledOn(node) != NewRelease()) Replace(node, NewRelease());
+  }
+}
+
+void UpgradeWorkload::Replace(int node, const Release& release) {
+  plane_.WriteTrace("install " + release.version + " on " + ControlPlane::NameOf(node));
+  ++(release == NewRelease() ? counters_.upgraded : counters_.taken_back);
+  plane_.Install(node, release);
+  if (!plane_.IsUp(node)) return;
+  plane_.Kill(node);
+  plane_.Start(node);
+}
+
+void UpgradeWorkload::Raise() {
+  if (std::exchange(is_asking_, true)) return;
+  v1::UpgradeClusterRequest request;
+  request.set_feature_level(kTestLevel);
+  plane_.admin_client().UpgradeCluster(
+      request, [this, sent = plane_.scheduler().now()](
+                   const absl::StatusOr<v1::UpgradeClusterResponse>& response) {
+        is_asking_ = false;
+        // After this time the client has sent the request twice, and the first one may still
+        // arrive.
+        const bool is_certain =
+            response.ok() && plane_.scheduler().now() - sent < Duration::Seconds(3);
+        if (!is_certain || response->required_level() == kTestLevel) may_go_back_ = false;
+        if (!response.ok()) return;
+        plane_.WriteTrace("the feature level is " + std::to_string(response->feature_level()));
+        if (response->required_level() < kTestLevel) ++counters_.refused;
+        is_raised_ = response->feature_level() == kTestLevel;
+        if (is_raised_) CheckOldProgramIsRefused();
+      });
+}
+
+// A disk that has been replaced since the last step stores the level before its replicas get roles.
+void UpgradeWorkload::CheckOldProgramIsRefused() {
+  for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
+    if (!plane_.IsUp(node)) continue;
+    for (broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+      shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
+        if (replica.leader() == nullptr && replica.follower() == nullptr) return;
+        const SimDisk& disk =
+            plane_.DisksOf(node)[static_cast<size_t>(plane_.DiskWith(node, replica))];
+        if (ReadStoredLevel(*disk.fs, disk.path, ThisRelease()).ok())
+          plane_.Break("the old program can start on " + disk.path + " of " +
+                       ControlPlane::NameOf(node));
+      });
+    }
+  }
+}
+
+}  // namespace conclave::control_sim

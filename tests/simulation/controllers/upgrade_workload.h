@@ -1,0 +1,54 @@
+#ifndef CONCLAVE_TESTS_SIMULATION_CONTROLLERS_UPGRADE_WORKLOAD_H_
+#define CONCLAVE_TESTS_SIMULATION_CONTROLLERS_UPGRADE_WORKLOAD_H_
+
+#include <cstdint>
+
+#include "common/feature/release.h"
+#include "common/random/random.h"
+#include "tests/simulation/controllers/control_plane.h"
+
+namespace conclave::control_sim {
+
+// An operator who upgrades the cluster while other faults happen. It restarts nodes with the new
+// program, takes some back, and tries to raise the feature level at any time. No node may refuse to
+// start or end because of this. Once the level is raised, all directories must refuse the old
+// program. `plane` must outlive this object, and must not run afterwards.
+class UpgradeWorkload {
+ public:
+  struct Counters {
+    uint64_t upgraded = 0;
+    uint64_t taken_back = 0;
+    uint64_t refused = 0;
+  };
+
+  // Returns a program that supports the level that exists only in tests.
+  static Release NewRelease();
+
+  UpgradeWorkload(ControlPlane& plane, const Random& random) : plane_(plane), random_(random) {}
+
+  void Start() { Schedule(); }
+  // Upgrades all remaining nodes now, and then raises the level.
+  void Finish();
+  bool is_raised() const { return is_raised_; }
+  const Counters& counters() const { return counters_; }
+
+ private:
+  void Schedule();
+  void Act();
+  void Replace(int node, const Release& release);
+  void Raise();
+  void CheckOldProgramIsRefused();
+
+  ControlPlane& plane_;
+  Random random_;
+  Counters counters_;
+  bool is_asking_ = false;
+  // False once a request may have taken the first step.
+  bool may_go_back_ = true;
+  bool is_finishing_ = false;
+  bool is_raised_ = false;
+};
+
+}  // namespace conclave::control_sim
+
+#endif  // CONCLAVE_TESTS_SIMULATION_CONTROLLERS_UPGRADE_WORKLOAD_H_
