@@ -413,6 +413,16 @@ groups:
             'conclave cluster health' to see the file and the reason.
 
       # --- Processes
+      - alert: ConclaveUpgradeNotFinished
+        expr: min by (job) (conclave_highest_feature_level) > max by (job) (conclave_feature_level)
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: All nodes have run a new version for a day, but its features are off
+          description: >-
+            If the new version works well, run 'conclave cluster upgrade'. After that, the older
+            version cannot come back.
+
       - alert: ConclaveOpenFiles
         expr: process_open_fds{job=~"conclave.*"} / process_max_fds > 0.8
         for: 5m

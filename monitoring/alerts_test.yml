@@ -482,6 +482,18 @@ tests:
         exp_samples: [{labels: '{alertname="ConclaveOidcKeysFail", instance="b1"}', value: 1}]
 
   # --- Processes
+  - name: The feature level is not raised for a day
+    interval: 5m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x300}
+      - {series: 'conclave_feature_level{job="conclave", instance="c1"}', values: 1x300}
+      - {series: 'conclave_highest_feature_level{job="conclave", instance="c1"}', values: 2x300}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 23h, exp_samples: []}
+      - expr: *firing
+        eval_time: 24h
+        exp_samples: [{labels: '{alertname="ConclaveUpgradeNotFinished"}', value: 1}]
+
   - name: A node with too many open files for 5 minutes
     interval: 15s
     input_series:
