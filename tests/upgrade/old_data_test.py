@@ -40,7 +40,7 @@ class OldDataTest(unittest.TestCase):
 
     def check(self, cluster):
         def read(topic, *options):
-            return sorted(cluster.conclave("consume", topic, "--exit-at-end", "--template", "{key}:{value}", *options).split())
+            return sorted(cluster.conclave("consume", topic, "--exit-at-end", "--template", r"{key}:{value}\n", *options).split())
 
         def is_healthy():
             try:
