@@ -1,5 +1,7 @@
 #include "common/config/settings_file.h"
 
+#include <unistd.h>
+
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
@@ -19,7 +21,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 
 namespace conclave {
 namespace {
@@ -153,13 +157,36 @@ absl::Status ReadSettingOverrides(const std::vector<std::string>& overrides, Set
   return absl::OkStatus();
 }
 
+absl::Status ReadSettingVariables(const std::vector<std::string>& environment, Settings& settings) {
+  for (const std::string& variable : environment) {
+    const std::pair<std::string, std::string> parts =
+        absl::StrSplit(variable, absl::MaxSplits('=', 1));
+    absl::string_view name = parts.first;
+    if (!absl::ConsumePrefix(&name, "CONCLAVE_SET_") || parts.second.empty()) continue;
+    const std::string key = absl::StrReplaceAll(absl::AsciiStrToLower(name), {{"_", "."}});
+    if (const auto status = settings.Set(key, parts.second); !status.ok()) {
+      return MakeError(v1::INVALID_CONFIG, absl::StrCat("the environment variable ", parts.first,
+                                                        ": ", status.message()));
+    }
+  }
+  return absl::OkStatus();
+}
+
+std::vector<std::string> ProcessEnvironment() {
+  std::vector<std::string> variables;
+  for (char** variable = environ; *variable != nullptr; ++variable) variables.push_back(*variable);
+  return variables;
+}
+
 absl::StatusOr<Settings> LoadSettings(const SettingsSchema& schema, const std::string& path,
-                                      const std::vector<std::string>& overrides) {
+                                      const std::vector<std::string>& overrides,
+                                      const std::vector<std::string>& environment) {
   Settings settings(schema);
   if (!path.empty()) {
     ASSIGN_OR_RETURN(const auto text, ReadFile(path));
     RETURN_IF_ERROR(ReadSettingsText(text, path, settings));
   }
+  RETURN_IF_ERROR(ReadSettingVariables(environment, settings));
   RETURN_IF_ERROR(ReadSettingOverrides(overrides, settings));
   RETURN_IF_ERROR(settings.CheckRequired());
   return settings;

@@ -22,10 +22,19 @@ absl::Status ReadSettingsText(std::string_view text, const std::string& file_nam
 // set.
 absl::Status ReadSettingOverrides(const std::vector<std::string>& overrides, Settings& settings);
 
-// Loads the settings of a server from the file at `path` (empty: no file) and then applies the
-// overrides. The result has a value for every required setting. `schema` must outlive the result.
+// Adds the values of the variables that begin with CONCLAVE_SET_, and ignores all others. Each item
+// of `environment` is NAME=VALUE. CONCLAVE_SET_DATA_DIR sets data.dir. An empty value sets nothing.
+absl::Status ReadSettingVariables(const std::vector<std::string>& environment, Settings& settings);
+
+// Returns the variables of this process, each as NAME=VALUE.
+std::vector<std::string> ProcessEnvironment();
+
+// Loads the settings of a server from the file at `path` (empty: no file), then from `environment`,
+// and then from the overrides. The result has a value for every required setting. `schema` must
+// outlive the result.
 absl::StatusOr<Settings> LoadSettings(const SettingsSchema& schema, const std::string& path,
-                                      const std::vector<std::string>& overrides);
+                                      const std::vector<std::string>& overrides,
+                                      const std::vector<std::string>& environment = {});
 
 }  // namespace conclave
 

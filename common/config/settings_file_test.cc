@@ -19,6 +19,37 @@ std::string ErrorOf(std::string_view text) {
   return std::string(status.message());
 }
 
+TEST(SettingsFileTest, VariablesSetValuesAndOverridesReplaceThem) {
+  const auto settings =
+      LoadSettings(BrokerSettings(), "", {"rack=b"},
+                   {"PATH=/bin", "CONCLAVE_BOOTSTRAP=x:1", "CONCLAVE_SET_BROKER_ID=4",
+                    "CONCLAVE_SET_RACK=a", "CONCLAVE_SET_CONTROLLERS=c:1",
+                    "CONCLAVE_SET_LISTENERS=out=kafka://h:1", "CONCLAVE_SET_DATA_DIR="});
+  ASSERT_TRUE(settings.ok()) << settings.status();
+  EXPECT_EQ(settings->Integer("broker.id"), 4);
+  EXPECT_EQ(settings->Text("rack"), "b");
+  EXPECT_EQ(settings->Text("listeners"), "out=kafka://h:1");
+  EXPECT_FALSE(settings->IsGiven("data.dir"));
+}
+
+TEST(SettingsFileTest, AnUnknownVariableIsNamed) {
+  Settings settings(BrokerSettings());
+  const absl::Status status = ReadSettingVariables({"CONCLAVE_SET_RAK=a"}, settings);
+  EXPECT_TRUE(
+      std::string(status.message()).starts_with("the environment variable CONCLAVE_SET_RAK"))
+      << status;
+}
+
+TEST(SettingsFileTest, AVariableCanNameEverySetting) {
+  for (const SettingsSchema* schema : {&BrokerSettings(), &ControllerSettings()}) {
+    for (const SettingDefinition& definition : schema->definitions()) {
+      EXPECT_EQ(definition.key.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789."),
+                std::string::npos)
+          << definition.key;
+    }
+  }
+}
+
 TEST(SettingsFileTest, DottedKeysTablesAndArrays) {
   Settings settings(BrokerSettings());
   const absl::Status status = ReadSettingsText(

@@ -11,7 +11,9 @@
 #include "absl/strings/str_cat.h"
 #include "common/config/settings_file.h"
 #include "common/error/status_macros.h"
+#include "common/feature/release.h"
 #include "common/process/open_files.h"
+#include "common/process/service_manager.h"
 
 namespace conclave {
 namespace {
@@ -20,7 +22,8 @@ absl::Status LoadAndRun(const ServerProgram& program, const std::string& path,
                         const std::vector<std::string>& overrides) {
   // Must be created before any thread is started.
   const TerminationSignals signals;
-  ASSIGN_OR_RETURN(const auto settings, LoadSettings(program.schema, path, overrides));
+  ASSIGN_OR_RETURN(const auto settings,
+                   LoadSettings(program.schema, path, overrides, ProcessEnvironment()));
   return program.run(settings, signals);
 }
 
@@ -58,8 +61,10 @@ int ServerMain(int argc, char** argv, const ServerProgram& program) {
   std::vector<std::string> overrides;
   app.add_option("--config", config, "Configuration file (TOML)");
   app.add_option("--set", overrides,
-                 "Set a value as key=value; it replaces the value in the file (repeatable)")
+                 "Set a value as key=value; it replaces the value in the file (repeatable). An "
+                 "environment variable such as CONCLAVE_SET_DATA_DIR also sets a value")
       ->allow_extra_args(false);
+  app.set_version_flag("--version", absl::StrCat(program.name, " ", ThisRelease().version));
   app.footer(SettingsHelp(program));
   CLI11_PARSE(app, argc, argv);
   InitLogging(argv[0]);
@@ -74,7 +79,9 @@ std::string AdvertisedEndpoint(const std::optional<Endpoint>& configured, const 
 
 void AnnounceAndWait(const Server& server, const TerminationSignals& signals) {
   std::cout << "listening on " << server.endpoint() << std::endl;
+  NotifyServiceManager("READY=1\nSTATUS=Listens on " + server.endpoint());
   const int signal = signals.Wait();
+  NotifyServiceManager("STOPPING=1");
   LOG(INFO) << "stopping on signal " << signal;
 }
 

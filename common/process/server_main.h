@@ -28,17 +28,17 @@ struct ServerProgram {
   std::function<absl::Status(const Settings&, const TerminationSignals&)> run;
 };
 
-// Parses the command line (`--config FILE`, `--set key=value`), loads the settings and runs the
-// program. Returns the exit code: 0 after a normal end, 1 after an error, which is printed to
-// stderr, and CLI11's exit code if the command line is invalid.
+// Parses the command line (`--config FILE`, `--set key=value`), loads the settings, also from the
+// environment, and runs the program. Returns the exit code: 0 after a normal end, 1 after an error,
+// which is printed to stderr, and CLI11's exit code if the command line is invalid.
 int ServerMain(int argc, char** argv, const ServerProgram& program);
 
 // Returns the address that other nodes and clients connect to: `configured` if it is set, otherwise
 // the address on which the server listens, with the actual port.
 std::string AdvertisedEndpoint(const std::optional<Endpoint>& configured, const Server& server);
 
-// Prints "listening on host:port" to stdout, which tools wait for. Then waits for the signal to
-// stop.
+// Prints "listening on host:port" to stdout, which tools wait for, and notifies systemd. Then waits
+// for the signal to stop.
 void AnnounceAndWait(const Server& server, const TerminationSignals& signals);
 
 }  // namespace conclave

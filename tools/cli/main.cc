@@ -15,6 +15,7 @@
 #include "tools/cli/completion/commands.h"
 #include "tools/cli/consume/commands.h"
 #include "tools/cli/group/commands.h"
+#include "tools/cli/node/commands.h"
 #include "tools/cli/produce/commands.h"
 #include "tools/cli/quorum/commands.h"
 #include "tools/cli/security/commands.h"
@@ -53,13 +54,15 @@ int main(int argc, char** argv) {
   root.AddOption("--output", globals.output, "Output format")
       ->Check(OneOf({"table", "json"}))
       ->ShowDefault();
-  root.AddOption("--timeout", globals.timeout_seconds,
-                 "Time limit, in seconds or with a unit such as 2m, for each request, and for "
-                 "waiting until nodes of 'conclave "
-                 "cluster' have started. A stopping node may take longer while it uses the disk")
-      ->Transform(DurationToSeconds())
-      ->Check(Range(1, 3600))
-      ->ShowDefault();
+  const Option* timeout =
+      root.AddOption(
+              "--timeout", globals.timeout_seconds,
+              "Time limit, in seconds or with a unit such as 2m, for each request, and for "
+              "waiting until nodes of 'conclave "
+              "cluster' have started. A stopping node may take longer while it uses the disk")
+          ->Transform(DurationToSeconds())
+          ->Check(Range(1, 3600))
+          ->ShowDefault();
   Run run;
   AddClusterCommands(root, globals, run);
   AddTopicCommands(root, globals, run);
@@ -72,11 +75,13 @@ int main(int argc, char** argv) {
   AddAclCommands(root, globals, run);
   AddQuotaCommands(root, globals, run);
   AddCertCommands(root, globals, run);
+  AddNodeCommands(root, globals, run);
   AddStorageCommands(root, globals, run);
   AddDumpCommands(root, globals, run);
   AddBenchCommands(root, globals, run);
   AddCompletionCommand(root, globals, run);
 
   if (const auto ended = line.Parse(argc, argv)) return FinishOutput(*ended);
+  globals.timeout_given = timeout->count() > 0;
   return EndBySignalIfInterrupted(FinishOutput(run()));
 }

@@ -126,14 +126,17 @@ absl::StatusOr<std::string> FindProgram(FileSystem& fs, const std::string& name,
                                         const std::string& package) {
   const std::string here = ProgramDirectory();
   const std::vector<std::string> places = {JoinPath(here, name),
+                                           JoinPath(JoinPath(ParentPath(here), "bin"), name),
                                            JoinPath(JoinPath(ParentPath(here), package), name)};
   for (const std::string& place : places) {
     const auto exists = fs.Exists(place);
     if (exists.ok() && *exists) return place;
   }
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("cannot find the program ", name, " at ", places[0], " or ",
-                                places[1], "; build everything with 'bazel build //...'"));
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat(
+          "cannot find the program ", name, " in ", here,
+          ". Install the package conclave-server, or build everything with 'bazel build //...'"));
 }
 
 std::string VotersText(const std::vector<LocalNode>& nodes, Random& random) {

@@ -260,6 +260,9 @@ class Operations : public Scenario {
     v1::TransferLeaderRequest transfer;
     transfer.set_node_id(plane().Active());
     EXPECT_EQ(Try(admin_methods::kTransferLeader, transfer).waiting_for(), "");
+    v1::UpgradeClusterRequest upgrade;
+    upgrade.set_validate_only(true);
+    EXPECT_EQ(Try(admin_methods::kUpgradeCluster, upgrade).nodes_size(), 6);
     v1::DeleteRecordsRequest records;
     records.add_partitions()->set_topic("t");
     records.mutable_partitions(0)->set_before_offset(1);

@@ -27,6 +27,8 @@ struct Globals {
   std::string client_config;
   std::string output = "table";
   int timeout_seconds = 30;
+  // True if the command line has --timeout.
+  bool timeout_given = false;
 
   bool json() const { return output == "json"; }
 };

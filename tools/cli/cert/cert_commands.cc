@@ -14,18 +14,12 @@
 #include "tools/cli/cert/certificate_listing.h"
 #include "tools/cli/cert/commands.h"
 #include "tools/cli/security/user_name.h"
+#include "tools/node/prepared_cluster.h"
 
 namespace conclave::tools {
 namespace {
 
 constexpr int64_t kSecondsPerDay = 24 * 3600;
-
-constexpr char kClientFile[] =
-    R"(# The credentials of a Conclave client. The paths are relative to this file.
-ca.file = "ca.crt"
-cert.file = "tls.crt"
-key.file = "tls.key"
-)";
 
 struct CertArguments {
   Duration lifetime() const { return Duration::Seconds(valid_seconds); }
@@ -97,7 +91,7 @@ absl::StatusOr<std::string> CreateClient(const CertArguments& arguments) {
                                               "replace a certificate with 'conclave cert renew'");
   const auto issue = arguments.is_admin ? &Authority::IssueAdmin : &Authority::IssueClient;
   RETURN_IF_ERROR((authority.*issue)(arguments.directory, arguments.user, arguments.lifetime()));
-  RETURN_IF_ERROR(WritePemFiles({{file, kClientFile, true}}, ExistingFile::kRefuse));
+  RETURN_IF_ERROR(WritePemFiles({{file, kCertificateCredentials, true}}, ExistingFile::kRefuse));
   return absl::StrCat(
       "To use it, set CONCLAVE_CLIENT_CONFIG to the path of ", file, ".",
       arguments.is_admin ? "" : "\nThe user may do nothing until 'conclave acl add' allows it.");
@@ -293,7 +287,8 @@ class CertCommands {
 void AddCertCommands(Command& app, const Globals& globals, Run& run) {
   Command* group = app.AddGroup("cert", "Create and renew the TLS certificates of a cluster");
   group->Footer(
-      "For a new cluster, with one 'cert node' for each broker and each controller:\n"
+      "'conclave cluster prepare' creates all certificates of a new cluster. By hand, with "
+      "one\n'cert node' for each broker and each controller:\n"
       "  conclave cert authority ca --new-cluster\n"
       "  conclave cert node broker-1 --authority ca --role broker --node-id 1 --host "
       "b1.example.com\n"

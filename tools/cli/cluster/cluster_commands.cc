@@ -525,11 +525,12 @@ int Restart(const Globals& globals, const ClusterArguments& arguments) {
 }  // namespace
 
 void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
-  Command* cluster =
-      app.AddGroup("cluster",
-                   "Check the health of a cluster, or run a whole cluster on this machine, for "
-                   "trials and tests");
+  Command* cluster = app.AddGroup(
+      "cluster",
+      "Check, prepare or upgrade a cluster, or run a whole cluster on this machine, for "
+      "trials and tests");
   AddHealthCommand(*cluster, globals, run);
+  AddPrepareCommand(*cluster, globals, run);
   AddUpgradeCommand(*cluster, globals, run);
   auto arguments = std::make_shared<ClusterArguments>();
   const auto add = [&](const char* verb, const char* help,

@@ -12,6 +12,8 @@ void AddBrokerCommands(Command& app, const Globals& globals, Run& run);
 
 // Adds 'health' to the group `cluster`.
 void AddHealthCommand(Command& cluster, const Globals& globals, Run& run);
+// Adds 'prepare' to the group `cluster`.
+void AddPrepareCommand(Command& cluster, const Globals& globals, Run& run);
 // Adds 'upgrade' to the group `cluster`.
 void AddUpgradeCommand(Command& cluster, const Globals& globals, Run& run);
 

@@ -1,0 +1,44 @@
+#ifndef CONCLAVE_TOOLS_NODE_NODE_FILES_H_
+#define CONCLAVE_TOOLS_NODE_NODE_FILES_H_
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/config/security_config.h"
+#include "common/types/node_name.h"
+
+namespace conclave::tools {
+
+// The file beside a controller's configuration that lets it found a quorum. It has the initial
+// voters, and exists only until the controller is formatted.
+inline constexpr char kVotersFileName[] = "controller.voters";
+
+// Return "broker.toml" and "broker-tls", or the same for a controller. With these names, the files
+// of both roles fit into one directory.
+std::string ConfigFileName(NodeRole role);
+std::string TlsFolderName(NodeRole role);
+
+// What the configuration of a node says about its files and its cluster.
+struct NodeFiles {
+  // `path` is a file with the name of ConfigFileName(), or a directory that has exactly one such
+  // file. `environment` is as for LoadSettings(). Returns INVALID_CONFIG otherwise, and for
+  // settings that the node would refuse.
+  static absl::StatusOr<NodeFiles> Load(const std::string& path,
+                                        const std::vector<std::string>& environment);
+
+  NodeRole role = NodeRole::kBroker;
+  int32_t id = 0;
+  std::string config_file;
+  std::vector<std::string> data_dirs;
+  SecurityConfig security;
+  // Only for a controller. The file may not exist.
+  std::string voters_file;
+  // Only for a broker, as host:port.
+  std::vector<std::string> controllers;
+};
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_NODE_NODE_FILES_H_

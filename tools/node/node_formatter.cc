@@ -1,0 +1,99 @@
+#include "tools/node/node_formatter.h"
+
+#include <glog/logging.h>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "common/error/error.h"
+#include "common/error/status_macros.h"
+#include "common/identity/identity.h"
+#include "common/tls/certificate.h"
+#include "common/tls/tls_paths.h"
+#include "tools/storage/format.h"
+
+namespace conclave::tools {
+
+absl::StatusOr<std::vector<std::string>> NodeFormatter::Format(bool replaces_lost_disk) {
+  std::vector<std::string> empty;
+  for (const std::string& directory : node_.data_dirs) {
+    // The node itself reports an identity that cannot be read.
+    if (absl::IsNotFound(ReadIdentity(fs_, directory).status())) empty.push_back(directory);
+  }
+  if (!replaces_lost_disk && empty.size() < node_.data_dirs.size()) empty.clear();
+  if (!empty.empty()) {
+    FormatRequest request;
+    request.role = node_.role;
+    request.node_id = node_.id;
+    ASSIGN_OR_RETURN(request.cluster_id, ClusterOfCertificate());
+    if (!replaces_lost_disk) {
+      ASSIGN_OR_RETURN(request.initial_voters, ReadInitialVoters());
+      RETURN_IF_ERROR(CheckIsNew(request.initial_voters));
+    }
+    for (const std::string& directory : empty) {
+      request.directory = directory;
+      RETURN_IF_ERROR(FormatStorage(fs_, request, random_).status());
+    }
+  }
+  RemoveInitialVoters();
+  return empty;
+}
+
+absl::StatusOr<ClusterId> NodeFormatter::ClusterOfCertificate() const {
+  if (node_.security.tls_dir.empty()) {
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat(node_.config_file,
+                                  " has no tls.dir, so the id of the cluster is unknown. Format "
+                                  "this node with 'conclave storage format'"));
+  }
+  const std::string file = TlsPaths::InDirectory(node_.security.tls_dir).cert_file;
+  ASSIGN_OR_RETURN(const auto chain, Certificate::ReadAll(file));
+  const CertificateNames names = chain.front().names();
+  if (names.node && names.node->role == node_.role && names.node->id == node_.id)
+    return names.node->cluster_id;
+  return MakeError(
+      v1::INVALID_CONFIG,
+      absl::StrCat(file, " is the certificate of ", names.ToString(), ", but ", node_.config_file,
+                   " is for ", RoleName(node_.role), " ", node_.id, ". Nothing was formatted"));
+}
+
+absl::StatusOr<std::string> NodeFormatter::ReadInitialVoters() const {
+  if (node_.voters_file.empty()) return "";
+  ASSIGN_OR_RETURN(const bool exists, fs_.Exists(node_.voters_file));
+  if (!exists) return "";
+  ASSIGN_OR_RETURN(const std::string text, ReadWholeFile(fs_, node_.voters_file, 1 << 20));
+  return std::string(absl::StripAsciiWhitespace(text));
+}
+
+absl::Status NodeFormatter::CheckIsNew(const std::string& voters) const {
+  const std::string missing = absl::StrCat(RoleName(node_.role), " ", node_.id, " has no data in ",
+                                           absl::StrJoin(node_.data_dirs, ", "), ", but ");
+  const std::string advice =
+      ". Nothing was formatted. If its disk is not mounted, mount it. If the disk is lost, repeat "
+      "the command with --replace-lost-disk";
+  if (node_.role == NodeRole::kController) {
+    if (!voters.empty()) return absl::OkStatus();
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat(missing, "it is not new: a new one has the file ", node_.voters_file, advice,
+                     ", and then run 'conclave quorum replace-voter ", node_.id, "'"));
+  }
+  ASSIGN_OR_RETURN(const bool is_registered, is_registered_());
+  if (!is_registered) return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   absl::StrCat(missing, "the cluster knows this broker already", advice,
+                                "; the broker then copies its records from the others"));
+}
+
+void NodeFormatter::RemoveInitialVoters() {
+  const auto voters = ReadInitialVoters();
+  if (!voters.ok() || voters->empty()) return;
+  absl::Status removed = fs_.RemoveFile(node_.voters_file);
+  if (removed.ok()) removed = fs_.SyncDirectory(ParentPath(node_.voters_file));
+  LOG_IF(WARNING, !removed.ok())
+      << "delete " << node_.voters_file
+      << ", so that this controller cannot found a second quorum after the loss of its disk: "
+      << removed.message();
+}
+
+}  // namespace conclave::tools
