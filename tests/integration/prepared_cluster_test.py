@@ -84,4 +84,4 @@ class PreparedClusterTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    test_main.main()
+    test_main.main(__name__)

@@ -1,8 +1,9 @@
-"""Measures NATS JetStream and Redis Streams from Debian's packages on the same machine. The report
+"""Measures NATS JetStream and Redis Streams on the same machine. The report
 explains what an acknowledgement means there."""
 
 import contextlib
 import os
+import re
 import shutil
 import subprocess
 
@@ -11,7 +12,10 @@ from loopback import listens, new_addresses, unused_address
 from processes import check_alive, run_json, running
 from waiting import wait_until
 
-EXTRA_PATH = "/usr/sbin:/usr/bin:/usr/local/bin"
+# Debian's NATS is years old, so the one from Go's module comes first.
+SEARCH_PATH = f"{os.path.expanduser('~/go/bin')}:{os.environ.get('PATH', '')}:/usr/sbin:/usr/bin:/usr/local/bin"
+INSTALLATION = {"nats-server": "go install github.com/nats-io/nats-server/v2@v2.15.3",
+                "redis-server": "apt-get install redis-server"}
 WINDOW = 4000
 
 
@@ -19,10 +23,10 @@ class NotFound(Exception):
     """The program is not installed."""
 
 
-def find(program, package):
-    path = shutil.which(program, path=os.environ.get("PATH", "") + ":" + EXTRA_PATH)
+def find(program):
+    path = shutil.which(program, path=SEARCH_PATH)
     if path is None:
-        raise NotFound(f"{program} is not installed; on Debian: apt-get install {package}")
+        raise NotFound(f"{program} is not installed; run: {INSTALLATION[program]}")
     return path
 
 
@@ -32,7 +36,8 @@ def version(program, *arguments):
                                 stderr=subprocess.STDOUT, text=True, timeout=30, check=False)
     except OSError:
         return None
-    return result.stdout.strip().splitlines()[0] if result.stdout.strip() else None
+    number = re.search(r"\d+\.\d+\.\d+", result.stdout)
+    return number and number[0]
 
 
 # --- NATS JetStream
@@ -40,7 +45,7 @@ def version(program, *arguments):
 @contextlib.contextmanager
 def _nats_servers(context, count):
     """Yields the address of one of the servers. Clients need only one."""
-    program = find("nats-server", "nats-server")
+    program = find("nats-server")
     addresses = new_addresses()
     clients = [next(addresses) for _ in range(count)]
     routes = [next(addresses) for _ in range(count)]
@@ -101,7 +106,7 @@ def nats(context):
 
 @contextlib.contextmanager
 def _redis_server(context, fsync):
-    program = find("redis-server", "redis-server")
+    program = find("redis-server")
     address = unused_address()
     host, port = address.split(":")
     with context.scratch("redis") as directory:

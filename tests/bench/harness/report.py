@@ -125,6 +125,14 @@ def _figures(figures):
     return out
 
 
+def _with_versions(lines, machine):
+    """Adds the version of each peer to its name in the rows of a table."""
+    for name in ("Kafka", "NATS", "Redis"):
+        if machine.get(name):
+            lines = [line.replace(name, f"{name} {machine[name]}") for line in lines]
+    return lines
+
+
 def _side_by_side(figures):
     out = [_row("log", "copies", "acknowledged means", "MB/s", "ack p50 at 1,000/s"),
            _row(*["---"] * 5)]
@@ -176,12 +184,14 @@ def page(run, for_docs=True):
             "One producer with default settings sends records of 1 KiB; - means not measured. All "
             "processes and clients share this machine, which slows Kafka's seven Java processes down "
             "the most.", ""]
-    out += _side_by_side(run["figures"])
+    out += _with_versions(_side_by_side(run["figures"]), run["machine"])
     out += ["", "## Targets", ""]
-    out += _targets([line for line in lines if for_docs or line["met"] is not None], run["notes"])
+    shown = [line for line in lines if for_docs or line["met"] is not None]
+    out += _with_versions(_targets(shown, run["notes"]), run["machine"])
     out += ["", "[performance.md](performance.md#open-targets) explains why targets are missed."]
     out += ["", "## How to measure", "", "```",
-            "apt-get install nats-server redis-server      # only for the comparison",
+            "apt-get install redis-server                  # only for the comparison",
+            "go install github.com/nats-io/nats-server/v2@v2.15.3   # the same",
             "tests/bench/run --docs --json benchmarks.json # five rounds, on a quiet machine; writes "
             "this page",
             "tests/bench/run --quick                       # one short round",
