@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "common/bytes/crc32c.h"
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 
 namespace conclave {
 namespace {

@@ -1,6 +1,7 @@
 #include "controller/upgrade/batch_gate.h"
 
 #include "common/error/error.h"
+#include "common/error/status_macros.h"
 #include "common/feature/level_gate.h"
 
 namespace conclave::controller {
