@@ -62,11 +62,12 @@ class PreparedClusterTest(unittest.TestCase):
         self.assertIn("a new broker needs an answer", self.refusal("broker-1", "--timeout", "4"))
         for name in ("controller-1", "controller-2", "controller-3", "broker-1", "broker-2"):
             self.start_and_wait(name)
-        self.start_and_wait("broker-3", CONCLAVE_SET_RACK="east")
+        kafka = self.cluster["nodes"][-1]["kafka"].split(":")[0] + ":1"
+        self.start_and_wait("broker-3", CONCLAVE_SET_KAFKA_ADVERTISED_LISTENER=kafka)
         self.must("cluster", "health", "--wait")
         self.must("topic", "create", "t", "--replicas", 3)
         self.must("produce", "t", stdin="first\n")
-        self.assertIn("east", self.must("broker", "list", "--output", "json"))
+        self.assertIn(kafka, self.must("broker", "list", "--output", "json"))
         self.assertNotEqual(run(CONCLAVE, "topic", "list", "--timeout", 2, "--bootstrap",
                                 self.cluster["nodes"][-1]["endpoint"]).returncode, 0)
 
