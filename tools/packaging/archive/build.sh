@@ -1,0 +1,27 @@
+# Builds the archive that runs on any x86-64 Linux. tools/package reads this file.
+
+build_archive() {
+  prepare_programs
+  local top=$work/conclave-$version name libraries packages
+  mkdir -p "$top"/{bin,lib/loaders,libexec}
+  for name in "${program_names[@]}"; do
+    install tools/packaging/archive/launcher "$top/bin/$name"
+    install "$programs/$name" "$top/libexec"
+    ln -s "../$(basename "$loader")" "$top/lib/loaders/$name"
+    write_man_page "$top/share/man" 1 "$programs/$name"
+  done
+  # The C library may load the machine's modules for name resolution. Those must not load parts of
+  # the machine's C library beside ours, so the archive also has the parts that they commonly use.
+  libraries="$(libraries_of "$programs"/*) $(echo /lib/x86_64-linux-gnu/lib{dl.so.2,resolv.so.2,rt.so.1})"
+  # shellcheck disable=SC2086
+  {
+    install -m 644 $libraries "$top/lib"
+    packages=$(packages_of $libraries)
+    copy_licences "$top/licenses" $packages
+  }
+  install "$loader" "$top/lib"
+  write_completions "$top/share"
+  copy_documents "$top"
+  install -m 644 LICENSE "$top"
+  write_tar "$top" "$output/conclave-$version-linux-x86_64.tar.gz"
+}

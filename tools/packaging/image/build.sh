@@ -1,0 +1,70 @@
+# Builds the container image without a container engine. tools/package reads this file.
+
+image_user=10001
+
+# Writes the files that make the directory a small Linux system, with the image's user.
+write_image_system() {
+  local image=$1 applet
+  mkdir -p "$image"/{dev,etc/ssl/certs,proc,sys,usr/bin,usr/lib/x86_64-linux-gnu,usr/lib64,var/lib}
+  # Every user may write here, because a platform may run the image with any user id.
+  mkdir -m 1777 "$image/tmp" "$image/var/lib/conclave"
+  ln -s usr/bin usr/lib usr/lib64 "$image"
+  install /bin/busybox "$image/usr/bin"
+  for applet in $(/bin/busybox --list | grep -vx busybox); do ln -s busybox "$image/usr/bin/$applet"; done
+  install "$loader" "$image/usr/lib64"
+  install -m 644 /etc/os-release /etc/debian_version "$image/etc"
+  # The bundle in /etc/ssl may contain private authorities of the machine that builds the image.
+  awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$image/etc/ssl/certs/ca-certificates.crt"
+  printf '%s\n' root:x:0:0::/:/bin/sh "conclave:x:$image_user:$image_user::/var/lib/conclave:/bin/sh" \
+    >"$image/etc/passwd"
+  printf '%s\n' root:x:0: "conclave:x:$image_user:" >"$image/etc/group"
+  echo 'hosts: files dns' >"$image/etc/nsswitch.conf"
+  echo '127.0.0.1 localhost' >"$image/etc/hosts"
+}
+
+# Writes all files of the image into a directory.
+write_image_files() {
+  local image=$1 libraries packages package
+  write_image_system "$image"
+  install "$programs"/* tools/packaging/image/conclave-entrypoint "$image/usr/bin"
+  install -D -m 644 -t "$image/usr/share/conclave/development" tools/packaging/image/*.toml
+  install -D -m 644 LICENSE "$image/usr/share/doc/conclave/LICENSE"
+  libraries=$(libraries_of "$programs"/* /bin/busybox)
+  # shellcheck disable=SC2086
+  {
+    install -m 644 $libraries "$image/usr/lib/x86_64-linux-gnu"
+    packages="$(packages_of $libraries) busybox ca-certificates"
+    copy_licences "$image/usr/share/doc/conclave/licenses" $packages
+  }
+  # Vulnerability scanners read the versions of the packages from this directory.
+  mkdir -p "$image/var/lib/dpkg/status.d"
+  for package in $packages; do
+    dpkg-query --status "$package" >"$image/var/lib/dpkg/status.d/$package"
+  done
+}
+
+build_image() {
+  install_packages busybox skopeo umoci
+  prepare_programs
+  local files=$work/image layout=$work/layout created
+  write_image_files "$files"
+  local tar=(tar --file "$work/layer.tar" --directory "$files" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --numeric-owner)
+  "${tar[@]}" --create --owner=0 --group=0 --anchored --exclude=./var/lib/conclave .
+  "${tar[@]}" --append --owner=$image_user --group=$image_user ./var/lib/conclave
+
+  created=$(date --utc --date "@$SOURCE_DATE_EPOCH" +%FT%TZ)
+  umoci init --layout "$layout"
+  umoci new --image "$layout:image"
+  umoci raw add-layer --image "$layout:image" --history.created "$created" \
+    --history.created_by tools/package "$work/layer.tar"
+  umoci config --image "$layout:image" --no-history --created "$created" --os linux --architecture amd64 \
+    --config.user "$image_user:$image_user" --config.entrypoint /usr/bin/conclave-entrypoint \
+    --config.env PATH=/usr/bin --config.workingdir /var/lib/conclave --config.volume /var/lib/conclave \
+    --config.exposedports 7400/tcp --config.exposedports 7480/tcp --config.exposedports 9092/tcp \
+    --config.label org.opencontainers.image.title=Conclave \
+    --config.label "org.opencontainers.image.version=$version" \
+    --config.label "org.opencontainers.image.revision=$(git rev-parse HEAD)"
+  # Only recent versions of Docker load an OCI layout. All engines load the format of `docker save`.
+  quietly skopeo --insecure-policy copy "oci:$layout:image" "docker-archive:$work/image.tar:conclave:$version"
+  gzip --no-name <"$work/image.tar" >"$output/conclave-$version-image.tar.gz"
+}
