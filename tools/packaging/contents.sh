@@ -54,13 +54,14 @@ libraries_of() {
 
 # packages_of FILE...: prints the Debian packages that contain the files.
 packages_of() {
-  local file
-  for file in "$@"; do
-    file=$(realpath "$file")
-    # Debian 12 records some files of /usr/lib and /usr/bin under /lib and /bin.
-    dpkg-query --search "$file" 2>/dev/null || dpkg-query --search "${file#/usr}" ||
-      fail "$file belongs to no Debian package, so its licence is unknown"
-  done | sed -e '/^diversion /d' -e 's/:.*//' | sort -u
+  local files file owners
+  mapfile -t files < <(realpath "$@")
+  # Debian 12 records some files of /usr/lib under /lib. One of the two names is always unknown.
+  owners=$(dpkg-query --search "${files[@]}" "${files[@]#/usr}" 2>/dev/null | grep -v '^diversion ') || true
+  for file in "${files[@]#/usr}"; do
+    grep -qF "$file" <<<"$owners" || fail "/usr$file belongs to no Debian package, so its licence is unknown"
+  done
+  cut -d : -f 1 <<<"$owners" | sort -u
 }
 
 # copy_licences DIRECTORY PACKAGE...: copies the licences of the Debian packages and of the

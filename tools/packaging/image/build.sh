@@ -24,7 +24,7 @@ write_image_system() {
 
 # Writes all files of the image into a directory.
 write_image_files() {
-  local image=$1 libraries packages package
+  local image=$1 libraries packages
   write_image_system "$image"
   install "$programs"/* tools/packaging/image/conclave-entrypoint "$image/usr/bin"
   install -D -m 644 -t "$image/usr/share/conclave/development" tools/packaging/image/*.toml
@@ -38,9 +38,9 @@ write_image_files() {
   }
   # Vulnerability scanners read the versions of the packages from this directory.
   mkdir -p "$image/var/lib/dpkg/status.d"
-  for package in $packages; do
-    dpkg-query --status "$package" >"$image/var/lib/dpkg/status.d/$package"
-  done
+  # shellcheck disable=SC2086
+  dpkg-query --status $packages |
+    directory=$image/var/lib/dpkg/status.d awk -v RS= '{ print >(ENVIRON["directory"] "/" $2) }'
 }
 
 build_image() {
