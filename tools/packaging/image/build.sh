@@ -5,7 +5,7 @@ image_user=10001
 # Writes the files that make the directory a small Linux system, with the image's user.
 write_image_system() {
   local image=$1 applet
-  mkdir -p "$image"/{dev,etc/ssl/certs,proc,sys,usr/bin,usr/lib/x86_64-linux-gnu,usr/lib64,var/lib}
+  mkdir -p "$image"/{dev,etc/ssl/certs,proc,run,sys,usr/bin,usr/lib/x86_64-linux-gnu,usr/lib64,var/lib}
   # Every user may write here, because a platform may run the image with any user id.
   mkdir -m 1777 "$image/tmp" "$image/var/lib/conclave"
   ln -s usr/bin usr/lib usr/lib64 "$image"
@@ -43,8 +43,21 @@ write_image_files() {
     directory=$image/var/lib/dpkg/status.d awk -v RS= '{ print >(ENVIRON["directory"] "/" $2) }'
 }
 
+# write_image_archive LAYOUT FILE: packs the image of an OCI layout with the index of `docker save`,
+# because older versions of Docker cannot load a layout. Only the layer is compressed: podman 4.3
+# sometimes fails to read a compressed archive.
+write_image_archive() {
+  local blobs=$1/blobs/sha256 manifest files
+  manifest=$(jq --raw-output '.manifests[0].digest | ltrimstr("sha256:")' "$1/index.json")
+  jq --arg name "conclave:$version" 'def file: .digest | ltrimstr("sha256:");
+    [{Config: .config | file, Layers: .layers | map(file), RepoTags: [$name]}]' "$blobs/$manifest" >"$blobs/manifest.json"
+  mapfile -t files < <(jq --raw-output '.[0] | .Config, .Layers[]' "$blobs/manifest.json")
+  tar --create --file "$2" --directory "$blobs" --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 \
+    --numeric-owner --mode=644 manifest.json "${files[@]}"
+}
+
 build_image() {
-  install_packages busybox skopeo umoci
+  install_packages busybox jq umoci
   prepare_programs
   local files=$work/image layout=$work/layout created
   write_image_files "$files"
@@ -64,7 +77,5 @@ build_image() {
     --config.label org.opencontainers.image.title=Conclave \
     --config.label "org.opencontainers.image.version=$version" \
     --config.label "org.opencontainers.image.revision=$(git rev-parse HEAD)"
-  # Only recent versions of Docker load an OCI layout. All engines load the format of `docker save`.
-  quietly skopeo --insecure-policy copy "oci:$layout:image" "docker-archive:$work/image.tar:conclave:$version"
-  gzip --no-name <"$work/image.tar" >"$output/conclave-$version-image.tar.gz"
+  write_image_archive "$layout" "$output/conclave-$version-image.tar"
 }
