@@ -1,0 +1,37 @@
+# Functions for chart_test and compose_test.
+. "$(dirname "${BASH_SOURCE[0]}")/../../../tools/lib/common.sh"
+
+# Installs packages of conda-forge into a cache directory, and puts their programs into PATH.
+use_conda_packages() {
+  local cache=${CONCLAVE_PACKAGE_CACHE:-$HOME/.cache/conclave-package} directory
+  directory=$cache/conda-$(echo "$*" | sha256sum | cut -c1-12)
+  if [ ! -e "$directory/complete" ]; then
+    command -v micromamba >/dev/null ||
+      fail "micromamba is missing; this test uses it to install from conda-forge: $*"
+    message "installing into $directory: $*"
+    rm -rf "$directory"
+    micromamba create --yes --quiet --prefix "$directory" --override-channels --channel conda-forge "$@" >&2
+    touch "$directory/complete"
+  fi
+  export PATH="$directory/bin:$PATH"
+}
+
+# Runs a Python test of this folder. The test has its own network, mounts and processes, so it can
+# use fixed ports, and nothing of it remains when it ends.
+run_isolated() {  # run_isolated FILE
+  [ "$(id -u)" = 0 ] || fail "this test creates namespaces: run it as root"
+  install_packages bubblewrap iproute2 python3-yaml
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  if [ -z "${CONCLAVE_PROGRAMS:-}" ]; then
+    local archives=(dist/conclave-*-linux-x86_64.tar.gz)
+    [ "${#archives[@]}" = 1 ] && [ -e "${archives[0]}" ] ||
+      fail "dist/ must have exactly one archive: run tools/package, or set CONCLAVE_PROGRAMS"
+    mkdir "$work/archive"
+    tar -xzf "${archives[0]}" -C "$work/archive" --strip-components 1
+    CONCLAVE_PROGRAMS=$work/archive/bin
+  fi
+  CONCLAVE_PROGRAMS=$(realpath "$CONCLAVE_PROGRAMS") \
+    unshare --net --mount --pid --fork --mount-proc --kill-child \
+    /usr/bin/python3 -B "tests/package/containers/$1" "$work"
+}

@@ -1,0 +1,73 @@
+"""Runs the steps of a test, and the commands that a document shows."""
+
+import os
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+PROGRAMS = Path(os.environ["CONCLAVE_PROGRAMS"])
+
+
+def run(command, stdin="", fails=False, timeout=300):
+    """Runs a list of arguments or a bash script, and returns its output. With `fails`, the command
+    must fail, and the result is its error output."""
+    arguments = ["bash", "-euo", "pipefail", "-c", command] if isinstance(command, str) else command
+    result = subprocess.run([str(each) for each in arguments], input=stdin, capture_output=True,
+                            text=True, timeout=timeout, check=False)
+    assert (result.returncode != 0) == fails, (
+        f"exit code {result.returncode} of: {command}\n{result.stdout}{result.stderr}")
+    return result.stderr if fails else result.stdout
+
+
+def wait_until(condition, what, timeout=120):
+    """Waits until the condition is true, and returns its result."""
+    deadline = time.monotonic() + timeout
+    while not (value := condition()):
+        assert time.monotonic() < deadline, f"after {timeout} s this is still not true: {what}"
+        time.sleep(0.2)
+    return value
+
+
+def expect_equal(actual, expected):
+    assert actual == expected, f"expected {expected!r}, but got {actual!r}"
+
+
+def expect_in(part, text):
+    assert part in text, f"{part!r} is missing in:\n{text}"
+
+
+def code_blocks(document, heading):
+    """Returns the code blocks between a heading of a Markdown file and the next heading."""
+    text = (ROOT / document).read_text()
+    section = re.search(rf"^##+ {re.escape(heading)}\n(.*?)(?=^##+ |\Z)", text, re.M | re.S)
+    assert section, f"{document} has no section '{heading}'"
+    blocks = re.findall(r"^( *)```\w*\n(.*?)^ *```", section[1], re.M | re.S)
+    return [re.sub(rf"^{indent}", "", block, flags=re.M) for indent, block in blocks]
+
+
+def enter(work):
+    """Makes `work` the working directory and the home, and puts the programs into PATH."""
+    os.chdir(work)
+    for name in [name for name in os.environ if name.startswith(("CONCLAVE_", "XDG_"))]:
+        del os.environ[name]
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        del os.environ[name]
+    os.environ.update(HOME=str(work), PATH=f"{PROGRAMS}:{os.environ['PATH']}")
+
+
+def run_steps(steps, logs):
+    """Runs functions that build on each other. After a failure, prints the ends of the logs."""
+    for step in steps:
+        start = time.monotonic()
+        try:
+            step()
+        except BaseException:
+            for log in sorted(logs.iterdir(), key=lambda each: each.stat().st_mtime)[-24:]:
+                lines = log.read_text(errors="replace").splitlines()[-10:]
+                print(f"--- {log.name}", *[line[:400] for line in lines], sep="\n", file=sys.stderr)
+            print(f"FAILED  {step.__name__}", file=sys.stderr)
+            raise
+        print(f"ok      {step.__name__} ({time.monotonic() - start:.0f} s)", flush=True)

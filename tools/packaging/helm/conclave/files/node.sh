@@ -1,0 +1,124 @@
+#!/bin/sh
+# Starts a controller or a broker in its pod.
+#
+#   node.sh format   formats the empty volumes as soon as that is safe; the init container runs it
+#   node.sh run      runs the server
+#
+# docs/decisions/0055-helm-chart.md explains the rules.
+set -eu
+# The first process of a container ignores a signal for which it has no handler.
+trap 'exit 143' TERM
+
+id=${POD_NAME##*-}
+voters=/etc/conclave/founding/controller.voters
+# The directory that the conclave command reads. It has links into the mounted volumes, so that the
+# node sees the files that Kubernetes renews there.
+node=/run/conclave
+
+# Prints the host and the port at which clients outside Kubernetes reach a listener.
+external_address() {  # external_address PORT
+  port=$1
+  [ "$EXTERNAL_TYPE" != NodePort ] || port=$((port + id))
+  echo "$EXTERNAL_HOST:$port" | sed "s/{id}/$id/g"
+}
+
+# Sets the settings that differ between the pods.
+export_settings() {
+  if [ "$ROLE" = controller ]; then
+    export CONCLAVE_SET_NODE_ID="$id" CONCLAVE_SET_ADVERTISED_LISTENER="$POD_NAME.$DOMAIN:7300"
+    return
+  fi
+  export CONCLAVE_SET_BROKER_ID="$id" CONCLAVE_SET_ADVERTISED_LISTENER="$POD_NAME.$DOMAIN:7400"
+  export CONCLAVE_SET_KAFKA_ADVERTISED_LISTENER="$POD_NAME.$DOMAIN:9092"
+  if [ -n "${EXTERNAL_HOST:-}" ]; then
+    kafka=$(external_address "$EXTERNAL_KAFKA_PORT")
+    grpc=$(external_address "$EXTERNAL_GRPC_PORT")
+    export CONCLAVE_SET_ADVERTISED_LISTENERS="external=$kafka,external-grpc=$grpc"
+  fi
+}
+
+link_files() {
+  mkdir -p "$node/tls"
+  for file in ca.crt tls.crt tls.key; do
+    ln -sf "/etc/conclave/tls/$ROLE-$id.$file" "$node/tls/$file"
+  done
+  ln -sf "/etc/conclave/config/$ROLE.toml" "$node/$ROLE.toml"
+  [ "$ROLE" != controller ] || ln -sf "$voters" "$node/controller.voters"
+}
+
+# Succeeds if the value replaceLostDisk names this very pod.
+is_asked_to_replace() {
+  request=/etc/conclave/config/replace-lost-disk.$POD_NAME
+  [ -e "$request" ] && [ "$(cat "$request")" = "$POD_UID" ]
+}
+
+explain_replacement() {
+  echo "If the volume of this pod is lost for good, allow the pod to format the empty one:"
+  echo "  helm upgrade --namespace $NAMESPACE $RELEASE CHART --reuse-values" \
+    "--set replaceLostDisk.$POD_NAME=$POD_UID"
+  echo "Read 'A volume is lost' in docs/kubernetes.md first."
+  [ "$ROLE" != controller ] ||
+    echo "A new cluster needs the ConfigMap $RELEASE-founding instead; see 'helm get notes $RELEASE'."
+}
+
+# Fails if a broker has an empty volume beside formatted ones. The broker would run without that
+# volume, and this script could not format it later. A volume that cannot be read does not count.
+check_no_volume_is_empty() {
+  for volume in /var/lib/conclave/data-*; do
+    if ls "$volume" >/dev/null 2>&1 && [ ! -e "$volume/data/meta.properties" ]; then
+      echo "The volume $volume is empty, but this broker has run before. Nothing was formatted."
+      explain_replacement
+      return 1
+    fi
+  done
+}
+
+# Prints the reason if it fails.
+try_format() {
+  link_files || return
+  if [ ! -e "$node/tls/tls.crt" ]; then
+    echo "The secret $RELEASE-$ROLE-tls has no certificate for $ROLE $id. Add it as" \
+      "docs/kubernetes.md describes."
+    return 1
+  fi
+  if is_asked_to_replace; then
+    conclave node format --replace-lost-disk "$node"
+  elif result=$(conclave --timeout 10 node format "$node" 2>&1); then
+    check_no_volume_is_empty && echo "$result"
+  else
+    echo "$result"
+    case $result in *--replace-lost-disk*) explain_replacement ;; esac
+    return 1
+  fi
+}
+
+# The step waits and does not exit, so that the pod continues soon after the operator has acted, and
+# so that the operator can run commands in it.
+format() {
+  previous=""
+  until outcome=$(try_format 2>&1); do
+    [ "$outcome" = "$previous" ] || printf '%s\nThe pod waits and tries again.\n' "$outcome"
+    previous=$outcome
+    sleep 2
+  done
+  echo "$outcome"
+}
+
+# No controller runs while the initial voters exist. So nothing is stored yet as long as empty
+# volumes can found a quorum.
+await_end_of_founding() {
+  [ ! -s "$voters" ] ||
+    echo "The controller starts when the job $RELEASE-end-founding-* has emptied the ConfigMap" \
+      "$RELEASE-founding. The job does that when all controllers have formatted their volumes."
+  while [ -s "$voters" ]; do sleep 1; done
+}
+
+export_settings
+case $1 in
+  format) format ;;
+  run)
+    await_end_of_founding
+    exec "conclave-$ROLE" --config "$node/$ROLE.toml"
+    ;;
+  *) echo "usage: node.sh format|run" >&2; exit 2 ;;
+esac
