@@ -38,9 +38,14 @@ x-broker: &broker
     controller-1: {condition: service_started}
     controller-2: {condition: service_started}
     controller-3: {condition: service_started}
+  # A broker is healthy if it answers and the controllers have not fenced it.
   healthcheck:
     <<: *healthcheck
-    test: [CMD, conclave, --client-config, /var/lib/conclave/health.toml, --timeout, "5", broker, list]
+    test:
+      - CMD-SHELL
+      - >-
+        conclave --client-config /var/lib/conclave/health.toml --timeout 5 broker list |
+        grep -E "^$$BROKER_ID +[^ ]+ +active"
 
 # Add further settings of docs/configuration.md here, such as CONCLAVE_SET_NUM_PARTITIONS.
 x-controller-settings: &controller-settings
@@ -118,6 +123,7 @@ services:
     <<: *broker
     environment:
       <<: *broker-settings
+      BROKER_ID: "1"
       CONCLAVE_SET_ADVERTISED_LISTENERS: host=127.0.0.1:19091,host-grpc=127.0.0.1:17401
     ports: ["127.0.0.1:19091:9094", "127.0.0.1:17401:7404"]
     volumes: ["broker-1:/var/lib/conclave"]
@@ -125,6 +131,7 @@ services:
     <<: *broker
     environment:
       <<: *broker-settings
+      BROKER_ID: "2"
       CONCLAVE_SET_ADVERTISED_LISTENERS: host=127.0.0.1:19092,host-grpc=127.0.0.1:17402
     ports: ["127.0.0.1:19092:9094", "127.0.0.1:17402:7404"]
     volumes: ["broker-2:/var/lib/conclave"]
@@ -132,6 +139,7 @@ services:
     <<: *broker
     environment:
       <<: *broker-settings
+      BROKER_ID: "3"
       CONCLAVE_SET_ADVERTISED_LISTENERS: host=127.0.0.1:19093,host-grpc=127.0.0.1:17403
     ports: ["127.0.0.1:19093:9094", "127.0.0.1:17403:7404"]
     volumes: ["broker-3:/var/lib/conclave"]

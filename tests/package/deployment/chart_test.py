@@ -21,6 +21,8 @@ from steps import ROOT, code_blocks, enter, expect_equal, expect_in, run, run_st
 CHART = ROOT / "tools/packaging/helm/conclave"
 CONTROLLERS = [f"conclave-controller-{i}" for i in (1, 2, 3)]
 BROKERS = [f"conclave-broker-{i}" for i in (1, 2, 3)]
+# The options of a second, small cluster.
+SMALL = "--namespace other --set controllers.replicas=1,brokers.replicas=1,brokers.storage.volumes=2"
 
 
 def page(heading):
@@ -50,6 +52,10 @@ def lose_volume(pod, volume=1):
 
 def allow_formatting(pod):
     run(page("A volume is lost")[1].replace(BROKERS[1], pod))
+
+
+def apply_template(more=""):
+    run(f"helm template small {CHART} {SMALL} {more} | kubectl apply -f -")
 
 
 class ChartTest:
@@ -135,13 +141,15 @@ class ChartTest:
         founding = get("configmap/conclave-founding")
         expect_equal((founding.get("data"), founding["immutable"]), (None, True))
         expect_equal([restarts for _, restarts in self.running()], [0] * 6)
+        (broker,) = get(f"pod/{BROKERS[0]}")["spec"]["containers"]
+        expect_equal(broker["readinessProbe"]["httpGet"]["path"], "/readyz?in-sync=1")
 
     def the_cluster_is_secured_and_stores_records(self):
         expect_equal(run(page("Install")[-1]).splitlines()[-1], "hello")
         self.expect_all_records()
         address = "conclave-broker.conclave.svc.cluster.local"
         expect_in("3 brokers", run(
-            f"kubectl exec deploy/conclave-admin -- kcat -L -b {address}:9092 -X security.protocol=SSL "
+            f"kubectl exec deploy/conclave-admin -- /host/kcat -L -b {address}:9092 -X security.protocol=SSL "
             "-X ssl.ca.location=/etc/conclave/admin/ca.crt -X ssl.key.location=/etc/conclave/admin/tls.key "
             "-X ssl.certificate.location=/etc/conclave/admin/tls.crt"))
         admin(f"--bootstrap {address}:7400 topic list")
@@ -298,16 +306,11 @@ class ChartTest:
         self.expect_no_founding()
         self.uninstall()
 
-    def apply_template(self, more=""):
-        run(f"helm template small {CHART} {self.SMALL} {more} | kubectl apply -f -")
-
-    SMALL = "--namespace other --set controllers.replicas=1,brokers.replicas=1,brokers.storage.volumes=2"
-
     def helm_template_and_the_notes_install_a_cluster(self):
         run("kubectl create namespace other && kubectl config set-context --current --namespace other")
         restrict("other")
-        self.apply_template()
-        notes = run(f"helm install small {CHART} {self.SMALL} --dry-run=client").partition("\nNOTES:\n")[2]
+        apply_template()
+        notes = run(f"helm install small {CHART} {SMALL} --dry-run=client").partition("\nNOTES:\n")[2]
         setup, health, _ = re.findall(r"(?:^  .*\n)+", notes + "\n", re.M)
         run(f"mkdir other\ncd other\n{setup}")
         self.wait_until_ready("small-controller-1", "small-broker-1")
@@ -319,7 +322,7 @@ class ChartTest:
         identity = kept.read_text()
         lose_volume(name, volume=2)
         self.expect_refusal(name, volume=2)
-        self.apply_template(f"--set replaceLostDisk.{name}={self.kubelet.pod(name).uid}")
+        apply_template(f"--set replaceLostDisk.{name}={self.kubelet.pod(name).uid}")
         self.wait_until_ready(name)
         expect_equal(kept.read_text(), identity)
         expect_equal(run("kubectl exec deploy/small-admin -- conclave broker describe 1").count("online"), 2)
@@ -327,7 +330,7 @@ class ChartTest:
     def helm_template_founds_no_second_quorum(self):
         run("kubectl delete job --all")
         lose_volume("small-controller-1")
-        self.apply_template()
+        apply_template()
         self.expect_refusal("small-controller-1")
 
     def steps(self):
@@ -360,7 +363,7 @@ class ChartTest:
 def main():
     work = Path(sys.argv[1])
     enter(work)
-    os.environ["PATH"] = f"{ROOT}/tests/package/containers:{os.environ['PATH']}"
+    os.environ["PATH"] = f"{ROOT}/tests/package/deployment:{os.environ['PATH']}"
     test = ChartTest(work)
     run_steps(test.steps(), test.runtime.logs)
 

@@ -69,7 +69,7 @@ class ComposeProject:
 
     def is_healthy(self, name):
         kind, *command = self.services[name]["healthcheck"]["test"]
-        assert kind == "CMD"
+        command = {"CMD": [], "CMD-SHELL": ["/bin/sh", "-c"]}[kind] + command
         return subprocess.run(self.containers[name].exec_prefix() + command, capture_output=True,
                               timeout=60, check=False).returncode == 0
 

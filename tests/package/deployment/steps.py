@@ -51,10 +51,10 @@ def code_blocks(document, heading):
 def enter(work):
     """Makes `work` the working directory and the home, and puts the programs into PATH."""
     os.chdir(work)
-    for name in [name for name in os.environ if name.startswith(("CONCLAVE_", "XDG_"))]:
-        del os.environ[name]
-    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
-        del os.environ[name]
+    os.umask(0o022)
+    for name in list(os.environ):
+        if name.startswith(("CONCLAVE_", "HELM_", "XDG_")) or name.lower().endswith("_proxy"):
+            del os.environ[name]
     os.environ.update(HOME=str(work), PATH=f"{PROGRAMS}:{os.environ['PATH']}")
 
 
@@ -65,7 +65,7 @@ def run_steps(steps, logs):
         try:
             step()
         except BaseException:
-            for log in sorted(logs.iterdir(), key=lambda each: each.stat().st_mtime)[-24:]:
+            for log in sorted(logs.iterdir(), key=lambda each: each.stat().st_mtime)[-12:]:
                 lines = log.read_text(errors="replace").splitlines()[-10:]
                 print(f"--- {log.name}", *[line[:400] for line in lines], sep="\n", file=sys.stderr)
             print(f"FAILED  {step.__name__}", file=sys.stderr)

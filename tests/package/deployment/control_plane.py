@@ -29,7 +29,8 @@ class ControlPlane:
              "-addext", f"subjectAltName=IP:{GATEWAY}", "-keyout", key, "-out", certificate])
         self._tls = ssl.create_default_context(cafile=certificate)
         self._start("etcd", f"--data-dir={directory}/etcd")
-        self._start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379",
+        # This version of etcd cannot tell a watch cache that it is up to date.
+        self._start("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--watch-cache=false",
                     f"--bind-address={GATEWAY}", f"--advertise-address={GATEWAY}", f"--secure-port={PORT}",
                     f"--tls-cert-file={certificate}", f"--tls-private-key-file={key}",
                     f"--token-auth-file={directory}/tokens", "--authorization-mode=RBAC",

@@ -9,7 +9,7 @@ import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from steps import PROGRAMS
+from steps import PROGRAMS, run
 
 IMAGE_USER = 10001
 
@@ -33,20 +33,22 @@ class ContainerSpec:
 
 
 class Runtime:
-    """Starts containers. Their root file system is read-only and has only the programs, /usr and
-    the mounts."""
+    """Starts containers. Their root file system is read-only. Like the image, it has the programs
+    and BusyBox. The libraries are those of this machine, and its commands are in /host."""
 
     def __init__(self, work, network):
         self.logs = work / "logs"
         self.logs.mkdir()
-        self._root = ["--ro-bind", "/usr", "/usr", "--proc", "/proc", "--dev", "/dev",
-                      "--ro-bind", network.inside.path, "/etc/hosts"]
-        for name in ["bin", "sbin", "lib", "lib64"]:
+        busybox = work / "busybox"
+        run(f"""install -D /bin/busybox {busybox}/busybox
+                for name in $(busybox --list | grep -vx busybox); do ln -s busybox {busybox}/$name; done""")
+        self._root = ["--proc", "/proc", "--dev", "/dev", "--dir", "/etc", "--dir", "/usr",
+                      "--ro-bind", busybox, "/usr/bin", "--ro-bind", "/usr/lib", "/usr/lib",
+                      "--ro-bind", "/usr/lib64", "/usr/lib64", "--ro-bind", "/usr/bin", "/host",
+                      "--ro-bind", network.inside.path, "/etc/hosts",
+                      "--ro-bind", "/etc/resolv.conf", "/etc/resolv.conf"]
+        for name in ["bin", "lib", "lib64"]:
             self._root += ["--symlink", f"usr/{name}", f"/{name}"]
-        for name, text in {"resolv.conf": "nameserver 127.0.0.1\n", "host.conf": "multi on\n"}.items():
-            (work / name).write_text(text)
-            (work / name).chmod(0o644)
-            self._root += ["--ro-bind", work / name, f"/etc/{name}"]
 
     def start(self, name, spec, interface):
         """Starts a container. Without an interface, it has no network."""
@@ -56,7 +58,7 @@ class Runtime:
             for parent in reversed(Path(mount.target).parents[:-1]):
                 arguments += ["--dir", parent]
             arguments += ["--ro-bind" if mount.read_only else "--bind", mount.source, mount.target]
-        arguments += ["--chmod", "0755", "/etc", "--remount-ro", "/", "--chdir", spec.directory]
+        arguments += ["--remount-ro", "/", "--chdir", spec.directory]
         if interface:
             arguments = ["nsenter", f"--net=/run/netns/{interface.namespace}", *arguments]
         else:
@@ -83,9 +85,9 @@ class Container:
         self.log = log
         kept = "".join(f",+{each.lower()}" for each in spec.capabilities)
         variables = {"PATH": "/opt/image/bin:/usr/bin", **spec.environment}
-        self._as_user = ["setpriv", f"--reuid={spec.user}", f"--regid={spec.user}", "--clear-groups",
+        self._as_user = ["/host/setpriv", f"--reuid={spec.user}", f"--regid={spec.user}", "--clear-groups",
                          "--no-new-privs", "--inh-caps=-all", f"--bounding-set=-all{kept}",
-                         "env", "-i", *[f"{name}={value}" for name, value in variables.items()]]
+                         "/bin/env", "-i", *[f"{name}={value}" for name, value in variables.items()]]
         reader, writer = os.pipe()
         with log.open("a") as output:
             self._process = subprocess.Popen(

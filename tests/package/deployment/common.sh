@@ -20,7 +20,7 @@ use_conda_packages() {
 # use fixed ports, and nothing of it remains when it ends.
 run_isolated() {  # run_isolated FILE
   [ "$(id -u)" = 0 ] || fail "this test creates namespaces: run it as root"
-  install_packages bubblewrap iproute2 python3-yaml
+  install_packages bubblewrap busybox iproute2 python3-yaml
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
   if [ -z "${CONCLAVE_PROGRAMS:-}" ]; then
@@ -33,5 +33,5 @@ run_isolated() {  # run_isolated FILE
   fi
   CONCLAVE_PROGRAMS=$(realpath "$CONCLAVE_PROGRAMS") \
     unshare --net --mount --pid --fork --mount-proc --kill-child \
-    /usr/bin/python3 -B "tests/package/containers/$1" "$work"
+    /usr/bin/python3 -B "tests/package/deployment/$1" "$work"
 }

@@ -18,7 +18,6 @@ class HostsFile:
     def __init__(self, path):
         self.path = path
         path.touch()
-        path.chmod(0o644)
         self.write([])
 
     def write(self, entries):
@@ -54,6 +53,11 @@ class Network:
                 ip address add {GATEWAY}/24 dev bridge0
                 ip link set bridge0 up""")
         self._lock = threading.Lock()
+        server = socket.socket(type=socket.SOCK_DGRAM)
+        server.bind((GATEWAY, 53))
+        threading.Thread(target=_deny_all_names, args=(server,), daemon=True).start()
+        (work / "resolv.conf").write_text(f"nameserver {GATEWAY}\n")
+        run(f"mount --bind {work}/resolv.conf /etc/resolv.conf")
 
     def attach(self):
         """Returns a new interface. Its address has never been used before."""
@@ -67,6 +71,14 @@ class Network:
                     ip -n {name} link set eth0 up
                     ip -n {name} link set lo up""")
         return Interface(name, address)
+
+
+def _deny_all_names(server):
+    """Answers each DNS query with NXDOMAIN. gRPC asks for IPv6 addresses that /etc/hosts lacks, and
+    would wait for seconds without a name server."""
+    while True:
+        query, client = server.recvfrom(512)
+        server.sendto(query[:2] + b"\x81\x83" + query[4:], client)
 
 
 def forward(address, find_target):
