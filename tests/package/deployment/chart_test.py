@@ -309,8 +309,8 @@ class ChartTest:
     def helm_template_and_the_notes_install_a_cluster(self):
         run("kubectl create namespace other && kubectl config set-context --current --namespace other")
         restrict("other")
-        apply_template()
         notes = run(f"helm install small {CHART} {SMALL} --dry-run=client").partition("\nNOTES:\n")[2]
+        apply_template()
         setup, health, _ = re.findall(r"(?:^  .*\n)+", notes + "\n", re.M)
         run(f"mkdir other\ncd other\n{setup}")
         self.wait_until_ready("small-controller-1", "small-broker-1")
