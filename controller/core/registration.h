@@ -18,7 +18,8 @@ namespace conclave::controller {
 // then fenced in the same change. Replicas in directories that the broker no longer has are removed
 // from their ISRs, even if they are the last members.
 //
-// Errors: BROKER_SESSION_ALIVE (retriable) while the old stream is open, or while a process with
+// Errors: UNSUPPORTED_VERSION (final) if the broker does not support the cluster's feature level.
+// BROKER_SESSION_ALIVE (retriable) while the old stream is open, or while a process with
 // other directories may still connect again. DUPLICATE_BROKER_REGISTRATION (final) if such a
 // process is connected, or if one of the directories belongs to another broker. A repeated request
 // of the registered incarnation returns its existing epoch.
