@@ -77,6 +77,7 @@ absl::StatusOr<v1::GroupRecordValue> ParseValue(std::string_view bytes,
   if (value.version() > kVersion) {
     return WrittenByNewerVersion(absl::StrCat("a value of version ", value.version()));
   }
+  RETURN_IF_ERROR(CheckKnown(value));
   if (value.version() == 0 || value.value_case() != kind) {
     return Corrupt("its value does not match the kind of its key");
   }

@@ -228,6 +228,7 @@ v1::RegisterBrokerRequest BrokerNode::Registration(
   registration.mutable_listeners()->Add(listeners.begin(), listeners.end());
   registration.set_rack(config_.rack);
   *registration.mutable_release() = environment_.release.ToProto();
+  registration.set_stored_level(shards_.HighestStoredLevel());
   return registration;
 }
 

@@ -15,6 +15,12 @@ namespace conclave {
 // The error names the field. Thread-safe.
 absl::Status CheckLevel(const google::protobuf::Message& message, FeatureLevel level);
 
+// Returns UNSUPPORTED_VERSION if `message`, which was read, has a field or an enum value that this
+// program does not know.
+inline absl::Status CheckKnown(const google::protobuf::Message& message) {
+  return CheckLevel(message, kTestLevel);
+}
+
 }  // namespace conclave
 
 #endif  // CONCLAVE_COMMON_FEATURE_LEVEL_GATE_H_

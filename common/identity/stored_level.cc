@@ -40,6 +40,10 @@ absl::StatusOr<FeatureLevel> ReadStoredLevel(FileSystem& fs, const std::string& 
   return level;
 }
 
+absl::Status WriteStoredLevel(FileSystem& fs, const std::string& directory, FeatureLevel level) {
+  return WriteFileAtomically(fs, JoinPath(directory, kLevelFileName), LevelFileOf(level));
+}
+
 absl::Status StoredLevel::Load(const Release& release) {
   ASSIGN_OR_RETURN(stored_, ReadStoredLevel(fs_, directory_, release));
   return absl::OkStatus();
@@ -53,8 +57,7 @@ void StoredLevel::Raise(FeatureLevel level) {
 void StoredLevel::WriteIfNeeded() {
   if (wanted_ <= stored_ || std::exchange(is_writing_, true)) return;
   worker_.Post([this, level = wanted_] {
-    const absl::Status result =
-        WriteFileAtomically(fs_, JoinPath(directory_, kLevelFileName), LevelFileOf(level));
+    const absl::Status result = WriteStoredLevel(fs_, directory_, level);
     executor_.Post([this, level, result] { OnWritten(level, result); });
   });
 }

@@ -20,6 +20,8 @@ inline constexpr char kLevelFileName[] = "feature.level";
 // file is damaged. Call this before anything in the directory is changed.
 absl::StatusOr<FeatureLevel> ReadStoredLevel(FileSystem& fs, const std::string& directory,
                                              const Release& release);
+// Replaces that file atomically and durably.
+absl::Status WriteStoredLevel(FileSystem& fs, const std::string& directory, FeatureLevel level);
 
 // The feature level that a data directory requires of programs. A node stores it before the
 // directory gets any data of that level.

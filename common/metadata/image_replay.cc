@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/feature/level_gate.h"
 #include "common/metadata/image.h"
 #include "common/metadata/replay.h"
 
@@ -105,6 +106,7 @@ absl::StatusOr<MetadataImage> MetadataImage::FromSnapshot(const std::string& dat
   if (!snapshot.ParseFromString(data)) {
     return MakeError(v1::CORRUPT_MESSAGE, "the metadata in the snapshot cannot be parsed");
   }
+  RETURN_IF_ERROR(CheckKnown(snapshot));
   return FromProto(snapshot.image(),
                    {LogIndex(snapshot.position().index()), Term(snapshot.position().term())});
 }

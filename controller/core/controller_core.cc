@@ -153,7 +153,10 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroke
       other_histories_.emplace(broker, status.message());
     return status;
   }
-  return controller::RegisterBroker(speculative_, sessions_, reports_, request, now);
+  ASSIGN_OR_RETURN(auto change,
+                   controller::RegisterBroker(speculative_, sessions_, reports_, request, now));
+  RETURN_IF_ERROR(RequireStoredLevel(speculative_, request, initial_level_, now, change.batches));
+  return change;
 }
 
 absl::StatusOr<Change<NoResponse>> ControllerCore::UnregisterBroker(BrokerId broker, Now now) {

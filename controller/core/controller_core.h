@@ -51,7 +51,7 @@ class ControllerCore {
     // The time between two checks of LeaderBalance; zero disables them.
     Duration leader_balance_interval = Duration::Seconds(300);
     Duration power_loss_election_wait = Duration::Seconds(30);
-    // The feature level of a new cluster.
+    // The highest feature level of this controller. A new cluster starts with it.
     FeatureLevel initial_level = kFirstLevel;
   };
 

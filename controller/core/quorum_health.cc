@@ -44,7 +44,9 @@ std::string Silence(const v1::QuorumMember& voter) {
 // Returns the next step for a voter that does not answer.
 std::string AdviceFor(const v1::DescribeQuorumResponse& quorum, const v1::QuorumMember& voter) {
   for (const v1::QuorumMember& observer : quorum.observers()) {
-    if (observer.node_id() != voter.node_id()) continue;
+    if (observer.node_id() != voter.node_id() ||
+        observer.state() == v1::QUORUM_MEMBER_STATE_UNREACHABLE)
+      continue;
     return absl::StrCat(
         "A controller with this id runs on another directory. To use that one, run 'conclave "
         "quorum replace-voter ",

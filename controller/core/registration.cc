@@ -217,4 +217,24 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
   return Change<NoResponse>{builder.Take(), {}};
 }
 
+absl::Status RequireStoredLevel(const MetadataImage& image,
+                                const v1::RegisterBrokerRequest& request,
+                                FeatureLevel highest_level, Now now, Batches& batches) {
+  if (batches.empty() || request.stored_level() <= image.required_level()) return absl::OkStatus();
+  if (request.stored_level() > highest_level) {
+    return MakeError(v1::UNSUPPORTED_VERSION,
+                     absl::StrCat("broker ", request.broker_id(), " has data of feature level ",
+                                  request.stored_level(),
+                                  ", which the active controller does not support. Start all "
+                                  "controllers with the version of the broker"));
+  }
+  v1::MetadataRecord record;
+  record.mutable_feature_level()->set_feature_level(image.feature_level());
+  record.mutable_feature_level()->set_required_level(request.stored_level());
+  BatchBuilder builder(now.wall);
+  builder.Add(std::move(record));
+  batches.insert(batches.begin(), builder.Take().front());
+  return absl::OkStatus();
+}
+
 }  // namespace conclave::controller

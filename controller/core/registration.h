@@ -37,6 +37,14 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
                                                     const Sessions& sessions, BrokerId broker,
                                                     Now now);
 
+// A quorum that was recovered from an old copy may not know that the feature level was raised. If
+// the broker has data of a higher level, this puts a batch before `batches` that requires that
+// level again, so that no older node reads the data. Returns UNSUPPORTED_VERSION if the level is
+// above `highest_level`, which is that of the controller.
+absl::Status RequireStoredLevel(const MetadataImage& image,
+                                const v1::RegisterBrokerRequest& request,
+                                FeatureLevel highest_level, Now now, Batches& batches);
+
 }  // namespace conclave::controller
 
 #endif  // CONCLAVE_CONTROLLER_CORE_REGISTRATION_H_

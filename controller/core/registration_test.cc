@@ -27,6 +27,17 @@ TEST_F(RegistrationTest, TheEpochIsTheIndexAndTheBrokerStartsFenced) {
   EXPECT_EQ(core.committed().FindBroker(BrokerId(1))->epoch, BrokerEpoch(2));
 }
 
+TEST_F(RegistrationTest, DataOfAHigherLevelMakesTheClusterRequireThatLevel) {
+  auto request = Registration(1);
+  request.set_stored_level(2);
+  EXPECT_EQ(CodeOf(request), v1::UNSUPPORTED_VERSION);
+  Batches batches(1);
+  ASSERT_TRUE(RequireStoredLevel(core.committed(), request, 2, now, batches).ok());
+  ASSERT_EQ(batches.size(), 2u);
+  EXPECT_EQ(batches[0].records(0).feature_level().required_level(), 2);
+  EXPECT_EQ(batches[0].records(0).feature_level().feature_level(), 1);
+}
+
 TEST_F(RegistrationTest, ARetryOfTheSameIncarnationGetsTheSameEpoch) {
   Start(1);
   const size_t before = log.size();

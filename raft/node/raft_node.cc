@@ -227,11 +227,11 @@ void RaftNode::LogRejections(const std::vector<Rejection>& rejections) {
     if (rejection.reason == RejectionReason::kFormattedAgain) {
       return Fail(MakeError(
           v1::INCONSISTENT_VOTER_SET,
-          absl::StrCat(
-              rejection.detail,
-              ". Format an empty directory without --initial-voters, start this controller on it "
-              "with controller.bootstrap, and run 'conclave quorum replace-voter ",
-              core_->self().node.value(), "' (or add-voter, if no voter has this id)")));
+          absl::StrCat(rejection.detail,
+                       ". Format an empty directory without --initial-voters (or with "
+                       "--replace-lost-disk), start this controller on it "
+                       "with controller.bootstrap, and run 'conclave quorum replace-voter ",
+                       core_->self().node.value(), "' (or add-voter, if no voter has this id)")));
     }
     if (rejection.reason == RejectionReason::kContradictsCommitted) {
       Fail(MakeError(

@@ -10,7 +10,7 @@ import unittest
 
 import test_main
 from conclave_cluster import CONCLAVE, run
-from loopback import unused_address
+from loopback import new_host, unused_address
 
 
 class PreparedClusterTest(unittest.TestCase):
@@ -26,8 +26,8 @@ class PreparedClusterTest(unittest.TestCase):
         self.cluster = json.loads(prepared.stdout)
         self.processes = {}
 
-    def start(self, name, *options, **variables):
-        process = subprocess.Popen([CONCLAVE, "node", "run", name, *options], cwd=self.dir,
+    def start(self, name, **variables):
+        process = subprocess.Popen([CONCLAVE, "node", "run", name], cwd=self.dir,
                                    env={**os.environ, **variables})
         self.addCleanup(process.wait)
         self.addCleanup(process.kill)
@@ -50,12 +50,12 @@ class PreparedClusterTest(unittest.TestCase):
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         return result.stdout
 
-    def start_and_wait(self, name, *options, **variables):
+    def start_and_wait(self, name, **variables):
         """Starts a node as systemd does, and returns when it reports that it is ready."""
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
             manager.bind("")
             manager.settimeout(90)
-            self.start(name, *options, NOTIFY_SOCKET="@" + manager.getsockname()[1:].decode(), **variables)
+            self.start(name, NOTIFY_SOCKET="@" + manager.getsockname()[1:].decode(), **variables)
             self.assertEqual(manager.recv(1000).split(b"\n")[0], b"READY=1")
 
     def test_nodes_form_a_cluster_and_format_a_lost_disk_only_on_request(self):
@@ -73,15 +73,26 @@ class PreparedClusterTest(unittest.TestCase):
 
         self.lose_disk("broker-2")
         self.assertIn("the cluster knows this broker already", self.refusal("broker-2"))
-        self.start_and_wait("broker-2", "--replace-lost-disk")
+        self.must("node", "format", os.path.join(self.dir, "broker-2"), "--replace-lost-disk")
+        self.start_and_wait("broker-2")
         self.must("cluster", "health", "--wait")
 
         self.lose_disk("controller-3")
         self.assertIn("it is not new", self.refusal("controller-3"))
-        self.start_and_wait("controller-3", "--replace-lost-disk")
+        self.must("node", "format", os.path.join(self.dir, "controller-3"), "--replace-lost-disk")
+        self.start_and_wait("controller-3")
         self.must("quorum", "replace-voter", 3)
         self.must("cluster", "health", "--wait")
         self.assertEqual(self.must("consume", "t", "--from-beginning", "--exit-at-end"), "first\n")
+
+    def test_a_variable_cannot_open_a_secure_local_cluster(self):
+        directory = os.path.join(self.dir, "local")
+        self.addCleanup(run, CONCLAVE, "cluster", "kill", "--all", "--dir", directory)
+        started = run(CONCLAVE, "cluster", "start", "--secure", "--dir", directory, "--host", new_host(),
+                      "--controllers", 1, "--brokers", 1, "--output", "json",
+                      env={**os.environ, "CONCLAVE_SET_SECURITY_INSECURE": "true"})
+        refused = run(CONCLAVE, "topic", "list", "--timeout", 5, "--bootstrap", json.loads(started.stdout)["bootstrap"])
+        self.assertIn("needs TLS", refused.stderr)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <fstream>
 #include <sstream>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -73,7 +74,12 @@ void BecomeProgram(const std::vector<std::string>& arguments, int log_fd,
   std::vector<char*> argv;
   for (const std::string& a : arguments) argv.push_back(const_cast<char*>(a.c_str()));
   argv.push_back(nullptr);
-  execv(argv[0], argv.data());
+  std::vector<char*> variables;
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    if (!std::string_view(*variable).starts_with("CONCLAVE_SET_")) variables.push_back(*variable);
+  }
+  variables.push_back(nullptr);
+  execve(argv[0], argv.data(), variables.data());
 }
 
 }  // namespace

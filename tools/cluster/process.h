@@ -23,7 +23,8 @@ struct ProcessId {
 
 // Starts the program `arguments[0]`, an absolute path, in a new session, so that it continues after
 // this process and its terminal have ended. Its working directory is `directory`; its stdout and
-// stderr are appended to `log_file`.
+// stderr are appended to `log_file`. It does not get the variables CONCLAVE_SET_*, because one of
+// them could switch off the security of a whole cluster.
 absl::StatusOr<ProcessId> StartDetached(const std::vector<std::string>& arguments,
                                         const std::string& log_file, const std::string& directory);
 

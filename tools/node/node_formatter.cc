@@ -1,7 +1,5 @@
 #include "tools/node/node_formatter.h"
 
-#include <glog/logging.h>
-
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -26,16 +24,22 @@ absl::StatusOr<std::vector<std::string>> NodeFormatter::Format(bool replaces_los
     request.role = node_.role;
     request.node_id = node_.id;
     ASSIGN_OR_RETURN(request.cluster_id, ClusterOfCertificate());
+    ASSIGN_OR_RETURN(request.initial_voters, ReadInitialVoters());
     if (!replaces_lost_disk) {
-      ASSIGN_OR_RETURN(request.initial_voters, ReadInitialVoters());
       RETURN_IF_ERROR(CheckIsNew(request.initial_voters));
+    } else if (!request.initial_voters.empty()) {
+      return MakeError(
+          v1::INVALID_REQUEST,
+          absl::StrCat(node_.voters_file,
+                       " says that this controller is new. Nothing was formatted. If it has run "
+                       "before, delete that file. Otherwise leave out --replace-lost-disk"));
     }
     for (const std::string& directory : empty) {
       request.directory = directory;
       RETURN_IF_ERROR(FormatStorage(fs_, request, random_).status());
     }
   }
-  RemoveInitialVoters();
+  RETURN_IF_ERROR(RemoveInitialVoters());
   return empty;
 }
 
@@ -69,14 +73,15 @@ absl::Status NodeFormatter::CheckIsNew(const std::string& voters) const {
   const std::string missing = absl::StrCat(RoleName(node_.role), " ", node_.id, " has no data in ",
                                            absl::StrJoin(node_.data_dirs, ", "), ", but ");
   const std::string advice =
-      ". Nothing was formatted. If its disk is not mounted, mount it. If the disk is lost, repeat "
-      "the command with --replace-lost-disk";
+      ". Nothing was formatted. If its disk is not mounted, mount it. If the disk is lost, run "
+      "'conclave node format --replace-lost-disk'";
   if (node_.role == NodeRole::kController) {
     if (!voters.empty()) return absl::OkStatus();
     return MakeError(
         v1::INVALID_REQUEST,
         absl::StrCat(missing, "it is not new: a new one has the file ", node_.voters_file, advice,
-                     ", and then run 'conclave quorum replace-voter ", node_.id, "'"));
+                     ", start the controller, and run 'conclave quorum replace-voter ", node_.id,
+                     "'"));
   }
   ASSIGN_OR_RETURN(const bool is_registered, is_registered_());
   if (!is_registered) return absl::OkStatus();
@@ -85,15 +90,17 @@ absl::Status NodeFormatter::CheckIsNew(const std::string& voters) const {
                                 "; the broker then copies its records from the others"));
 }
 
-void NodeFormatter::RemoveInitialVoters() {
-  const auto voters = ReadInitialVoters();
-  if (!voters.ok() || voters->empty()) return;
-  absl::Status removed = fs_.RemoveFile(node_.voters_file);
-  if (removed.ok()) removed = fs_.SyncDirectory(ParentPath(node_.voters_file));
-  LOG_IF(WARNING, !removed.ok())
-      << "delete " << node_.voters_file
-      << ", so that this controller cannot found a second quorum after the loss of its disk: "
-      << removed.message();
+absl::Status NodeFormatter::RemoveInitialVoters() {
+  ASSIGN_OR_RETURN(const std::string voters, ReadInitialVoters());
+  if (voters.empty()) return absl::OkStatus();
+  const absl::Status removed = fs_.RemoveFile(node_.voters_file);
+  if (removed.ok()) return fs_.SyncDirectory(ParentPath(node_.voters_file));
+  return MakeError(
+      v1::STORAGE_ERROR,
+      absl::StrCat("the controller is formatted, but ", node_.voters_file,
+                   " cannot be deleted. With that file, the controller would found a second quorum "
+                   "after the loss of its disk. Delete it, and repeat the command (",
+                   removed.message(), ")"));
 }
 
 }  // namespace conclave::tools

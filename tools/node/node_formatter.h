@@ -29,6 +29,7 @@ class NodeFormatter {
   // Returns the directories that it has formatted; none if the node has a formatted one. Returns
   // INVALID_REQUEST if all directories are empty although the node is not new. With
   // `replaces_lost_disk`, it formats every empty directory; a controller then becomes an observer.
+  // Returns STORAGE_ERROR if it cannot delete the file with the initial voters afterwards.
   absl::StatusOr<std::vector<std::string>> Format(bool replaces_lost_disk);
 
  private:
@@ -36,7 +37,7 @@ class NodeFormatter {
   // Returns an empty text if the controller has no file with voters.
   absl::StatusOr<std::string> ReadInitialVoters() const;
   absl::Status CheckIsNew(const std::string& voters) const;
-  void RemoveInitialVoters();
+  absl::Status RemoveInitialVoters();
 
   FileSystem& fs_;
   const NodeFiles& node_;

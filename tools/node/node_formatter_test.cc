@@ -50,6 +50,7 @@ class PreparedNodeTest : public ::testing::Test {
 };
 
 TEST_F(PreparedNodeTest, AControllerFoundsAQuorumOnlyOnce) {
+  EXPECT_THAT(Format("controller-2", true), ::testing::HasSubstr("this controller is new"));
   EXPECT_EQ(Format("controller-2"), "1");
   const auto first = ReadIdentity(fs_, dir_ + "/controller-2/data");
   EXPECT_EQ(first->cluster_id, cluster_);

@@ -87,8 +87,9 @@ END
 
 # copy_documents DIRECTORY: copies the documents for users, with the files for monitoring.
 copy_documents() {
-  copy_sources "$1" README.md CHANGELOG.md SECURITY.md docs monitoring client/python/README.md \
-    tools/packaging/compose/README.md ':!*BUILD.bazel' ':!*_test.*'
+  copy_sources "$1" README.md CHANGELOG.md SECURITY.md CONTRIBUTING.md docs monitoring client/python/README.md \
+    tools/packaging/compose/README.md tools/packaging/helm ':(glob)tests/package/**/README.md' \
+    tests/compat/README.md 'tests/compat/*.txt' ':!*BUILD.bazel' ':!*_test.*'
 }
 
 # write_completions DIRECTORY: writes the completions where bash and zsh look below share/.

@@ -111,6 +111,9 @@ absl::StatusOr<Identity> FormatStorage(FileSystem& fs, const FormatRequest& requ
   RETURN_IF_ERROR(CheckRequest(request));
   RETURN_IF_ERROR(CheckEmpty(fs, request.directory, request.role));
   RETURN_IF_ERROR(CreateDirectories(fs, request.directory));
+  ASSIGN_OR_RETURN(const auto lock, LockDirectory(fs, request.directory));
+  // Another command may have formatted the directory meanwhile.
+  RETURN_IF_ERROR(CheckEmpty(fs, request.directory, request.role));
   Identity identity{.role = request.role,
                     .node_id = request.node_id,
                     .cluster_id = request.cluster_id,

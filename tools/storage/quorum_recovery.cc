@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/identity/stored_level.h"
 #include "common/snapshot/snapshot_directory.h"
 #include "controller/core/recovered_metadata.h"
 #include "raft/storage/rocksdb_log_storage.h"
@@ -67,11 +68,21 @@ absl::Status CopyFiles(FileSystem& fs, const std::string& from, const std::strin
   return status;
 }
 
+// Keeps older programs away from `directory`, if `stored` has data that they cannot read.
+absl::Status RequireLevelOf(FileSystem& fs, const StoredMetadata& stored,
+                            const std::string& directory) {
+  ASSIGN_OR_RETURN(FeatureLevel level, ReadStoredLevel(fs, stored.directory, ThisRelease()));
+  if (stored.image.ok()) level = std::max(level, stored.image->required_level());
+  ASSIGN_OR_RETURN(const FeatureLevel present, ReadStoredLevel(fs, directory, ThisRelease()));
+  return level > present ? WriteStoredLevel(fs, directory, level) : absl::OkStatus();
+}
+
 // The backup is a complete data directory. Its identity comes last, so an incomplete one is not.
 absl::Status BackUp(FileSystem& fs, const StoredMetadata& stored, const std::string& to) {
   for (const char* folder : {kRaftDirectoryName, kSnapshotDirectoryName}) {
     RETURN_IF_ERROR(CopyFiles(fs, JoinPath(stored.directory, folder), JoinPath(to, folder)));
   }
+  RETURN_IF_ERROR(RequireLevelOf(fs, stored, to));
   return WriteIdentity(fs, to, stored.identity);
 }
 
@@ -217,6 +228,7 @@ absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime no
 
   const std::string backup = JoinPath(survivor().directory, "before-" + quorum.ToString());
   absl::Status status = BackUp(*fs_, survivor(), backup);
+  if (status.ok()) status = RequireLevelOf(*fs_, source(), survivor().directory);
   if (status.ok()) status = Install(*fs_, survivor().directory, snapshot, quorum);
   if (!status.ok()) return status;
   return backup;

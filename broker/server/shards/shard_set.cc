@@ -174,6 +174,14 @@ void ShardSet::SetBrokerEpoch(BrokerEpoch epoch) {
   for (ServedDirectory& directory : directories_) directory.SetBrokerEpoch(epoch);
 }
 
+FeatureLevel ShardSet::HighestStoredLevel() const {
+  FeatureLevel level = kFirstLevel;
+  for (const ServedDirectory& directory : directories_) {
+    if (directory.failure().ok()) level = std::max(level, directory.stored_level().level());
+  }
+  return level;
+}
+
 v1::NodeVersion ShardSet::DescribeVersion() const {
   v1::NodeVersion version;
   *version.mutable_release() = release_.ToProto();

@@ -81,6 +81,8 @@ class ShardSet {
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
   void AddReports(v1::BrokerHeartbeat& heartbeat) const;
   v1::NodeVersion DescribeVersion() const;
+  // Returns the highest level that an online directory requires.
+  FeatureLevel HighestStoredLevel() const;
   std::set<PartitionId> Unconfirmed() const;
   std::set<BrokerId> UnreachableLeaders() const;
 

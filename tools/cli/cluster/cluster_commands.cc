@@ -112,6 +112,7 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
     return;
   }
   PrintTable({"NODE", "STATE", "PID", "ENDPOINT", "LOG"}, rows);
+  if (cluster.Running().empty()) return;
   if (!kafka.empty()) std::cout << "\nKafka clients: bootstrap.servers=" << kafka << "\n";
   if (security.Exists()) {
     if (!kafka.empty()) {
@@ -170,7 +171,10 @@ void ReportUnusualPorts(const LocalCluster& cluster) {
   if (others.empty()) return;
   std::cerr << "conclave: usual ports are in use or belong to another local cluster, so free ones "
                "were chosen: "
-            << others << std::endl;
+            << others
+            << ". The ports for Kafka clients may differ, too; see below. A stopped cluster keeps "
+               "its ports until you delete its directory"
+            << std::endl;
 }
 
 // Adds the cluster to the registry. Warns on stderr if there are copies of the cluster, or if the

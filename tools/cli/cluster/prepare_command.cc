@@ -48,18 +48,18 @@ void ShowPrepared(const Globals& globals, const std::string& directory, const Cl
                       {"client_config_file", credentials},
                       {"nodes", nodes}});
   }
-  std::cout << "Move each directory to its machine, and run the command there, the controllers "
+  std::cout << "Copy each directory to its machine, and run the command there, the controllers "
                "first:\n\n";
   PrintTable({"MACHINE", "DIRECTORY", "COMMAND"}, rows);
-  std::cout
-      << "\nThe command runs the node in the foreground, with its data in that directory. "
-         "With the Debian\npackages, run 'sudo conclave-install-node DIRECTORY' instead, which "
-         "sets up a service.\nFor other disks or settings, edit the .toml file first.\n\nWhoever "
-         "has "
-      << authority
-      << " controls the cluster. Keep it safe, and not on the nodes.\nThen log in as the "
-         "administrator:\n\nexport CONCLAVE_CLIENT_CONFIG="
-      << credentials << "\nconclave cluster health --wait" << std::endl;
+  std::cout << "\nThe command runs the node in the foreground, with its data in that directory. "
+               "With the Debian\npackages, run 'sudo conclave-install-node DIRECTORY' instead, "
+               "which sets up a service.\n"
+               "For other disks or settings, edit the .toml file first.\n\n"
+            << "Keep " << directory
+            << " safe: it has all keys, and you need it to renew certificates and to add nodes.\n"
+            << "When the cluster runs, delete " << JoinPath(directory, "*/controller.voters")
+            << ", and log in as the administrator:\n\nexport CONCLAVE_CLIENT_CONFIG=" << credentials
+            << "\nconclave cluster health --wait" << std::endl;
 }
 
 int Prepare(const Globals& globals, const PrepareArguments& arguments, const ClusterPlan& plan) {

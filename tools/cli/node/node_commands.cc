@@ -17,6 +17,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/fs/posix_file_system.h"
+#include "common/identity/identity.h"
 #include "common/random/entropy.h"
 #include "common/tls/tls_paths.h"
 #include "tools/cli/base/command_line.h"
@@ -78,6 +79,13 @@ absl::StatusOr<std::vector<std::string>> FormatIfNew(const Globals& globals, con
     std::cerr << "conclave: formatted " << directory << " for " << RoleName(node.role) << " "
               << node.id << std::endl;
   }
+  for (const std::string& directory : node.data_dirs) {
+    if (!absl::IsNotFound(ReadIdentity(fs, directory).status())) continue;
+    std::cerr << "conclave: " << directory
+              << " is not formatted, so the broker runs without it. Mount its disk. For a new "
+                 "disk, see 'Add a disk' in docs/operations.md"
+              << std::endl;
+  }
   return formatted;
 }
 
@@ -131,9 +139,6 @@ void AddNodeCommands(Command& app, const Globals& globals, Run& run) {
         ->Check(NotEmpty())
         ->Suggest(Suggestion::kFiles)
         ->Required();
-    command->AddFlag("--replace-lost-disk", arguments->replaces_lost_disk,
-                     "Format every empty data directory, although the node has run before. The "
-                     "cluster gives up the data that was there");
     command->Footer(
         "A controller is new if the file controller.voters is beside its configuration; this\n"
         "command deletes that file. A broker is new if the controllers do not know its id; this\n"
@@ -141,9 +146,14 @@ void AddNodeCommands(Command& app, const Globals& globals, Run& run) {
     command->OnParsed([&globals, &run, arguments, action] {
       run = [&globals, arguments, action] { return action(globals, *arguments); };
     });
+    return command;
   };
   add("run", "Format the node if it is new, and run it in the foreground", RunNode);
-  add("format", "Format the node if it is new", FormatNode);
+  // 'run' lacks this option, because it would stay in a start script.
+  add("format", "Format the node if it is new", FormatNode)
+      ->AddFlag("--replace-lost-disk", arguments->replaces_lost_disk,
+                "Format every empty data directory, although the node has run before. The "
+                "cluster gives up the data that was there");
 }
 
 }  // namespace conclave::tools

@@ -56,7 +56,8 @@ absl::StatusOr<v1::QuorumMemberId> FindAdded(const v1::DescribeQuorumResponse& q
     return MakeError(v1::NOT_READY,
                      absl::StrCat("the quorum has no observer with node id ", node,
                                   arguments.directory_id.empty() ? "" : " and this directory id",
-                                  ". Format the new controller without --initial-voters, start it "
+                                  ". Format the new controller without --initial-voters (or with "
+                                  "--replace-lost-disk), start it "
                                   "with controller.bootstrap, and check 'conclave quorum status'"));
   }
   return MakeError(

@@ -12,6 +12,7 @@
 #include "common/bytes/printable.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/feature/level_gate.h"
 #include "common/fs/posix_file_system.h"
 #include "common/metadata/image.h"
 #include "common/metadata/secrets.h"
@@ -84,6 +85,12 @@ const char* KindName(raft::EntryKind kind) {
   return "unknown";
 }
 
+// Protobuf leaves unknown fields out of the JSON.
+void WarnIfNewer(const google::protobuf::Message& message) {
+  if (const absl::Status known = CheckKnown(message); !known.ok())
+    std::cerr << "warning: the output is incomplete: " << known.message() << '\n';
+}
+
 Document ToJson(const raft::Entry& entry) {
   Document json = {
       {"index", entry.index.value()}, {"term", entry.term.value()}, {"kind", KindName(entry.kind)}};
@@ -92,6 +99,7 @@ Document ToJson(const raft::Entry& entry) {
   if (entry.kind == raft::EntryKind::kVoters && voters.ParseFromString(*entry.data)) {
     json["voters"] = ToJson(voters)["voters"];
   } else if (entry.kind == raft::EntryKind::kData && batch.ParseFromString(*entry.data)) {
+    WarnIfNewer(batch);
     json["batch"] = ToJson(batch);
   } else if (entry.kind != raft::EntryKind::kNoop) {
     json["undecodable_bytes"] = entry.data->size();
@@ -138,6 +146,7 @@ int DumpSnapshot(const std::string& path) {
   }
   Document json = {{"index", file->index.value()}, {"term", file->term.value()}};
   json.update(ToJson(voters));
+  WarnIfNewer(snapshot);
   json.update(ToJson(snapshot));
   PrintJson(Json::FromText(json.dump()));
   return kDone;

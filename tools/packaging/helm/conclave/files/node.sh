@@ -46,10 +46,10 @@ link_files() {
   [ "$ROLE" != controller ] || ln -sf "$voters" "$node/controller.voters"
 }
 
-# Succeeds if the value replaceLostDisk names this very pod.
+# Succeeds if the value replaceLostDisk names this very pod, and the pod has not used it yet.
 is_asked_to_replace() {
   request=/etc/conclave/config/replace-lost-disk.$POD_NAME
-  [ -e "$request" ] && [ "$(cat "$request")" = "$POD_UID" ]
+  [ ! -e "$node/disk-was-replaced" ] && [ -e "$request" ] && [ "$(cat "$request")" = "$POD_UID" ]
 }
 
 explain_replacement() {
@@ -82,7 +82,7 @@ try_format() {
     return 1
   fi
   if is_asked_to_replace; then
-    conclave node format --replace-lost-disk "$node"
+    conclave node format --replace-lost-disk "$node" && : >"$node/disk-was-replaced"
   elif result=$(conclave --timeout 10 node format "$node" 2>&1); then
     check_no_volume_is_empty && echo "$result"
   else
