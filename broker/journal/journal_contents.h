@@ -47,8 +47,8 @@ class JournalContents {
   std::map<PartitionId, Log> logs_;
   // The number of logs that need the file.
   size_t needed_ = 0;
-  // The logs in the order of their first records, and how many of them NextToSync() has visited for
-  // each shard.
+  // `order_` lists the logs in the order of their first records. For each shard, the map counts how
+  // many of them NextToSync() has visited.
   std::vector<PartitionId> order_;
   std::map<int, size_t> visited_;
 };

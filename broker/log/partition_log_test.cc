@@ -570,6 +570,7 @@ TEST(PartitionLogTest, R24AnIndexThatIsACircularLinkIsRebuilt) {
 
 TEST(PartitionLogTest, OnlyTheNewestSegmentReservesDiskSpace) {
   PosixFileSystem fs;
+  fs.SetMinFreeShare(0);
   PartitionLog::OpenOptions options;
   options.config = SmallSegments();
   options.config.segment_bytes = 3 << 20;
@@ -585,8 +586,7 @@ TEST(PartitionLogTest, OnlyTheNewestSegmentReservesDiskSpace) {
   large.value_bytes = 100'000;
   for (int i = 0; i < 16; ++i) Append(**log, large);
   ASSERT_EQ((*log)->segment_count(), 1u);
-  EXPECT_GT(beyond_its_end(Offset(0)), 500'000)
-      << "the test needs a disk of which more than an eighth is free";
+  EXPECT_GT(beyond_its_end(Offset(0)), 500'000);
   while ((*log)->segment_count() == 1) Append(**log, large);
   EXPECT_LT(beyond_its_end(Offset(0)), 500'000);
   const Offset second = (*log)->log_end() - 1;

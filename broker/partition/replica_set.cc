@@ -222,9 +222,9 @@ bool ReplicaSet::StartDirectory() {
   return false;
 }
 
-// A new topic may have the name of a deleted one, whose logs belong to other shards. So the start
-// and each update that deletes topics are steps of the barrier. A shard has reached a step when its
-// outdated logs have been moved away.
+// A new topic may have the name of a deleted topic whose logs belong to other shards. No shard may
+// create a log before those logs are gone. Therefore, the start and each update that deletes topics
+// are steps of the barrier. A shard reaches a step when it has moved its outdated logs away.
 void ReplicaSet::ReportProgress() {
   if (has_roles_ && !logs_.IsMoving() && !creator_.IsCreating())
     shared_.barrier.Reach(options_.shard.index, step_);

@@ -89,7 +89,7 @@ class ReplicaSet {
     Random random;
     // Sends requests to the active controller, with responses on `executor`.
     FailoverCaller& controllers;
-    // Must take the directory offline, because its disk has failed. Called on `executor`.
+    // Called on `executor` when the disk has failed. The callee must take the directory offline.
     std::function<void(const absl::Status&)> on_failed;
     // Receives each change of the report for the controller. Called on `executor`.
     std::function<void(const ReplicaReport&)> on_report;
@@ -158,7 +158,8 @@ class ReplicaSet {
   // time, the executor never waits for the disk.
   bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
 
-  // Gives up all partitions, because the directory has failed. Nothing is acknowledged any more.
+  // Stops serving all partitions, because the directory has failed. The shard acknowledges no more
+  // records.
   void Fail(const absl::Status& why) { run_state_.Fail(why); }
 
   // Stops cleanly. Requests that arrive from now on are refused, because no replica has a role any

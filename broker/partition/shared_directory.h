@@ -9,7 +9,7 @@
 
 namespace conclave::broker {
 
-// What the shards of one data directory share. Thread-safe.
+// The state that all shards of one data directory share. Thread-safe.
 struct SharedDirectory {
   SharedDirectory(std::shared_ptr<DataDirectory> opened, int shards)
       : data(std::move(opened)), start(data), barrier(shards) {}

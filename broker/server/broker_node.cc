@@ -327,7 +327,7 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
     respond(std::move(response));
   };
   if (sees_state) return DescribeBroker(shards_, request.with_logs(), finish);
-  // A client that may only read the settings gets nothing else.
+  // A client that may only read the settings gets only the paths of the directories.
   v1::DescribeBrokerResponse paths;
   for (const ServedDirectory& directory : shards_.directories())
     paths.add_directories()->set_path(directory.Describe().path());

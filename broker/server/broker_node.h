@@ -139,7 +139,8 @@ class BrokerNode {
   // Knows which controller is active. The session and all requests that need the active controller
   // share it. `metadata_` does not use it, because it may watch any controller.
   const std::shared_ptr<EndpointChooser> active_controller_;
-  // Send requests to the active controller: those of clients, and those of the broker itself.
+  // These callers send requests to the active controller. One forwards the requests of clients, and
+  // the other sends those of the broker itself.
   const std::unique_ptr<FailoverCaller> controllers_;
   const std::unique_ptr<FailoverCaller> own_requests_;
   MetadataFollower metadata_;
@@ -154,7 +155,8 @@ class BrokerNode {
   bool follows_metadata_ = false;
   MetadataConfirmations confirmations_;
   Duration session_timeout_;
-  // Until then, the active controller has confirmed that the metadata is up to date.
+  // The active controller has confirmed that the metadata is up to date. The confirmation is valid
+  // until this time.
   MonotonicTime metadata_current_until_;
   BrokerContact contact_{config_.broker_id, {}, false};
   // True if the last reply of a controller showed that the broker is not fenced.

@@ -37,7 +37,8 @@ class ControllerSession : private SessionStream::Handler {
   struct Events {
     // Returns the index of the last metadata batch that the broker has applied, for heartbeats.
     std::function<LogIndex()> metadata_index;
-    // Add the data directories to a registration, and the reports about them to a heartbeat.
+    // These callbacks add the data directories to a registration, and the state of the directories
+    // to a heartbeat.
     std::function<void(v1::RegisterBrokerRequest&)> add_directories;
     std::function<void(v1::BrokerHeartbeat&)> add_reports;
     // Called after each registration, with its broker epoch.

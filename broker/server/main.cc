@@ -78,7 +78,7 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
   for (size_t i = 0; i < threads.kafka().size(); ++i)
     sources.push_back(
         {*threads.kafka()[i], std::bind_front(&Listeners::AddMetrics, &listeners, i)});
-  // A broker whose only disk hangs is not alive.
+  // The liveness check fails if the broker's only disk hangs.
   for (Shard* shard : node.shards().shards()) {
     if (node.shards().directories().size() == 1)
       sources.push_back({shard->executor(), [](MetricSamples&) {}});
@@ -97,7 +97,8 @@ Monitoring MonitoringOf(BrokerNode& node, const MethodTable& methods, const Posi
           [&node](bool in_sync) { return node.WhyNotReady(in_sync); }};
 }
 
-// Continues an audit log that exists. A new one goes to the first disk that is not full.
+// Returns the path of an existing audit log. If there is none, chooses the first directory whose
+// disk is not full.
 std::string ChooseAuditFile(const std::vector<std::string>& directories) {
   std::error_code unknown;
   auto chosen = std::ranges::find_if(directories, [&](const std::string& directory) {
@@ -186,7 +187,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   AnnounceAndWait(listeners.default_server(), signals);
   MoveLeaderships(node, executor);
   if (CloseLogs(node) || directories.size() == 1) return absl::OkStatus();
-  // The threads of a disk that has failed may never end.
+  // A thread that waits for a failed disk may never end, so the process exits without joining its
+  // threads.
   google::FlushLogFiles(google::INFO);
   std::_Exit(0);
 }

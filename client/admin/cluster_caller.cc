@@ -55,7 +55,7 @@ struct ClusterCaller::Brokers {
     chooser->SetLearned(endpoints);
   }
 
-  // False after a denial, so that the audit log does not get one for each call.
+  // Becomes false after a denial, so that later calls do not add the same denial to the audit log.
   std::atomic<bool> may_describe_cluster = true;
   const std::shared_ptr<EndpointChooser> chooser;
   uint64_t index = 0;

@@ -8,7 +8,8 @@ namespace conclave::client {
 v1::UserChange PasswordChange(const std::string& user, std::string_view password) {
   v1::UserChange change;
   change.set_name(user);
-  // Logins without SCRAM use the last mechanism, and SHA-256 costs a node less time.
+  // Logins without SCRAM use the last mechanism. SHA-256 comes last, because it costs a node less
+  // time.
   for (const auto mechanism : {v1::SCRAM_MECHANISM_SHA_512, v1::SCRAM_MECHANISM_SHA_256}) {
     *change.add_set() = security::HashPassword(mechanism, password);
   }

@@ -15,8 +15,8 @@ inline bool IsDenial(const absl::Status& status) {
          code == v1::GROUP_AUTHORIZATION_FAILED || code == v1::CLUSTER_AUTHORIZATION_FAILED;
 }
 
-// An error for which IsDenial() is true. It applies only to work that began until `asked_at`,
-// because the credentials or the ACLs may have changed since.
+// An error for which IsDenial() is true. It applies only to work that began no later than
+// `asked_at`, because the credentials or the ACLs may have changed since.
 struct Denial {
   absl::Status error;
   // The time at which the client sent the refused request.

@@ -12,7 +12,7 @@
 namespace conclave::client {
 
 // A transport whose calls and streams all fail with the same error, without a connection. A client
-// with credentials that cannot be read uses it, so that it never connects without them.
+// uses it if its credentials cannot be read, so that it never connects without them.
 class RefusingTransport : public Transport {
  public:
   explicit RefusingTransport(absl::Status error) : error_(std::move(error)) {}

@@ -14,7 +14,7 @@ namespace conclave::client {
 // command line and the Python package read, too (docs/client.md), or a program sets the fields.
 // Empty texts are not set. The default connects without TLS and without a login.
 struct ClientConfig {
-  // The addresses for a program that names none, as host:port.
+  // The bootstrap addresses, as host:port. They are used if the program passes none.
   std::vector<std::string> bootstrap = {};
   // Whether to use TLS. nullopt: yes if there is an authority or a login.
   std::optional<bool> tls = std::nullopt;

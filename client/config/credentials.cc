@@ -47,7 +47,7 @@ absl::StatusOr<SecretSource> AuthorizationOf(const ClientConfig& config) {
                      "only the token itself, without \"Bearer\"");
   }
   return SecretSource([token] {
-    // The server explains that a call without the header has no login.
+    // Without a token, the call has no header, and the server reports the missing login.
     const std::string text = token();
     return FitsIntoHeader(text) ? "Bearer " + text : "";
   });

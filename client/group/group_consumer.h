@@ -289,7 +289,7 @@ class GroupConsumer : private Membership::Owner {
   bool leaving_ = false;
   bool rejoin_ = false;
   absl::Status refusal_;
-  // When the member tries to join again, if Poll() has returned `refusal_` and that is a denial.
+  // The time at which the member tries to join again, after Poll() has returned a denial.
   MonotonicTime rejoin_at_ = MonotonicTime::Never();
   UncommittedRecords uncommitted_;
 

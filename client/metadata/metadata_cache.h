@@ -166,7 +166,7 @@ class MetadataCache {
   Backoff unchanged_pause_;
   Backoff failed_pause_;
   absl::Status last_failure_;
-  // The time at which the last refresh began that has ended.
+  // The start time of the last refresh that has finished.
   MonotonicTime last_asked_at_;
   // The number of consecutive answers which said that the node does not serve metadata.
   size_t not_served_ = 0;

@@ -19,8 +19,8 @@
 namespace conclave::client {
 
 // Requests a producer id, and new producer epochs, from any broker (KIP-98, KIP-360). Retries until
-// a broker answers. After a denial, it asks again only on request. All methods and callbacks run on
-// the executor. All references must outlive the object.
+// a broker answers. After a denial, it sends no request until its owner asks again. All methods and
+// callbacks run on the executor. All references must outlive the object.
 class IdentitySource {
  public:
   // `changed` is called when the identity has changed and after each failed request.
@@ -55,7 +55,7 @@ class IdentitySource {
   TimerId timer_;
   Backoff pause_;
   absl::Status last_failure_;
-  // The time at which the last request began that has ended.
+  // The start time of the last request that has finished.
   MonotonicTime last_asked_at_;
   Lifetime lifetime_;
 };

@@ -83,7 +83,7 @@ class PartitionQueue {
   void Expire(MonotonicTime now, const absl::Status& obstacle);
   // Fails a batch that was never sent and whose delivery timeout is over. Call Expire() before.
   void ExpireUnsent(std::shared_ptr<ProduceBatch> batch, const absl::Status& obstacle);
-  // Fails the sent batches that wait for a retry and expire until `deadline`, in their order.
+  // Fails the batches that wait for a retry and expire no later than `deadline`, in their order.
   // `why` is an error that no retry can solve. Does nothing while a batch is in flight.
   void FailWaiting(MonotonicTime deadline, const absl::Status& why);
   // Fails all sent batches that have no result yet. No answers may be passed in afterwards.

@@ -7,9 +7,9 @@
 
 namespace conclave {
 
-// One thread's part of a memory limit that several threads have together. A thread may always use
-// an equal part of the limit, and more while all threads together stay within the limit. So a large
-// request passes, however small the parts are. The threads share one atomic counter, and no lock.
+// One thread's share of a memory limit for several threads. A thread may always use an equal share
+// of the limit. It may use more while the total stays within the limit, so that a large request can
+// pass even if the shares are small. The threads share one atomic counter, and no lock.
 //
 // Each thread uses a copy of its own. Make the copies before the first call of Add().
 class MemoryShare {
@@ -26,8 +26,9 @@ class MemoryShare {
     total_->fetch_sub(bytes, std::memory_order_relaxed);
   }
 
-  // Returns true if this thread must free memory. `has_one_user` says that all its bytes belong to
-  // one connection. That connection may exceed the limit, unless the other threads do so already.
+  // Returns true if this thread must free memory. `has_one_user` means that all its bytes belong to
+  // one connection. That connection may exceed the limit, unless the other threads exceed it
+  // already.
   bool IsExceeded(bool has_one_user) const {
     return used_ > part_ && total() - (has_one_user ? used_ : 0) > limit_;
   }

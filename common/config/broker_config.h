@@ -47,9 +47,10 @@ struct BrokerConfig {
   // True if the node must not start without that address, because the user has set it.
   bool requires_http = false;
   SecurityConfig security;
-  // At least one.
+  // There is at least one directory.
   std::vector<std::string> data_dirs;
-  // The number of shards, unless there are more directories. 0: what the CPUs allow.
+  // The number of shards. Each directory has at least one shard in any case. 0: as many as the CPUs
+  // allow.
   int threads = 0;
   std::vector<Endpoint> controllers;
   // The rack of the broker; empty if it is not set.

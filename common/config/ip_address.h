@@ -7,8 +7,8 @@
 
 namespace conclave {
 
-// Returns the one text form of an IP address; nullopt if `text` is none. An IPv4 address that is
-// mapped into IPv6 becomes the IPv4 address. A zone, such as "%eth0", is removed.
+// Returns the canonical text of an IP address; nullopt if `text` is no IP address. An IPv4 address
+// that is mapped into IPv6 becomes the IPv4 address. A zone, such as "%eth0", is removed.
 std::optional<std::string> CanonicalIpAddress(std::string_view text);
 
 // Returns the host in the address of a client, as any transport writes it: "10.0.0.7:5000",

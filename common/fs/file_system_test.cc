@@ -383,8 +383,19 @@ uint64_t HeldBy(const std::string& path) {
   return static_cast<uint64_t>(info.st_blocks) * 512;
 }
 
+TEST(PosixFileSystemTest, ReservesNothingOnADiskThatIsAlmostFull) {
+  PosixFileSystem fs;
+  fs.SetMinFreeShare(1);
+  const std::string path = PathInNewDirectory();
+  auto opened = fs.Open(path, Mode::kCreate);
+  ASSERT_TRUE(opened.ok());
+  (*opened)->Reserve(4 << 20);
+  EXPECT_LT(HeldBy(path), 1u << 20);
+}
+
 TEST(PosixFileSystemTest, ReservesAndReleasesDiskSpace) {
   PosixFileSystem fs;
+  fs.SetMinFreeShare(0);
   const std::string path = PathInNewDirectory();
   auto opened = fs.Open(path, Mode::kCreate);
   ASSERT_TRUE(opened.ok());

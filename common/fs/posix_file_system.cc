@@ -45,10 +45,11 @@ constexpr uint64_t kWriteBackBytes = 512 << 10;
 class PosixFile : public File {
  public:
   PosixFile(std::shared_ptr<DescriptorCache> descriptors, std::shared_ptr<ReopenableFile> file,
-            std::shared_ptr<DurationHistogram> sync_durations, uint64_t size)
+            std::shared_ptr<DurationHistogram> sync_durations, uint64_t size, double min_free_share)
       : descriptors_(std::move(descriptors)),
         file_(std::move(file)),
         sync_durations_(std::move(sync_durations)),
+        min_free_share_(min_free_share),
         size_(size) {}
   ~PosixFile() override { descriptors_->Release(std::move(file_), size_); }
 
@@ -83,7 +84,9 @@ class PosixFile : public File {
     // Reserve no space on a disk that is almost full, because others may need it sooner.
     struct statvfs disk;
     if (!lease.ok() || fstatvfs(lease->fd(), &disk) != 0) return;
-    if (disk.f_bavail * disk.f_frsize < disk.f_blocks * disk.f_frsize / 8 + bytes) return;
+    const auto min_free_blocks =
+        static_cast<uint64_t>(static_cast<double>(disk.f_blocks) * min_free_share_);
+    if (disk.f_bavail * disk.f_frsize < min_free_blocks * disk.f_frsize + bytes) return;
     fallocate(lease->fd(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(uint64_t{size_}),
               static_cast<off_t>(bytes));
   }
@@ -257,6 +260,7 @@ class PosixFile : public File {
   const std::shared_ptr<DescriptorCache> descriptors_;
   std::shared_ptr<ReopenableFile> file_;
   const std::shared_ptr<DurationHistogram> sync_durations_;
+  const double min_free_share_;
   std::atomic<uint64_t> size_;
   // The position after the last synced byte. After a truncation, this may be greater than the size
   // of the file, which does no harm.
@@ -332,7 +336,8 @@ absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& p
   }
   auto file = std::make_shared<ReopenableFile>(path, std::move(fd), info.identity);
   if (IsLongLived(mode)) descriptors_->Add(file);
-  return std::make_unique<PosixFile>(descriptors_, std::move(file), sync_durations_, info.size);
+  return std::make_unique<PosixFile>(descriptors_, std::move(file), sync_durations_, info.size,
+                                     min_free_share_);
 }
 
 absl::Status PosixFileSystem::CreateDirectory(const std::string& path) {

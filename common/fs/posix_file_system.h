@@ -26,21 +26,26 @@ class PosixFileSystem : public FileSystem {
   // Long-lived files keep at most `max_descriptors` descriptors open.
   explicit PosixFileSystem(size_t max_descriptors);
 
-  // Returns a file system for one of so many `disks`. It has its part of the descriptors of a
-  // process and no thread in common with the others. Its syncs count in sync_durations() of this
-  // object.
+  // Returns the file system for one data directory of a process that has `disks` of them. It gets
+  // an equal share of the file descriptors, and shares no thread with the others. Its syncs count
+  // in sync_durations() of this object.
   std::shared_ptr<PosixFileSystem> ForOneOf(size_t disks) const;
 
   // Returns true for the error of Lock() that means that another process has the lock.
   static bool IsLockedByAnother(const absl::Status& error);
 
   // Makes this the file system of one data directory. Call it before other threads use this object.
-  // - BootId() includes the creation time of `directory`, if the disk stores it. If somebody
-  // replaces
-  //   the directory by a copy, which may lack earlier writes, the id changes as after a reboot.
-  // - If the path later leads to another directory, such as an empty mount point, FreeBytes() and
-  //   the creation of files and directories return STORAGE_ERROR.
+  //
+  // BootId() then includes the creation time of `directory`, if the disk stores it. A copy of the
+  // directory may lack earlier writes, so it gets another id, as after a reboot.
+  //
+  // If the path later leads to another directory, such as an empty mount point, FreeBytes() and the
+  // creation of files and directories return STORAGE_ERROR.
   void TieTo(const std::string& directory);
+
+  // File::Reserve() does nothing unless this share of the disk stays free. The default is an
+  // eighth. It applies to files that are opened after this call.
+  void SetMinFreeShare(double share) { min_free_share_ = share; }
 
   absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, OpenMode mode) override;
   absl::Status CreateDirectory(const std::string& path) override;
@@ -64,6 +69,7 @@ class PosixFileSystem : public FileSystem {
 
   const std::shared_ptr<DescriptorCache> descriptors_;
   std::shared_ptr<DurationHistogram> sync_durations_ = std::make_shared<DurationHistogram>();
+  double min_free_share_ = 0.125;
   std::string boot_id_suffix_;
   // The path, the device and the inode of the directory; the path is empty without TieTo().
   std::string tied_path_;

@@ -138,6 +138,7 @@ TEST_F(ManyFilesTest, ThreadsUseManyFilesAtTheSameTime) {
 }
 
 TEST_F(ManyFilesTest, AClosedFileKeepsAllItsFunctions) {
+  fs_.SetMinFreeShare(0);
   constexpr uint64_t kMiB = 1 << 20;
   const auto file = CreateClosed("a", std::string(kMiB, 'a'));
   file->BeginWriteback();

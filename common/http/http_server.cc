@@ -155,7 +155,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     request.proof = io_.proof();
     request.proof.authorization = std::string(message[http::field::authorization]);
     if (listener_.pending != nullptr) {
-      // The connection ends with this request, so it cannot keep a place.
+      // The connection ends after this request, so it need not count against the limits before the
+      // login.
       listener_.pending->MarkLoggedIn(peer_);
       if (!request.proof.is_encrypted) {
         ++ProcessConnectionCounters().plain_text;
@@ -266,7 +267,7 @@ class HttpServer::Impl {
     });
   }
 
-  // Closes a socket above the limits at once.
+  // Accepts a connection, or closes it at once if it exceeds the limits.
   void Take(Tcp::socket socket) {
     ErrorCode error;
     socket.non_blocking(true, error);

@@ -63,7 +63,7 @@ bool AclSet::Remove(const v1::Acl& acl) {
   Patterns& patterns = by_type.at(acl.resource_type());
   ByName& names = acl.prefixed() ? patterns.prefixed : patterns.literal;
   names.at(acl.name()).erase(EntryOf(acl));
-  // Sets with the same ACLs must be equal, so nothing empty may stay.
+  // Sets with the same ACLs must compare equal, so empty entries are removed.
   if (names.at(acl.name()).empty()) names.erase(acl.name());
   if (patterns.literal.empty() && patterns.prefixed.empty()) by_type.erase(acl.resource_type());
   if (by_type.empty()) by_principal_.erase(acl.principal());
@@ -157,7 +157,8 @@ bool AclSet::AllowsSome(const Request& request) const {
     if (patterns == nullptr) continue;
     for (const bool prefixed : {false, true}) {
       for (const auto& [name, entries] : prefixed ? patterns->prefixed : patterns->literal) {
-        // A pattern covers endless names, so only another pattern can deny all of them.
+        // A prefix matches infinitely many names, so only another prefix or "*" can deny all of
+        // them.
         const bool is_all = !prefixed && name == "*";
         Request named = request;
         named.name = is_all ? std::string_view() : name;

@@ -76,9 +76,10 @@ class AclSet {
   static v1::Acl ToAcl(const Found& found);
   static bool Applies(const Entry& entry, const Request& request);
   const Patterns* FindPatterns(std::string_view principal, v1::ResourceType type) const;
-  // Without `literal_name`, only "*" and prefixes count.
+  // If `literal_name` is false, only the ACLs for "*" and for prefixes are considered.
   Found Find(const Request& request, bool literal_name) const;
-  // The permission to create on the cluster counts for each topic that has no ACL for its creation.
+  // The permission to create on the cluster applies to each topic that has no ACL of its own for
+  // that operation.
   Found FindDeciding(const Request& request) const;
 
   std::map<std::string, std::map<v1::ResourceType, Patterns>, std::less<>> by_principal_;

@@ -54,7 +54,7 @@ struct Broker {
   };
   // The listeners besides the one at `endpoint`, by name.
   std::map<std::string, Listener, std::less<>> listeners = {};
-  // What the process runs.
+  // The version and the feature levels of the broker's process.
   Release release = {};
 
   // Returns the address for the clients of a listener; empty if the broker has no such listener.

@@ -69,7 +69,8 @@ struct Partition {
   size_t ReplicasForMinIsr() const { return replicas.size() - adding.size(); }
 
   bool HasReplica(BrokerId broker) const;
-  // Returns the directory of the broker's replica; none if the broker has no replica.
+  // Returns the directory of the broker's replica. Returns the empty id if the broker has no
+  // replica.
   DirectoryId DirectoryOn(BrokerId broker) const;
   bool IsBeingAdded(BrokerId broker) const;
   // Returns true if the broker has a replica and no reassignment is removing it.

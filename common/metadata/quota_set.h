@@ -38,8 +38,9 @@ class QuotaSet {
   size_t size() const { return limits_.size(); }
   std::vector<v1::Quota> ToList() const;
 
-  // Returns the limit that applies to a client. A quota for the user wins over the default for
-  // users, which wins over one without a user. Among those, the client id decides in the same way.
+  // Returns the limit that applies to a client. A quota for the user has the highest priority, then
+  // the default for users, then a quota without a user. Within each of these, the client id has the
+  // same order of priority.
   std::optional<Limit> Find(const std::string& user, const std::string& client_id,
                             v1::QuotaKind kind) const;
 

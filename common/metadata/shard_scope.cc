@@ -6,8 +6,8 @@ namespace conclave {
 
 bool ShardScope::Owns(const PartitionId& id) const { return ShardInDirectory(id, count) == index; }
 
-// Each partition is the golden ratio of a circle after the previous one. With a remainder instead,
-// all leaders of a broker would share a shard if there are as many shards as brokers.
+// This is Fibonacci hashing: each partition advances by the golden ratio. With a simple remainder,
+// all leaders of a broker would share one shard if there are as many shards as brokers.
 int ShardInDirectory(const PartitionId& id, int count) {
   if (count == 1) return 0;
   constexpr uint32_t kGoldenRatio = 0x9e3779b9;

@@ -29,8 +29,8 @@ struct ShardScope {
 };
 
 // Returns which of the `count` shards of a directory serves a partition. The partitions of a topic
-// are spread evenly, and so is every second or third one. Brokers compute this for each other, so
-// it must never change.
+// are spread evenly, also if a broker has only every second or third of them. Brokers compute this
+// for each other, so the result must never change.
 int ShardInDirectory(const PartitionId& id, int count);
 
 // Returns the number of the shard that serves the replica of a partition on `broker`. Returns

@@ -46,7 +46,7 @@ class Monitoring {
     // Decides whether a client may read the metrics. It calls the function once, on any thread.
     // Empty: everybody may.
     std::function<void(const HttpRequest&, std::function<void(absl::Status)>)> authorize = nullptr;
-    // /readyz needs no login. With this, it does not say why the node is not ready.
+    // /readyz needs no login. If this is true, its response does not say why the node is not ready.
     bool hides_reasons = false;
   };
 

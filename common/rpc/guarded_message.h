@@ -36,7 +36,8 @@ void ChargeFor(const Message& message, CallGuard& guard) {
 template <class Request>
 void FitToQuota(Request& request, CallGuard& guard) {
   constexpr int64_t kResponsesPerSecond = 4;
-  // A greater quota needs no limit, and one could exceed the default size.
+  // A quota above this value needs no limit. Such a limit could even exceed the default size of a
+  // fetch.
   constexpr int64_t kLargestLimit = 4 << 20;
   if constexpr (requires { request.mutable_fetch(); }) {
     FitToQuota(*request.mutable_fetch(), guard);

@@ -91,7 +91,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
     stream_->Finish(std::move(why));
   }
 
-  // All streams use the same moments, so that their executor wakes only once for them.
+  // All streams check at the same times, so that their executor wakes only once for all of them.
   void CheckLater() {
     const int64_t interval = kCheckInterval.nanoseconds();
     const int64_t next = (executor_.clock().Now().nanoseconds() / interval + 1) * interval;

@@ -10,8 +10,8 @@
 
 namespace conclave {
 
-// Connects the parts of a long poll that wait on different executors. They count their bytes
-// together, and all stop waiting when one of them does. Thread-safe.
+// Connects the parts of one long poll that wait on different executors. The parts add up their
+// bytes, and all stop waiting when one of them does. Thread-safe.
 class JointWait {
  public:
   // Adds `change` to the bytes of all parts, and returns the sum.

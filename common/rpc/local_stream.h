@@ -22,8 +22,8 @@ namespace conclave {
 template <class In, class Out>
 class LocalStream {
  public:
-  // Says whose messages are paced. A paced sender has pending bytes until its last message has been
-  // taken, and then gets OnDrained().
+  // Says which side of the stream has flow control. That side has pending bytes until the other
+  // side has taken its last message, and then gets OnDrained().
   enum class Pacing {
     // For operations that answer each request once.
     kNone,

@@ -33,7 +33,8 @@ struct Login {
   // Set if the client is a node of this cluster. A node needs no ACLs either.
   std::optional<NodeName> node = std::nullopt;
 
-  // The login ends when the one of these that belongs to `proof` is not valid any more.
+  // The login ends when its certificate, password or token is no longer valid. Only the field that
+  // matches `proof` is set.
   std::shared_ptr<const PeerCertificate> certificate = nullptr;
   // The stored key of the password.
   std::string password_key = {};

@@ -18,8 +18,8 @@ class MethodRule {
   explicit MethodRule(const std::string& method);
   // Returns a rule that only needs a login. `name` describes the request in the audit log.
   static MethodRule AnyUser(std::string name, v1::QuotaKind quota = v1::QUOTA_KIND_NONE);
-  // Returns the rule for a part of a request. The whole request has counted for the quota, and is
-  // in the audit log.
+  // Returns the rule for one shard's part of a request. A part neither counts for the quota nor
+  // appears in the audit log, because the whole request does.
   MethodRule ForPart() const;
 
   // The name of the method without its service.

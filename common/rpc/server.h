@@ -60,7 +60,7 @@ class MethodTable {
     std::shared_ptr<const HintRewriter> hints = nullptr;
   };
 
-  // Who applies the rule of a method.
+  // Says which node applies the rule of a method.
   enum class CheckedBy {
     kThisNode,
     // This node only needs a login. It forwards the request, and the controller checks the rest.
@@ -69,7 +69,7 @@ class MethodTable {
 
   enum class Scope {
     kRequests,
-    // The table of a shard, whose callers split requests; see MethodRule::ForPart().
+    // The method belongs to a shard, and receives parts of requests; see MethodRule::ForPart().
     kParts,
   };
 

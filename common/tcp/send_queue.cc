@@ -16,7 +16,7 @@ namespace {
 constexpr size_t kMaxSlicesPerWrite = 256;
 // The largest payload of a TLS record.
 constexpr size_t kRecordBytes = 16 << 10;
-// So many encrypted bytes are still in the processor's cache when the kernel copies them.
+// Encrypted bytes up to this amount are still in the processor's cache when the kernel copies them.
 constexpr size_t kEncryptedBytesPerWrite = 256 << 10;
 
 }  // namespace

@@ -78,7 +78,8 @@ absl::Status CheckCanTrust(const std::string& directory, const TrustStore& trust
   }
   if (!FileExists(paths.cert_file)) return absl::OkStatus();
   ASSIGN_OR_RETURN(const auto chain, Certificate::ReadAll(paths.cert_file));
-  // An expired certificate has nothing to lose, and its renewal may need the new authority.
+  // The check does not apply to an expired certificate. It is useless already, and its renewal may
+  // need the new authority.
   if (chain.front().not_after() <= CertificateClockNow()) return absl::OkStatus();
   if (trust.Verify(chain, TrustStore::Purpose::kClient).ok()) return absl::OkStatus();
   return MakeError(
@@ -91,8 +92,8 @@ absl::Status CheckCanTrust(const std::string& directory, const TrustStore& trust
 }  // namespace
 
 struct Authority::State {
-  // Returns a new key and its certificate. The key comes first, so that the certificate still has
-  // its names if a renewal is interrupted.
+  // Returns the files of a new key and its certificate. The key is written first. If a renewal is
+  // interrupted, the old certificate then still has the names for the next attempt.
   absl::StatusOr<std::vector<NewFile>> Sign(const std::string& target,
                                             const CertificateNames& names,
                                             Duration lifetime) const {
@@ -197,7 +198,8 @@ absl::Status Authority::Renew(const std::string& directory, const std::vector<st
   const TlsPaths paths = TlsPaths::InDirectory(directory);
   ASSIGN_OR_RETURN(const auto chain, Certificate::ReadAll(paths.cert_file));
   ASSIGN_OR_RETURN(const auto trusted, Certificate::ReadAll(paths.ca_file));
-  // Otherwise a user could hand in a self-made certificate with the names of an administrator.
+  // Without this check, a user could submit a self-signed certificate with the names of an
+  // administrator.
   const auto has_signed = [&](const Certificate& signer) {
     return chain.front().IsSignedBy(signer);
   };

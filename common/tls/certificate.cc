@@ -119,7 +119,7 @@ absl::Status Certificate::CheckDates(const std::string& path) const {
 
 bool Certificate::Covers(const std::string& host) const {
   const int by_address = X509_check_ip_asc(native(), host.c_str(), 0);
-  // This value means that the host is no IP address.
+  // OpenSSL returns -2 if the host is not an IP address.
   if (by_address != -2) return by_address == 1;
   return X509_check_host(native(), host.data(), host.size(),
                          X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS,

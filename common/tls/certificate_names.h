@@ -11,8 +11,9 @@
 
 namespace conclave {
 
-// Whom a certificate identifies. The names of a cluster are URIs among the subject's alternative
-// names: conclave://<cluster id>/ followed by broker/<id>, controller/<id>, admin or authority.
+// The names by which a certificate identifies its owner. The names within a cluster are URIs among
+// the subject's alternative names: conclave://<cluster id>/ followed by broker/<id>,
+// controller/<id>, admin or authority.
 struct CertificateNames {
   // Sets the field that `uri` stands for. Ignores the URIs of other systems.
   void AddUri(std::string_view uri);

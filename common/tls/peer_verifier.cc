@@ -63,7 +63,8 @@ std::shared_ptr<const PeerCertificate> PeerVerifier::Identify(std::string_view p
                                                               std::string_view intermediates_pem) {
   const MutexLock lock(mutex_);
   const uint64_t version = authorities_->version;
-  // After a change, another file may vouch for the certificate, which changes its names.
+  // After a change of the files, another authority may verify the certificate. That can change
+  // which of its names count.
   if (std::exchange(cached_version_, version) != version) verified_.clear();
   const auto found = verified_.find(pem);
   if (found != verified_.end() && found->second->is_valid()) return found->second;

@@ -47,7 +47,7 @@ absl::StatusOr<std::shared_ptr<TlsFiles>> TlsFiles::Load(TlsPaths paths, Check c
 }
 
 absl::Status TlsFiles::UsePresentFiles() {
-  // Comparing the bytes costs a few microseconds, and needs no trust in the times of files.
+  // Comparing the bytes costs a few microseconds, and does not depend on modification times.
   ASSIGN_OR_RETURN(TlsTexts texts, TlsTexts::Read(paths_));
   if (texts == state_->texts_in_use) return absl::OkStatus();
   ASSIGN_OR_RETURN(auto material, TlsMaterial::Parse(texts, paths_));

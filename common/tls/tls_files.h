@@ -45,8 +45,8 @@ class TlsFiles {
   const TlsPaths& paths() const { return paths_; }
 
   // Verifies the certificate of a client with the intermediate authorities that it has sent. The
-  // caller must know that the client has the key. If no authority vouches for the certificate,
-  // the result has no names and is not valid.
+  // caller must know that the client has the key. If no trusted authority has signed the
+  // certificate, the result has no names and is not valid.
   std::shared_ptr<const PeerCertificate> Identify(std::string_view pem,
                                                   std::string_view intermediates_pem);
 

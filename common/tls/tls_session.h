@@ -38,7 +38,7 @@ class TlsSession {
   absl::Status Write(std::string_view bytes);
   // Makes room for the records of this many bytes, so that Write() need not move earlier ones.
   void Reserve(size_t bytes) { unsent_.reserve(unsent_.size() + bytes + bytes / 64 + 64); }
-  // Adds the message that the server will send no more.
+  // Queues the TLS alert close_notify.
   void WriteEnd();
   // Sends as much as the socket takes. Returns UNAVAILABLE if the connection is broken.
   absl::Status Flush();

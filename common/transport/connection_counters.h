@@ -6,15 +6,16 @@
 
 namespace conclave {
 
-// What has happened to connections before their login, on all listeners of the process.
+// Counts the connections that were closed before their login, by the reason, for all listeners of
+// the process.
 struct ConnectionCounters {
-  // Their address had opened too many connections in that second.
+  // The client's address had opened too many connections in that second.
   std::atomic<uint64_t> too_frequent = 0;
-  // They did not log in in time.
+  // The client did not log in in time.
   std::atomic<uint64_t> timed_out = 0;
-  // They had to make room for others, or had sent too much.
+  // The connection had to make room for others, or had sent too many bytes.
   std::atomic<uint64_t> evicted = 0;
-  // They did not use TLS on a listener that needs it.
+  // The client did not use TLS on a listener that needs it.
   std::atomic<uint64_t> plain_text = 0;
   std::atomic<uint64_t> failed_handshakes = 0;
 };

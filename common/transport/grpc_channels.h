@@ -24,7 +24,8 @@ struct Route {
   enum class Kind {
     kTls,
     kPlain,
-    // Plain text that a server with TLS refuses, so that the client returns to TLS.
+    // The call uses plain text, and asks the server to refuse it once the server has TLS. The
+    // client then returns to TLS.
     kPlainUntilTls,
   };
 
@@ -44,7 +45,7 @@ class Channels {
   // Adds the headers that identify the client.
   void AddHeaders(Route::Kind kind, grpc::ClientContext& context) const;
 
-  // Takes note of a call that has ended with `error`, and returns the error for the caller.
+  // Records that a call has ended with `error`, and returns the error for the caller.
   absl::Status OnFailed(const std::string& endpoint, Route::Kind kind, absl::Status error);
   bool may_change_kind() const { return security_.tls != nullptr && security_.allows_plain_text; }
   // Returns true if the next call to the endpoint will use TLS.

@@ -276,7 +276,7 @@ class UnaryCall final : public Completion {
   }
 
  private:
-  // From TLS to plain text and back.
+  // A call may change from TLS to plain text and back to TLS.
   static constexpr int kMaxAttempts = 3;
 
   struct Request {

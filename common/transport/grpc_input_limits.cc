@@ -177,7 +177,7 @@ class RecentResets {
 // True while CheckGrpcInputLimits() provokes an error, which is then not logged.
 thread_local bool is_checking_limits = false;
 
-// Lets the library's own code fill a parser and call Parse().
+// Returns true if the library's own code calls the Parse() of this file.
 bool LibraryUsesOurParser() {
   auto* const construct = LibraryFunction<void(void*)>(kConstructor);
   auto* const begin_frame =

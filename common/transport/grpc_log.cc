@@ -23,7 +23,7 @@ void ForwardGrpcMessage(gpr_log_func_args* entry) {
   const std::string_view message = entry->message;
   if (LogIfFatal(*entry)) return;
   if (message.starts_with("Handshake failed")) {
-    // A node that moves to TLS tries it with every peer.
+    // This error is expected, because a node that moves to TLS tries TLS with every peer.
     if (message.find("wrong version number") != message.npos) return;
     const size_t reason = message.rfind(':') + 1;
     return ReportHandshakeFailure("", message.substr(reason, message.find('.', reason) - reason));

@@ -23,7 +23,8 @@ inline constexpr char kPrefersTlsMetadata[] = "conclave-prefers-tls";
 // The message with which a server refuses a call in plain text.
 inline constexpr char kNeedsTlsMessage[] =
     "this listener needs TLS, but the client has connected without it. Give the client the "
-    "cluster's ca.crt (the setting ca.file; tls.dir for a node)";
+    "cluster's ca.crt (the setting ca.file in its credentials file, which --client-config or "
+    "CONCLAVE_CLIENT_CONFIG names; tls.dir for a node)";
 
 // The limit for all headers of a call. It leaves room for a token of 16 KiB.
 inline constexpr int kMaxHeaderBytes = 24 << 10;

@@ -202,7 +202,8 @@ class ServerEnd : public StreamEnd {
     ReleaseIfDone();
   }
 
-  // Ends a call that no method gets. OK means that the method is unknown.
+  // Ends a call without passing it to a method. If `why` is OK, the error says that the method is
+  // unknown.
   void Refuse(absl::Status why) {
     const MutexLock lock(mutex_);
     OperationEnded();

@@ -53,7 +53,7 @@ PendingLogins::~PendingLogins() {
 
 bool PendingLogins::Admit(int socket) {
   const std::string peer = WithoutZone(PeerOf(socket));
-  // The client has already reset a connection that has no address.
+  // A connection has no address if the client has reset it already.
   if (peer == "unknown") return false;
   const std::string source = SourceOf(peer);
   const SteadyTime now = std::chrono::steady_clock::now();

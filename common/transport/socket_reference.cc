@@ -36,7 +36,8 @@ bool SocketReference::Is(int descriptor) const {
 
 void SocketReference::Shutdown() const {
   if (!IsOpen()) return;
-  // The owner cannot close the copy, so it still is this socket after the check.
+  // The owner cannot close the duplicate descriptor, so the duplicate still refers to the same
+  // socket after the check.
   const FileDescriptor copy(fcntl(socket_, F_DUPFD_CLOEXEC, 0));
   const int descriptor = copy.get() < 0 && errno == EMFILE ? socket_ : copy.get();
   if (Is(descriptor)) shutdown(descriptor, SHUT_RDWR);

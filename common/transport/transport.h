@@ -113,8 +113,8 @@ struct ServerMethod {
   StreamAcceptor accept;
 };
 
-// Returns which of the `count` entries of a method gets a call: the one that CallOptions::shard
-// names, and otherwise the same one for all calls of a connection.
+// Returns which of the `count` entries of a method gets a call. That is the one that
+// CallOptions::shard names. Without a shard, all calls of a connection get the same entry.
 inline size_t ChooseExecutor(size_t count, std::optional<uint32_t> shard, const std::string& peer) {
   if (count == 1) return 0;
   return (shard ? *shard : std::hash<std::string>()(peer)) % count;

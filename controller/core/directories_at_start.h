@@ -13,9 +13,9 @@ namespace conclave::controller {
 // Compares the data directories with which a broker registers with those of its previous
 // registration (docs/semantics.md, "Directories").
 //
-// A directory that is not among them is *offline* if the broker has an offline directory whose id
-// it cannot read, because that may be the same one. It is *lost* if there is none, or if a new
-// directory has taken its path.
+// A previous directory may be missing from the new registration. It is *offline* if the broker has
+// an offline directory whose id it cannot read, because that may be the same one. It is *lost* if
+// the broker has no such directory, or if a new directory has taken its path.
 //
 // The references must outlive this object.
 class DirectoriesAtStart {
@@ -31,7 +31,7 @@ class DirectoriesAtStart {
   void Plan(const Broker& broker, DirectoryChooser& chooser, LeadershipPlan& plan) const;
 
  private:
-  // Returns the new directory at the path of an old one; none if there is none.
+  // Returns the new directory at the path of an old one. Returns the empty id if there is none.
   DirectoryId ReplacementOf(const BrokerDirectory& old, const Broker& broker) const;
   BrokerEpoch LastEpochOf(const BrokerDirectory& old) const {
     return old.last_epoch == BrokerEpoch() ? old_.epoch : old.last_epoch;

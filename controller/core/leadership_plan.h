@@ -95,8 +95,8 @@ class LeadershipPlan {
   // follower can reach it. A leadership moves only to a replica in a better condition. If the
   // broker would delay acknowledgements, it also leaves each ISR that has enough other members.
   void MoveLeadersIfImpaired(BrokerId broker);
-  // The replicas in a directory are gone for good. Each starts again in the directory that
-  // `replacement` returns.
+  // Handles the permanent loss of the replicas in a directory. Each starts again, empty, in the
+  // directory that `replacement` returns.
   void HandleLostDirectory(BrokerId broker, DirectoryId directory,
                            const std::function<DirectoryId()>& replacement);
 

@@ -135,7 +135,8 @@ absl::Status CheckReplaceable(const Broker& old, const Broker& broker, const Ses
                                     "broker.id. If the disk was replaced, stop the old process "
                                     "and start this one when its session has ended"));
     }
-    // The old process may have ended. After an election, every broker gets time to connect again.
+    // The old process may have ended, but its session is still valid. After an election of the
+    // controller, every session gets time to connect again.
     return MakeError(v1::BROKER_SESSION_ALIVE,
                      absl::StrCat(who,
                                   " with other directories, which is not connected; retry after "

@@ -38,9 +38,9 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
                                                     Now now);
 
 // A quorum that was recovered from an old copy may not know that the feature level was raised. If
-// the broker has data of a higher level, this puts a batch before `batches` that requires that
-// level again, so that no older node reads the data. Returns UNSUPPORTED_VERSION if the level is
-// above `highest_level`, which is that of the controller.
+// the broker has data of a higher level, this function inserts a batch before `batches` that
+// requires that level again. No older node can then read the data. Returns UNSUPPORTED_VERSION if
+// the level is above `highest_level`, the highest one of the controller.
 absl::Status RequireStoredLevel(const MetadataImage& image,
                                 const v1::RegisterBrokerRequest& request,
                                 FeatureLevel highest_level, Now now, Batches& batches);

@@ -21,7 +21,8 @@ constexpr int kMaxAclFilters = 1000;
 constexpr size_t kMaxAcls = 100'000;
 
 Batches AclBatches(std::vector<v1::Acl> acls, bool removed, Now now) {
-  // New denials come first, and old ones go last.
+  // ACLs that deny are added first and removed last, so that a partial change never allows too
+  // much.
   std::stable_partition(acls.begin(), acls.end(),
                         [removed](const v1::Acl& acl) { return acl.deny() != removed; });
   BatchBuilder builder(now.wall);

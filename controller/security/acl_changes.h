@@ -8,9 +8,9 @@
 
 namespace conclave::controller {
 
-// A large change needs several batches, of which only the first ones may be committed. These two
-// functions order the records so that such a part never allows more than the state before or after
-// the change. A cluster has at most 100,000 ACLs.
+// A large change needs several batches, and a failure may commit only the first ones. These two
+// functions order the records so that such a partial change never allows more than the state before
+// or after the whole change. A cluster has at most 100,000 ACLs.
 absl::StatusOr<Change<v1::CreateAclsResponse>> CreateAcls(const AclSet& acls,
                                                           const v1::CreateAclsRequest& request,
                                                           Now now);

@@ -45,7 +45,8 @@ void AddFileFindings(const SecuredNode& node, std::vector<v1::HealthFinding>& fi
   const size_t first = findings.size();
   for (const v1::CertificateExpiry& certificate : node.security->certificates()) {
     const int64_t left = certificate.remaining_seconds();
-    // A certificate with a short life is usually renewed by a program, after two thirds of it.
+    // A program usually renews a short-lived certificate after two thirds of its lifetime. Such a
+    // certificate causes no earlier warning.
     if (left > std::min(30 * kSecondsOfDay, certificate.lifetime_seconds() / 4)) continue;
     findings.push_back(SecurityWarning(
         v1::HEALTH_PROBLEM_CERTIFICATE_EXPIRES,
@@ -68,7 +69,8 @@ void AddFileFindings(const SecuredNode& node, std::vector<v1::HealthFinding>& fi
   }
 }
 
-// A node that was missed during the replacement of an authority still accepts the old keys.
+// Reports nodes that trust different authorities. A node that was left out when an authority was
+// replaced still accepts the old certificates.
 void AddAuthorityFindings(const std::vector<SecuredNode>& nodes,
                           std::vector<v1::HealthFinding>& findings) {
   std::map<std::string, std::vector<std::string>> trusted_by;

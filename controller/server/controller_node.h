@@ -170,8 +170,7 @@ class ControllerNode : private raft::RaftListener {
   bool Continues(const v1::HistoryMark& seen) const;
   absl::Status CheckHistory(const v1::BrokerHeartbeat& heartbeat) const;
   absl::Status OpenSession(const v1::BrokerHeartbeat& first);
-  // Returns false if this program cannot go on with the committed feature level. Stores it
-  // otherwise.
+  // Stores the committed feature level. Returns false if this program does not support that level.
   bool FollowLevel();
   controller::Now Now() const;
   void ArmCoreTimer();

@@ -351,7 +351,7 @@ void ControllerNode::GetHealth(Responder<v1::GetHealthResponse> respond) {
 
 void ControllerNode::UpgradeCluster(const v1::UpgradeClusterRequest& request,
                                     Responder<v1::UpgradeClusterResponse> respond) {
-  // An observer that runs may become a voter, so it counts like one.
+  // A running observer may become a voter, so the upgrade treats it like a voter.
   const auto members = [this] {
     v1::DescribeQuorumResponse quorum = DescribeQuorum();
     for (const v1::QuorumMember& observer : quorum.observers()) {

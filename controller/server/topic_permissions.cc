@@ -31,7 +31,8 @@ void HideParts(Permissions& permissions, v1::TopicDescription& topic) {
         ErrorFromStatus(MakeError(v1::TOPIC_AUTHORIZATION_FAILED,
                                   "the user lacks the permission describe-configs on this topic"));
   }
-  // A client that may read the settings has probably asked only for them, so this is no denial.
+  // A client that may read the settings has probably asked only for them, so the audit log gets no
+  // denial.
   if (sees_configs && permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, name))
     return;
   const absl::Status allowed =
@@ -69,7 +70,7 @@ Screened<v1::DeleteTopicsResponse> ScreenTopics(const MetadataImage& image,
             name,
             security::CheckNamedTopic(image, name, has_ids ? request.topic_ids(index) : "", check));
       });
-  // If the lists had different lengths, they must not become equal by the removal.
+  // Lists of different lengths are an error. Removing the denied topics must not hide that error.
   if (!has_ids && !request.topic_ids().empty()) {
     while (request.topic_ids_size() <= request.names_size()) request.add_topic_ids();
   }

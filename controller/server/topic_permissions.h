@@ -18,7 +18,8 @@ struct Screened {
   std::function<void(Response&)> add_denials = nullptr;
 };
 
-// Remove the topics for which the client lacks the permission. `image` is the one to be changed.
+// These functions remove the topics for which the client lacks the permission. `image` is the
+// metadata that the request will change.
 Screened<v1::CreateTopicsResponse> ScreenTopics(const MetadataImage& image,
                                                 Permissions& permissions,
                                                 v1::CreateTopicsRequest& request);

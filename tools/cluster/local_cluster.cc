@@ -174,7 +174,8 @@ std::string StoredClusterId(FileSystem& fs, const LocalNode& node) {
   return "";
 }
 
-// Returns an error if two nodes, of which one is a copy of the other, use the same data directory.
+// Returns an error if two nodes use the same data directory. That happens if one configuration is a
+// copy of the other.
 absl::Status CheckNoSharedDirectory(const LocalNode& node, const LocalNode& theirs) {
   const auto shared = std::ranges::find_first_of(node.data_dirs, theirs.data_dirs, IsSameFile);
   if (shared == node.data_dirs.end()) return absl::OkStatus();

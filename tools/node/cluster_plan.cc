@@ -15,7 +15,7 @@ namespace {
 constexpr int kUsualControllerPort = 7300;
 constexpr int kUsualBrokerPort = 7400;
 constexpr int kUsualKafkaPort = 9092;
-// The distances of the other ports from the one for gRPC.
+// The offsets of the other ports from the port for gRPC.
 constexpr int kDistanceOfHttp = 80;
 constexpr int kDistanceOfKafka = 1000;
 
@@ -57,8 +57,9 @@ absl::Status CheckDistinctPorts(const std::vector<PlannedNode>& nodes) {
   return absl::OkStatus();
 }
 
-// Returns the settings for one listener. A node does not listen on its host name, because on its
-// own machine that name often stands for a loopback address, or for none of its addresses.
+// Returns the settings for one listener. A node does not listen on its host name. On the node's own
+// machine, that name often resolves to a loopback address, or to an address that the machine does
+// not have.
 std::string ListenerSettings(const std::string& prefix, const Endpoint& address,
                              bool is_advertised) {
   if (address.host == "localhost" || CanonicalIpAddress(address.host))

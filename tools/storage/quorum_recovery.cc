@@ -68,7 +68,8 @@ absl::Status CopyFiles(FileSystem& fs, const std::string& from, const std::strin
   return status;
 }
 
-// Keeps older programs away from `directory`, if `stored` has data that they cannot read.
+// Stores the feature level of `stored` in `directory`, so that older programs refuse to start on
+// it.
 absl::Status RequireLevelOf(FileSystem& fs, const StoredMetadata& stored,
                             const std::string& directory) {
   ASSIGN_OR_RETURN(FeatureLevel level, ReadStoredLevel(fs, stored.directory, ThisRelease()));

@@ -110,7 +110,7 @@ DescribedSettings SettingsOfTopic(const absl::StatusOr<v1::DescribeTopicsRespons
   if (const absl::Status valid = CheckTopicName(topic.name()); !valid.ok()) return valid;
   if (topic.has_configs_error() || (topic.has_error() && topic.configs().empty()))
     return StatusFromError(topic.has_configs_error() ? topic.configs_error() : topic.error());
-  // The client may not see the partitions.
+  // The list of partitions is empty if the client lacks the permission to describe the topic.
   if (topic.partitions().empty())
     return DescribeTopicSettings(OwnSettings(topic), kDefaultReplicationFactor);
   const v1::PartitionDescription& first = topic.partitions(0);

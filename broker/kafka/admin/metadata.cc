@@ -102,7 +102,8 @@ std::string ClusterIdText(const std::string& bytes) {
 Future<absl::Status> AddFencedBrokers(Exchange& exchange, DescribeClusterResponse& response) {
   v1::DescribeClusterRequest request;
   const auto cluster = co_await exchange.Call(admin_methods::kDescribeCluster, std::move(request));
-  // Kafka needs no permission for this request, so such a client still gets the active brokers.
+  // Kafka answers this request without any permission. A client that may not describe the cluster
+  // therefore still gets the active brokers.
   if (ErrorCodeOf(cluster.status()) == v1::CLUSTER_AUTHORIZATION_FAILED) co_return absl::OkStatus();
   if (!cluster.ok()) co_return cluster.status();
   for (const v1::BrokerDescription& native : cluster->brokers()) {

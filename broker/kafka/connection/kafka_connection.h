@@ -102,7 +102,8 @@ class KafkaConnection : private StreamHandler {
   bool Throttle(const Arrived& request);
   // Logs the client in with its certificate, if it has one.
   absl::Status ReadProof();
-  // Returns the reason to close the connection if the client may not send this request now.
+  // Returns an error if the client may not send this request now. The connection must then be
+  // closed.
   absl::Status CheckLogin(const Arrived& request);
   void StartRequest(Arrived request);
   void End(std::optional<CloseReason> reason, const absl::Status& why);

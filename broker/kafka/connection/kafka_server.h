@@ -30,7 +30,8 @@ namespace conclave::kafka {
 // Use it on the executor of the environment, and destroy it after all executors have stopped.
 class KafkaServer {
  public:
-  // The limits of a broker that has `count` servers. Give each server a copy of the same object.
+  // The limits that all `count` servers of a broker share. Give each server a copy of the same
+  // object.
   struct SharedLimits {
     SharedLimits(const KafkaLimits& limits, size_t count)
         : settings(limits), servers(count), held(limits.buffer_bytes / 2, count) {}
@@ -76,8 +77,8 @@ class KafkaServer {
   // The number of connections of each listener that has had one.
   std::map<std::string, size_t> counts_;
   bool watches_idle_connections_ = false;
-  // Each warning moves this time forward by a second for each server, from the present at the
-  // earliest.
+  // Limits the rate of warnings. Each warning adds one second for each server to this time, or to
+  // the current time if that is later.
   MonotonicTime warnings_paid_at_;
 };
 

@@ -6,7 +6,7 @@
 namespace conclave::kafka {
 namespace {
 
-// The operations that Kafka has for each type of resource, as bits.
+// The ACL operations that Kafka defines for each type of resource. Each bit is one operation.
 constexpr int32_t kTopicOperations = 0b1101'1111'1000;
 constexpr int32_t kGroupOperations = 0b1101'0100'1000;
 constexpr int32_t kClusterOperations = 0b1'1111'1010'0000;

@@ -17,8 +17,8 @@
 
 namespace conclave::kafka {
 
-// The client of one connection: who it is, whether it may send requests, and its quotas. The
-// permissions for single topics and groups are checked by the operations.
+// The identity, the login state and the quotas of the client of one connection. The operations
+// themselves check the permissions for single topics and groups.
 //
 // Not thread-safe; use it on the executor of the connection.
 class ConnectionAccess {
@@ -32,9 +32,10 @@ class ConnectionAccess {
   // The client must log in again before `ends`.
   void SetLogin(Login login, MonotonicTime ends = MonotonicTime::Never());
 
-  // Returns the reason to close the connection if the client has no valid login.
+  // Returns an error if the client has no valid login. The connection must then be closed.
   absl::Status CheckLogin(MonotonicTime now);
-  // Answers questions for which there is no native operation.
+  // Returns the client's permissions, for Kafka requests that have no native operation to check
+  // them.
   Permissions& permissions() { return GuardOf(v1::QUOTA_KIND_NONE); }
   // Returns how long a request must wait because of the client's quota.
   Duration ThrottleTime(ApiKey key);

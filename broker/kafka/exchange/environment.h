@@ -26,7 +26,7 @@ struct Environment {
   // The executor of the connections and their handlers.
   Executor& executor;
   BrokerId self;
-  // The setting `num.partitions`, and the part of `kafka.buffer.bytes` that this executor has.
+  // The setting `num.partitions`, and this executor's share of `kafka.buffer.bytes`.
   int32_t default_partitions = 1;
   size_t buffer_bytes = 0;
   // Checks logins with SASL; nullptr if the broker has no TLS.

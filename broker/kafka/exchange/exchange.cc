@@ -13,7 +13,7 @@ Future<bool> Exchange::Pause(Duration duration) {
 }
 
 int32_t Exchange::ThrottleMilliseconds(ApiKey key) {
-  // A client sends nothing during this time, not even heartbeats, so it must be short.
+  // A throttled client sends nothing, not even heartbeats, so the throttle time must be short.
   return static_cast<int32_t>(
       std::min(connection_.access.ThrottleTime(key), Duration::Seconds(10)).milliseconds());
 }

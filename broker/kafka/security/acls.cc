@@ -15,7 +15,8 @@
 namespace conclave::kafka {
 namespace {
 
-// Kafka's numbers. "Any" is 1 for resource types and operations, too.
+// The numbers that Kafka's protocol uses. The value for "any" is also 1 for resource types and
+// operations.
 constexpr int8_t kAny = 1;
 constexpr int8_t kMatchPattern = 2;
 constexpr int8_t kLiteralPattern = 3;

@@ -114,7 +114,7 @@ void FinishLogin(LoginResult login, Exchange& exchange, SaslAuthenticateResponse
   const MonotonicTime now = exchange.environment().executor.clock().Now();
   connection.access.SetLogin(*std::move(login),
                              lifetime > Duration() ? now + lifetime : MonotonicTime::Never());
-  // The fetch session still has the earlier login.
+  // The fetch session still uses the previous login, so it must end.
   connection.fetches.Cancel();
 }
 

@@ -8,9 +8,10 @@
 
 namespace conclave::kafka {
 
-// Logins with SCRAM-SHA-256, SCRAM-SHA-512, PLAIN (RFC 4616) and OAUTHBEARER (RFC 7628), all only
-// over TLS. A client may log in again on the same connection, as the same user (KIP-368). After a
-// temporary error the connection is closed without a response, because clients give up after one.
+// Handles logins with SCRAM-SHA-256, SCRAM-SHA-512, PLAIN (RFC 4616) and OAUTHBEARER (RFC 7628).
+// All need TLS. A client may log in again on the same connection, as the same user (KIP-368). After
+// a temporary error, the broker closes the connection without a response, because clients do not
+// retry after an error response.
 Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest request, Exchange& exchange);
 Future<SaslAuthenticateResponse> HandleSaslAuthenticate(SaslAuthenticateRequest request,
                                                         Exchange& exchange);

@@ -23,7 +23,7 @@ v1::AlterUsersRequest ToNativeUsers(const AlterUserScramCredentialsRequest& requ
     if (change != nullptr) return *change;
     response.results.emplace_back().user = name;
     change = native.add_changes();
-    // The controller refuses the empty name.
+    // A name that is not valid UTF-8 becomes the empty name, which the controller refuses.
     change->set_name(IsValidUtf8(name) ? name : "");
     return *change;
   };

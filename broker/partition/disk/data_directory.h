@@ -148,7 +148,7 @@ class DataDirectory {
   bool SupportsSyncAll() const { return fs_.SupportsSyncAll(path_); }
   absl::Status SyncAll() const { return fs_.SyncAll(path_); }
 
-  // These two replace the offsets of one shard; see SharedCheckpoint.
+  // These functions replace the offsets of one shard in the checkpoint files; see SharedCheckpoint.
   absl::Status WriteRecoveryPoints(const log::OffsetCheckpoint::Offsets& offsets, int shard = 0) {
     return recovery_point_file_->Write(shard, offsets);
   }
@@ -207,7 +207,7 @@ class DataDirectory {
   log::OffsetCheckpoint::Offsets high_watermarks_;
   std::optional<SharedCheckpoint> recovery_point_file_;
   std::optional<SharedCheckpoint> high_watermark_file_;
-  // Held during the steps of the start that each shard asks for.
+  // Protects the start-up steps that every shard requests, so that each step runs only once.
   mutable Mutex start_mutex_;
   mutable std::weak_ptr<const journal::JournaledRecords> old_journal_ ABSL_GUARDED_BY(start_mutex_);
   // Held while the boot id is written or removed.

@@ -12,8 +12,8 @@
 
 namespace conclave::broker {
 
-// A checkpoint file of a data directory, of which each shard writes its own part. Shards that write
-// at the same time share one write of the file. Thread-safe.
+// A checkpoint file of a data directory. Each shard writes the offsets of its own partitions. If
+// several shards write at the same time, the file is written only once. Thread-safe.
 class SharedCheckpoint {
  public:
   using Offsets = log::OffsetCheckpoint::Offsets;
@@ -22,16 +22,17 @@ class SharedCheckpoint {
   SharedCheckpoint(FileSystem& fs, const std::string& directory, const char* name,
                    const Offsets& stored, int shards);
 
-  // Replaces the offsets of one shard durably. Blocks. After an error, later writes of other shards
-  // contain the previous offsets of this one. Each shard must wait for its previous call.
+  // Replaces the offsets of one shard durably, and blocks until that is done. If it fails, the file
+  // keeps the previous offsets of this shard. A shard must not call this again before its previous
+  // call has returned.
   absl::Status Write(int shard, Offsets offsets);
 
  private:
   struct Part {
     Offsets stored;
-    // The offsets of a call that waits for its turn.
+    // The offsets that the shard has passed to Write(), until a write of the file includes them.
     std::optional<Offsets> waiting;
-    // The result of the last write that has taken `waiting`.
+    // The result of the last write of the file that has included `waiting`.
     absl::Status result;
   };
 

@@ -21,9 +21,9 @@ class DirectoryStart {
   // Adds the partitions that a shard keeps. `has_damage` means that some log could not be opened.
   void AddShard(std::span<const log::PartitionIdentity> partitions, bool has_damage);
 
-  // Blocks until the steps are done; they are done only once. They delete the previous journal. So
-  // call this after the logs of all shards have taken their records from it, and after the
-  // controllers have accepted this broker. OUT_OF_RESOURCES is temporary.
+  // Runs the steps once, and blocks until they are done. The steps delete the previous journal.
+  // Therefore, call this only after all shards have restored their records from that journal, and
+  // after the controller has accepted this broker. The error OUT_OF_RESOURCES is temporary.
   absl::Status Finish(BrokerEpoch epoch);
 
   // Stores the id of the machine's current boot, with the broker epoch. If the broker starts again

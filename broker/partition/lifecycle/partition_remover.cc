@@ -46,8 +46,8 @@ void PartitionRemover::RemoveAllUnassigned() {
 Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
   if (image_.deleted_topics().Contains(id.topic)) return Folder::kDeleted;
   const Partition* partition = image_.FindPartition(id);
-  // If the broker has the replica in another directory, the controller may have taken this one for
-  // lost.
+  // The metadata may assign the replica to another directory of this broker. The controller may
+  // then have wrongly treated this directory as lost.
   if (partition == nullptr || partition->HasReplica(shard_.broker)) return Folder::kStray;
   const Replica* replica = partitions_.FindReplica(id);
   const bool is_metadata_older =

@@ -29,8 +29,8 @@ class PartitionRemover {
         logs_(logs),
         stop_following_(std::move(stop_following)) {}
 
-  // Reports that the directory may have been offline or lost. An operator may then have given up
-  // its records, so its unassigned logs are not deleted at the start.
+  // Records that the directory may have been offline or lost. An operator may have given up its
+  // records in that time, so the remover keeps the unassigned logs that it finds at the start.
   void SetWasAway() { was_away_ = true; }
 
   // Ends the role of the partition and moves its log, open or damaged, to `folder`. Does nothing if

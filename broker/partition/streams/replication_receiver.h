@@ -54,7 +54,8 @@ class ReplicationReceiver {
   // opened again.
   void SetBrokers(std::map<BrokerId, Address> brokers);
 
-  // Starts to follow the leader of the replica's current leader epoch, on that shard of the leader.
+  // Starts to follow the replica's current leader. `leader_shard` is the shard of the leading
+  // broker that has the partition.
   void Begin(const Replica& replica, int leader_shard);
   // Stops replicating the partition from its leader.
   void End(const PartitionId& id);

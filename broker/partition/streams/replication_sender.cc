@@ -37,8 +37,8 @@ void ReplicationSender::Identified(uint64_t number) {
   }
 }
 
-// If the follower's replica was in another directory before, another stream may still have a
-// session with the same number. It must not get the records.
+// If the follower's replica was in another directory before, the stream of another shard may still
+// have a session for it. That stream must not get the records.
 void ReplicationSender::OnSession(uint64_t number, const PartitionId& id) {
   const std::optional<BrokerId> follower = streams_.at(number)->follower();
   for (const auto& [other, stream] : streams_) {

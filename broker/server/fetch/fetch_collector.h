@@ -43,7 +43,7 @@ class FetchCollector : private FetchCursor::Owner {
   // Call this instead of Step() while the client has not yet received the last response. It
   // continues only a fetch that reads old records, and only if there is enough memory.
   void ReadAhead();
-  // Makes the next steps look at every partition.
+  // Makes the following reads check every partition again, and not only those that have changed.
   void CheckAllAgain();
   // Ignores later changes of the partitions until Resume(), so that the collector soon becomes
   // idle.

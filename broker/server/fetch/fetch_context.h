@@ -15,7 +15,7 @@
 
 namespace conclave::broker {
 
-// What a request of the fetch service works with. The references must outlive the request.
+// The objects that a fetch request uses. The references must outlive the request.
 struct FetchContext {
   // Returns the replica if this broker may answer as its leader, and if the leader epoch that the
   // client has sent is the current one. Errors: those of FindLeader() and CheckEpoch().

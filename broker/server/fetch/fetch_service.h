@@ -27,7 +27,8 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor. All references must outlive it.
 class FetchService {
  public:
-  // The service gets its part of the limits of a broker with so many `shards`.
+  // `shards` is the number of the broker's shards. The service gets an equal share of the broker's
+  // limits.
   FetchService(ReplicaSet& replicas, Executor& executor, size_t shards);
 
   void AddMethods(MethodTable& table);

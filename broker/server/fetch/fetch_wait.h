@@ -35,7 +35,7 @@ class FetchWait {
 
  private:
   void OnTimer(FetchCollector& collector);
-  // Returns the bytes of all parts.
+  // Returns the bytes that are ready for this fetch on all shards together.
   size_t ShareBytes(FetchCollector& collector);
 
   Executor& executor_;
@@ -47,7 +47,7 @@ class FetchWait {
   // True if the fetch waits only for its work in progress.
   bool is_ending_ = false;
   std::optional<TimerId> timer_;
-  // Is nullptr if the fetch has no other parts.
+  // Is nullptr if the fetch reads from only this shard.
   const std::shared_ptr<JointWait> joint_wait_;
   size_t shared_bytes_ = 0;
   // Exists after the first call of Advance(). Tasks use it to find out whether this object exists.

@@ -47,7 +47,7 @@ PartitionRead KeepBatches(log::LogRead read);
 PartitionRead DecodeBatches(const std::string& partition, const Buffer& batches, Offset position,
                             size_t max_bytes);
 
-// Returns true if decoding takes so little time that the shard may do it.
+// Returns true if the batches are so quick to decode that the shard's own thread may decode them.
 bool IsQuickToDecode(const Buffer& batches);
 
 }  // namespace conclave::broker

@@ -20,10 +20,10 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor.
 class GroupPermissions {
  public:
-  // What is left to do after the check of a request.
+  // The result of checking a request.
   template <class Response>
   struct Screened {
-    // True if nothing is left of the request, so that the coordinator must not get it.
+    // True if all parts of the request were denied. The coordinator must not get the request then.
     bool denies_all = false;
     // Adds the denials to the response, and removes what the client may not see. May be empty.
     std::function<void(Response&)> complete = nullptr;
@@ -33,7 +33,8 @@ class GroupPermissions {
   GroupPermissions(const MetadataImage& image, std::shared_ptr<Permissions> permissions)
       : image_(&image), permissions_(std::move(permissions)) {}
 
-  // These may remove parts of the request. An error is for the whole request.
+  // These functions remove the denied parts from the request. An error applies to the whole
+  // request.
   absl::StatusOr<Screened<v1::CommitOffsetsResponse>> Screen(
       v1::CommitOffsetsRequest& request) const;
   absl::StatusOr<Screened<v1::FetchOffsetsResponse>> Screen(v1::FetchOffsetsRequest& request) const;
@@ -45,7 +46,8 @@ class GroupPermissions {
   absl::Status CheckSubscription(
       const google::protobuf::RepeatedPtrField<std::string>& topics) const;
 
-  // Remove the topics that the client may not describe. A pattern can put them into an assignment.
+  // These functions remove the topics that the client may not describe. A topic pattern can add
+  // such topics to an assignment.
   void Hide(v1::OwnedPartitions& assignment) const { HideIn(*assignment.mutable_topics()); }
   void Hide(v1::GroupDescription& group) const;
   // Also removes the groups that the client may not describe.

@@ -62,8 +62,8 @@ absl::StatusOr<v1::FindCoordinatorResponse> AtListener(
                                 listener, "; add it to the settings of that broker"));
 }
 
-// Requests that name no topic need only the permission for their group, which the table has
-// checked.
+// A request that names no topic needs only the permission for its group. MethodTable has checked
+// that already.
 template <class Response, class Request>
 absl::StatusOr<GroupPermissions::Screened<Response>> Screen(const GroupPermissions& topics,
                                                             Request& request) {

@@ -16,8 +16,8 @@ namespace conclave::broker {
 // The maximum number of topics with their own series. The others are summed up as "(other)".
 inline constexpr size_t kMaxTopicSeries = 1000;
 
-// The metrics of one shard. Those of topics are separate, because their limit applies to the
-// broker.
+// The metrics of one shard. The metrics of topics are separate, because their number is limited for
+// the whole broker.
 struct ShardSamples {
   MetricSamples samples;
   TopicSeries::ByTopic topics;

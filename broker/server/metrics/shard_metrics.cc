@@ -13,7 +13,7 @@
 namespace conclave::broker {
 namespace {
 
-// The lag of groups may take four seconds.
+// Computing the lag of groups may take four seconds.
 constexpr Duration kShardMetricsTimeout = Duration::Seconds(5);
 
 }  // namespace

@@ -33,7 +33,7 @@ class ShardMetrics {
   ShardSet& shards_;
   Transport& transport_;
   TopicSeries series_;
-  // The last values of each shard. They stand in for a shard that does not answer, because a
+  // The last values of each shard. They are used again if the shard does not answer, because a
   // counter must not decrease.
   std::map<int, TopicSeries::ByTopic> topics_of_shards_;
 };

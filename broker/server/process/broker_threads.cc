@@ -60,7 +60,8 @@ ThreadExecutor& BrokerThreads::Add(const std::string& name, bool takes_lent_thre
 
 ShardExecutors BrokerThreads::AddShard(int readers) {
   const size_t number = shards_.size();
-  // A thread of the network must not do the work of one shard while others wait for their requests.
+  // A network thread may run the tasks of a shard only if there is no other shard. Otherwise it
+  // would delay the requests for the other shards.
   ThreadExecutor& partitions = Add(absl::StrCat("shard-", number), plan_.TotalShards() == 1);
   shards_.push_back(&partitions);
   ShardExecutors shard{

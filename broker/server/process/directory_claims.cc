@@ -17,9 +17,11 @@
 namespace conclave::broker {
 namespace {
 
-// A file system that is frozen still answers reads and syncs. This change needs no free space.
+// Tests whether the disk accepts a change. A frozen file system still answers reads and syncs, so
+// those are no test. This change needs no free space.
 absl::Status TryToWrite(FileSystem& fs, const std::string& path) {
-  // Only the owner may change the time, so an error says nothing about the disk.
+  // Only the owner of a file may change its time, so an error here does not mean that the disk has
+  // failed.
   std::error_code ignored;
   std::filesystem::last_write_time(path, std::filesystem::last_write_time(path, ignored), ignored);
   return fs.SyncDirectory(path);
@@ -65,7 +67,8 @@ absl::Status CheckPair(const DirectoryClaim& first, const DirectoryClaim& second
                        "the setting, and format each directory with 'conclave storage format'");
 }
 
-// The general advice to format a directory would give up a disk that is only not mounted.
+// Replaces the usual advice to format an empty directory. The disk may only be unmounted, and
+// formatting would make the controller treat its replicas as lost.
 void AdviseToMount(std::vector<DirectoryClaim>& claims) {
   const auto online =
       std::ranges::find_if(claims, [](const auto& each) { return each.identity.ok(); });
@@ -116,7 +119,7 @@ absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(const BrokerConfig&
     claims.push_back({path, hangs, fs.ForOneOf(config.data_dirs.size()), nullptr});
     std::packaged_task<absl::StatusOr<DirectoryClaim>(DirectoryClaim, BrokerId)> task(&Claim);
     results.push_back(task.get_future());
-    // Nobody can end a thread that waits for a disk.
+    // The thread is detached, because it never ends if the disk hangs.
     std::thread(std::move(task), claims.back(), config.broker_id).detach();
   }
   const auto deadline =

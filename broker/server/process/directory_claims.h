@@ -22,13 +22,14 @@ struct DirectoryClaim {
   uint64_t total_bytes = 0;
 };
 
-// Checks and locks the data directories of a broker. Nothing is written into one that is not
-// formatted, such as an empty mount point. A directory that is missing or cannot be read is
-// offline. So is one of several that does not answer within `timeout`.
+// Checks and locks the data directories of a broker. It writes nothing into a directory that is not
+// formatted, such as an empty mount point. A directory is offline if it is missing or cannot be
+// read. If there are several directories, one that does not answer within `timeout` is offline,
+// too.
 //
-// Returns an error if all are offline, or if the settings name a directory wrongly: twice, one of
-// another node or cluster, one of a newer version, or one that another process uses. See
-// PosixFileSystem::ForOneOf() for `fs`.
+// Returns an error if all directories are offline. It also returns one if a directory is named
+// twice, belongs to another node or cluster, needs a newer version, or is used by another process.
+// See PosixFileSystem::ForOneOf() for `fs`.
 absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(
     const BrokerConfig& config, const PosixFileSystem& fs,
     Duration timeout = Duration::Seconds(30));

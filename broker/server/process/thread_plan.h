@@ -11,7 +11,7 @@ namespace conclave::broker {
 struct ThreadPlan {
   // The number of shards of each directory that is online.
   std::vector<int> shards;
-  // The threads that wait for gRPC, and likewise those that serve Kafka's protocol.
+  // The number of threads for gRPC. Kafka's protocol gets the same number of threads.
   int network = 1;
 
   // `cpus` is the number of CPUs that the broker may use.

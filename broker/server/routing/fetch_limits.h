@@ -9,13 +9,15 @@
 
 namespace conclave::broker {
 
-// Returns `max_bytes` for each of the `parts` of a fetch, so that together they keep the limit.
+// Returns the `max_bytes` for each of the `parts` of a fetch, so that all parts together stay
+// within the limit.
 int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts);
 
-// Each shard returns at least one batch, but only the first batch of a response may exceed its
-// limit (KIP-74). This removes the records of the partitions that do not fit, beginning at index
-// `turn`. It then sets `turn` to the first of them, so that the partitions take turns.
-// `asked_offset` returns the offset of the request for the result with an index.
+// Removes records until the response is within its size limit. Each shard returns at least one
+// batch, but only the first batch of a response may exceed the limit (KIP-74). The partition at
+// index `turn` is served first. Afterwards, `turn` is the first partition that lost its records, so
+// that no partition starves. `asked_offset` returns the requested offset for the result with a
+// given index.
 void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_t& turn,
                 const std::function<int64_t(int)>& asked_offset);
 

@@ -9,8 +9,8 @@
 
 namespace conclave::broker {
 
-// These functions treat all requests and responses alike that have a list of items: partitions or
-// groups.
+// These functions work on any request or response that has a list of items. An item is a partition
+// or a group.
 
 template <class Message>
 auto& HeaderOf(Message& message) {
@@ -38,7 +38,7 @@ void MoveItem(Message& from, int index, Message& to) {
     to.payloads.push_back(std::move(from.payloads[static_cast<size_t>(index)]));
 }
 
-// Removes all items from `message`, and returns a message that has nothing else.
+// Removes all items from `message`, and returns a new message that has only those items.
 template <class Message>
 Message TakeItems(Message& message) {
   Message taken;
@@ -47,7 +47,7 @@ Message TakeItems(Message& message) {
   return taken;
 }
 
-// Adds the result that an item has if its shard does not answer. It only lacks the error.
+// Adds the result for an item whose shard does not answer. The caller must set its error.
 template <class Item, class Response>
 void AddEmptyResult(const Item& item, Response& response) {
   auto& result = *ItemsOf(response).Add();

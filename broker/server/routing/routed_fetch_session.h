@@ -13,8 +13,8 @@
 
 namespace conclave::broker {
 
-// A FetchSession for the partitions of several shards. Each of them has a session of its own, and
-// answers each request. If one of these sessions ends, the client's session ends, too.
+// A FetchSession for the partitions of several shards. Each shard has a session of its own, and
+// answers each request. If the session of one shard ends, the client's session ends, too.
 class RoutedFetchSession
     : public RoutedStream<v1::FetchSessionRequest, fetch_methods::FetchResponse> {
  public:

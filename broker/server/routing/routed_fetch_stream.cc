@@ -52,7 +52,8 @@ void RoutedFetchStream::SendFirstResponse() {
   for (const int shard : std::exchange(order_, {}))
     MoveItem(first_responses_.at(shard), next[shard]++, joined);
   first_responses_.clear();
-  // Each shard may have sent one oversized batch. Those beyond the limit follow one by one.
+  // Each shard may have sent one oversized batch. The batches that exceed the limit are sent in
+  // later messages.
   fetch_methods::FetchResponse first = joined;
   std::vector<int> postponed;
   size_t turn = 0;

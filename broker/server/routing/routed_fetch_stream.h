@@ -12,9 +12,9 @@
 
 namespace conclave::broker {
 
-// A FetchStream for the partitions of several shards. It joins their first messages, because the
-// client's first message must have every partition. Later messages pass one by one, and a shard
-// sends the next one when the client's stream has taken the last.
+// A FetchStream for the partitions of several shards. It joins the first messages of all shards,
+// because the client's first message must name every partition. It forwards later messages one by
+// one. A shard sends its next message after the client's stream has accepted the previous one.
 class RoutedFetchStream : public RoutedStream<v1::FetchRequest, fetch_methods::FetchResponse> {
  public:
   using RoutedStream::RoutedStream;

@@ -23,7 +23,7 @@ class RoutedStream : protected MessageHandler<In> {
     ShardCaller& shards;
     const ShardFinder& finder;
     std::unique_ptr<Stream> stream;
-    // Must destroy this object.
+    // The callee must destroy this object.
     std::function<void()> on_closed;
   };
 

@@ -85,7 +85,7 @@ void Router::AddSplit(MethodTable& table, const Method<Request, Response>& metho
   table.Unary<Request, Response>(
       method, executor(),
       [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
-        // A shard explains why such a request is not valid.
+        // Any shard can answer an invalid request with the right error.
         if (ItemsOf(request).empty() || ItemsOf(request).size() > kMostPartitionsPerRequest) {
           return shards_.Call<Request, Response>(finder_.AnyShard(), method, std::move(request),
                                                  caller, PassTo(respond));

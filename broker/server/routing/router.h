@@ -40,7 +40,8 @@ class Router {
   void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
                   Responder<v1::ListGroupsResponse> respond);
 
-  // Add a method whose items go to their shards, one that concerns a single group, and a stream.
+  // These functions add a method whose items are split by shard, a method for a single group, and a
+  // stream.
   template <class Request, class Response>
   void AddSplit(MethodTable& table, const Method<Request, Response>& method);
   template <class Request, class Response>

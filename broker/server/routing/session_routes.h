@@ -14,9 +14,9 @@
 
 namespace conclave::broker {
 
-// Remembers which shard has each partition of a fetch session, and splits the session's requests. A
-// partition that had an error is routed again, because it may have come to this broker since.
-// Not thread-safe.
+// Remembers which shard has each partition of a fetch session, and splits the session's requests.
+// After an error, it looks up the partition's shard again, because the partition may have moved to
+// this broker. Not thread-safe.
 class SessionRoutes {
  public:
   using Parts = std::map<int, v1::FetchSessionRequest>;
@@ -25,8 +25,8 @@ class SessionRoutes {
   // had none before. Returns INVALID_REQUEST if the session gets too large.
   absl::StatusOr<Parts> Split(v1::FetchSessionRequest request, const ShardFinder& finder);
 
-  // Takes note of the errors in a joined response. With `has_all`, the response has all partitions,
-  // and this sorts them into the order of the request.
+  // Records which partitions have an error in a joined response. `has_all` means that the response
+  // has all partitions; this function then sorts them into the order of the request.
   void Finish(fetch_methods::FetchResponse& response, bool has_all);
 
   // Returns the offset that the client has asked for.
@@ -40,7 +40,7 @@ class SessionRoutes {
   struct Route {
     v1::FetchPartition asked = {};
     int shard = 0;
-    // The number of partitions that the session had before this one.
+    // The position of the partition in the session.
     size_t place = 0;
   };
 

@@ -33,8 +33,7 @@ class ShardCaller {
   bool IsStuck(int shard) const { return is_stuck_[static_cast<size_t>(shard)]; }
   void SetStuck(int shard, bool is_stuck);
 
-  // Calls `on_stuck` once if the shard gets stuck, unless Unwatch() is called with the result
-  // before.
+  // Calls `on_stuck` once if the shard gets stuck. To cancel that, pass the result to Unwatch().
   uint64_t Watch(int shard, OnStuck on_stuck);
   // Returns false if `on_stuck` has been called.
   bool Unwatch(uint64_t watch) { return watches_.erase(watch) > 0; }

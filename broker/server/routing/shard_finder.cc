@@ -12,7 +12,7 @@ int ShardFinder::ShardOf(const PartitionId& id) const {
   const Partition* partition = image_.FindPartition(id);
   if (broker == nullptr || partition == nullptr) return AnyShard();
   const std::optional<int> shard = ShardOfReplica(*broker, id, *partition);
-  // The metadata may still have the shards of the previous process.
+  // The metadata may still describe the shards of this broker's previous process.
   return shard && *shard < shards_.count() && !shards_.IsStuck(*shard) ? *shard : AnyShard();
 }
 

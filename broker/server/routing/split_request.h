@@ -14,9 +14,9 @@
 
 namespace conclave::broker {
 
-// A request whose items go to their shards. The response has one result for each item, in the order
-// of the request. If a shard does not answer, its items get the error; other shards may have
-// executed theirs.
+// Splits a request by shard, and joins the responses. The response has one result for each item, in
+// the order of the request. If a shard does not answer, its items get the error; other shards may
+// have executed their items.
 //
 // Not thread-safe; use it on the executor of the ShardCaller.
 template <class Request, class Response>
@@ -39,7 +39,8 @@ class SplitRequest {
   // The request for each shard. The caller may change everything except the items.
   std::map<int, Request>& parts() { return parts_; }
 
-  // Call this once. `done` is called once; this object need not exist then.
+  // Sends the parts. Call this once. `done` is called once, even if this object has been destroyed
+  // by then.
   void Send(ShardCaller& shards, const Method<Request, Response>& method,
             const RequestContext& caller, Done done) {
     if (parts_.empty()) return done(std::move(join_->response));
@@ -72,7 +73,7 @@ class SplitRequest {
     }
 
     Response response;
-    // Where the items of each shard are in the request.
+    // For each shard, the indexes of its items in the request.
     std::map<int, std::vector<int>> places;
     size_t answered = 0;
     Done done;

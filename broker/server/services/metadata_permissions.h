@@ -7,9 +7,9 @@
 
 namespace conclave::broker {
 
-// Removes the topics that the client may not describe from the result of ClusterMetadata(). A topic
-// that the request names gets an error, whether it exists or not. With `creates_unknown`, so does
-// an unknown topic that the client may not create.
+// Removes the topics that the client may not describe from the result of ClusterMetadata(). If the
+// request names such a topic, the topic gets an error, whether it exists or not. With
+// `creates_unknown`, an unknown topic that the client may not create also gets an error.
 void HideTopics(const MetadataImage& image, const v1::GetMetadataRequest& request,
                 bool creates_unknown, Permissions& permissions, v1::GetMetadataResponse& response);
 

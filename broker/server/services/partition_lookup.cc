@@ -58,7 +58,8 @@ absl::Status NotLeader(const ReplicaSet& replicas, const PartitionId& id, Broker
   if (partition.leader == self) {
     const LogCreation* creation = replicas.partitions().FindCreation(id);
     if (creation != nullptr && !creation->error.ok()) return creation->error;
-    // A router avoids a shard that is stuck.
+    // The partition may belong to a shard that is stuck. A router sends the request to another
+    // shard then.
     if (replicas.is_serving() && !replicas.scope().IsAssigned(id, &partition)) {
       return MakeError(
           v1::LEADER_NOT_AVAILABLE,

@@ -26,18 +26,19 @@ struct ShardExecutors {
   FileWorkQueue::Workers file_workers;
 };
 
-// One data directory of a broker, with everything that works on it. Directories share no threads,
-// so that a disk that hangs stops only its own. All pointers must outlive the broker.
+// One data directory of a broker, with its file system and its threads. Directories share no
+// threads, so that a disk that hangs stops only its own shards. All pointers must outlive the
+// broker.
 struct DirectorySetup {
   std::string path;
-  // The id of the directory, which the caller has checked and locked; or why it is offline. The
-  // other fields are not used then.
+  // The id of the directory, which the caller has checked and locked. If the directory is offline,
+  // this has the reason, and the other fields are not used.
   absl::StatusOr<DirectoryId> id;
   FileSystem* fs = nullptr;
   SyncRunner* syncs = nullptr;
-  // At least one.
+  // There must be at least one shard.
   std::vector<ShardExecutors> shards = {};
-  // The size of the disk, for clients that ask.
+  // The size of the disk. It is only reported to clients.
   uint64_t total_bytes = 0;
 };
 

@@ -6,7 +6,8 @@
 
 namespace conclave::broker {
 
-// Adds the damaged replicas, the log ends and the records set aside of one shard.
+// Adds the report of one shard to a heartbeat: its damaged replicas, its log end offsets, and its
+// quarantined records.
 void AddToHeartbeat(const ReplicaReport& report, v1::BrokerHeartbeat& heartbeat);
 
 }  // namespace conclave::broker

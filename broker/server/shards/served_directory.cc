@@ -16,7 +16,7 @@ namespace {
 std::string AbsolutePath(const std::string& path) {
   std::error_code unknown;
   const std::filesystem::path absolute = std::filesystem::absolute(path, unknown);
-  // A path with and without a slash at its end is the same.
+  // The path must be the same with and without a slash at its end.
   return ToValidUtf8(unknown ? path : (absolute / "").lexically_normal().parent_path().string());
 }
 
@@ -113,8 +113,9 @@ void ServedDirectory::SetBrokerEpoch(BrokerEpoch epoch) {
   PassEpoch();
 }
 
-// Without an epoch the partitions have no roles, so no data of a higher level reaches their logs. A
-// directory that was online during the upgrade has stored the level before it took effect.
+// The shards get the broker epoch only after the directory has stored the feature level. Without
+// the epoch, their partitions have no roles, so no data of a higher level reaches their logs. A
+// directory that was online during the upgrade has stored the level already.
 void ServedDirectory::PassEpoch() {
   if (!new_epoch_) return;
   if (failure_.ok() && level_->level() < image_.feature_level()) {
@@ -182,8 +183,8 @@ void ServedDirectory::DescribeAtStart(v1::RegisterBrokerRequest& registration) c
   const DataDirectory& data = *shared_->data;
   found.set_clean_stop_epoch(data.clean_stop().value_or(BrokerEpoch()).value());
   found.set_previous_epoch(data.previous_epoch().value());
-  // Without a power loss the segments should be complete, but whatever has damaged the journal may
-  // have cut them.
+  // Without a power loss, the segments should be complete. But the cause of the journal's damage
+  // may have truncated them, too.
   found.set_lost_power(data.lost_power() || !journal_damage_.empty());
   if (data.lost_power()) found.set_journal_damage(ToValidUtf8(journal_damage_));
   std::set<TopicId> topics;

@@ -36,7 +36,7 @@ class ServedDirectory {
     std::function<void()> on_report;
     std::function<void()> on_unconfirmed;
   };
-  // A shard, with what it has last reported.
+  // A shard and its last report.
   struct Member {
     std::unique_ptr<Shard> shard;
     ReplicaReport report;
@@ -70,7 +70,7 @@ class ServedDirectory {
   void Start();
   // Call this every second.
   void Tick();
-  // Stores the level that the metadata requires.
+  // Stores the feature level that the metadata requires.
   void StoreLevel();
   // Passes the epoch to the shards, as soon as the directory has stored the feature level.
   void SetBrokerEpoch(BrokerEpoch epoch);
@@ -78,15 +78,15 @@ class ServedDirectory {
   void Fail(const absl::Status& why);
   // Stores the metadata, closes the logs, and writes the clean-stop marker. `done` is called once.
   void Close(std::function<void(const absl::Status&)> done);
-  // Stops waiting for Close().
+  // Ends the wait for Close(), and reports `result` instead.
   void EndClosing(const absl::Status& result);
 
   const std::string& path() const { return setup_.path; }
-  // None if it is not known.
+  // Returns the empty id if the id is not known.
   DirectoryId id() const { return setup_.id.value_or(DirectoryId()); }
   // Why the directory is offline; OK if it is online.
   const absl::Status& failure() const { return failure_; }
-  // True if DescribeAtStart() is complete.
+  // Returns true once DescribeAtStart() has all its information.
   bool has_read_journal() const { return !failure_.ok() || unread_journals_ == 0; }
   bool has_recovered() const { return !failure_.ok() || recovering_ == 0; }
   bool HangsNow() const;
@@ -116,16 +116,16 @@ class ServedDirectory {
   std::optional<SharedDirectory> shared_;
   std::optional<MetadataStore> store_;
   std::optional<StoredLevel> level_;
-  // The epoch that the shards do not know yet.
+  // The broker epoch that has not been passed to the shards yet.
   std::optional<BrokerEpoch> new_epoch_;
   std::deque<Member> members_;
   absl::Status failure_;
-  // The numbers of shards that have not reached these points.
+  // The numbers of shards that have not finished each of these steps.
   int unread_journals_ = 0;
   int recovering_ = 0;
   int closing_ = 0;
   std::string journal_damage_;
-  // The first error of a shard that has closed its logs.
+  // The first error that a shard has reported while it closed its logs.
   absl::Status closed_;
   std::function<void(const absl::Status&)> on_closed_;
 };

@@ -39,7 +39,7 @@ class Shard {
     // The number of shards. Each gets this part of the broker's budgets.
     int shards = 0;
   };
-  // The state of the shard that changes without an event.
+  // The state of the shard that must be polled, because no event reports its changes.
   struct Condition {
     uint64_t free_bytes = 0;
     // See FreeSpace::Check() and WriteFailures::Check().

@@ -49,7 +49,7 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& 
 }
 
 void ShardSet::AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate) {
-  // A follower names the shard by its number, so the order matters.
+  // A follower names the leader's shard by its number, so the methods must be added in that order.
   for (Shard* shard : shards_) shard->replicas().AddMethods(table);
   if (shards_.size() == 1) return shards_.front()->AddMethods(table);
   std::vector<const MethodTable*> parts;
@@ -110,7 +110,7 @@ void ShardSet::CheckFailureReport(const ServedDirectory& directory) {
 
 void ShardSet::EverySecond() {
   executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
-  // With a single directory, there is nothing else to serve.
+  // A broker with a single directory waits for it, because it has no other partitions to serve.
   if (directories_.size() == 1) return;
   for (ServedDirectory& directory : directories_) WatchHang(directory);
 }
@@ -141,7 +141,8 @@ void ShardSet::Close(std::function<void(const absl::Status&)> done) {
       first_error->Update(closed);
       if (--*open == 0) return done(*first_error);
       if (!closed.ok() || !directory.failure().ok()) return;
-      // Nothing else shows that a disk without requests hangs.
+      // A disk that had no requests may hang without anybody having noticed, so the wait has a time
+      // limit.
       const Duration patience = kClosePatience + (executor_.clock().Now() - start) * 4;
       executor_.PostAfter(patience, [this] { GiveUpClosing(); });
     });

@@ -24,19 +24,20 @@ namespace conclave::broker {
 // Destroy it after all executors have stopped.
 class ShardSet {
  public:
-  // The broker ends if the controller has not moved the leaderships of a failed directory within
-  // this time. Its session then ends, which moves them, too.
+  // The broker exits if the controller has not moved the leaderships of a failed directory within
+  // this time. The end of the broker's session then moves them.
   static constexpr Duration kFailureReportTimeout = Duration::Seconds(30);
-  // A directory that hangs for this long during its recovery goes offline, so that the others
-  // start.
+  // A directory that hangs for this long during its recovery goes offline, so that the other
+  // directories can start.
   static constexpr Duration kStartHangTimeout = Duration::Seconds(30);
-  // After one directory has closed, the others get this long, and four times the time that it took.
+  // Limits a clean stop. After the first directory has closed, the broker waits for the others for
+  // this time plus four times the time that the first one needed.
   static constexpr Duration kClosePatience = Duration::Seconds(20);
 
   // All are called on `executor`.
   struct Events {
-    // Called once each: when the broker may register, and when all logs are open or known to be
-    // damaged.
+    // Each of these is called once. The first means that the broker may register. The second means
+    // that all logs are open or known to be damaged.
     std::function<void()> on_described;
     std::function<void()> on_recovered;
     // The controller should get a heartbeat at once.
@@ -47,7 +48,7 @@ class ShardSet {
   };
   struct Setup {
     std::vector<DirectorySetup> directories;
-    // At least one if there are several shards.
+    // The executors of the routers. There must be at least one if the broker has several shards.
     std::vector<Executor*> routers;
     journal::Journal::Options journal;
   };
@@ -62,8 +63,8 @@ class ShardSet {
   // `gate` checks the parts of requests.
   void AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate);
   void Start();
-  // `done` gets the first error of all directories. It does not wait for a disk that hangs, unless
-  // there is no other.
+  // Closes all directories. `done` gets the first error. It waits for a disk that hangs only if the
+  // broker has no other disk.
   void Close(std::function<void(const absl::Status&)> done);
 
   // Reports that the node's metadata has changed by `delta`.
@@ -73,7 +74,8 @@ class ShardSet {
   // Runs `task` for each shard on its executor, after all earlier changes.
   void PostToAll(const std::function<void(ReplicaSet&)>& task);
 
-  // These three work like MetadataStore. Each directory has a copy, and the newest one counts.
+  // These functions work like those of MetadataStore. Each directory has a copy of the metadata,
+  // and the newest copy is loaded.
   void StoreMetadata(const std::vector<std::string>& controllers);
   const HistoryMark& history() const { return history_; }
   const std::vector<std::string>& controllers() const { return controllers_; }
@@ -87,7 +89,7 @@ class ShardSet {
   std::set<BrokerId> UnreachableLeaders() const;
 
   std::deque<ServedDirectory>& directories() { return directories_; }
-  // By their numbers.
+  // The index of a shard is its number.
   const std::vector<Shard*>& shards() const { return shards_; }
   Executor& executor() const { return executor_; }
 

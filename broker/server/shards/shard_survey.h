@@ -8,16 +8,16 @@
 
 namespace conclave::broker {
 
-// Receives what a shard has found. The function runs on the executor of the node, unless it comes
-// too late.
+// A shard calls this with a function that records its answer. That function runs on the executor of
+// the node, unless the survey has timed out.
 using ReportFinding = std::function<void(std::function<void()>)>;
 
 // Asks each shard whose directory is online, and then calls `done`. `ask` runs on the executor of
 // the shard, where it may use only `Member::shard`. It gets the index of the directory, and must
-// call the function once.
+// call its ReportFinding once.
 //
-// If the broker has several directories, this waits only for `timeout`, and not at all for a shard
-// that is stuck. Call it on the executor of the node, where `done` runs, too.
+// If the broker has several directories, the survey waits at most `timeout`, and skips shards that
+// are stuck. Call it on the executor of the node, where `done` runs, too.
 void SurveyShards(
     ShardSet& shards, Duration timeout,
     const std::function<void(ServedDirectory::Member&, int directory, ReportFinding)>& ask,

@@ -14,7 +14,7 @@ namespace {
 
 using google::protobuf::FieldDescriptor;
 
-// Longer than every valid name.
+// This limit is longer than every valid name.
 constexpr size_t kMaxAuditedTextBytes = 1024;
 
 std::string ShortenedText(const std::string& text) {

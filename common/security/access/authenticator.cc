@@ -114,7 +114,8 @@ void Authenticator::FromPassword(const std::string& user, const std::string& pas
   passwords_.Check(user, password, client.peer, executor,
                    [this, user, mechanism, client, outdated = shared_.policy.outdated(),
                     done = std::move(done)](absl::StatusOr<std::string> key) mutable {
-                     // The users may have arrived only during the check.
+                     // A broker whose metadata was outdated during the check may not have known the
+                     // user yet, so the client should try again.
                      if (!outdated.ok() && key.status() == PasswordChecker::WrongPassword())
                        key = outdated;
                      done(Conclude(PasswordLogin(user, key), user, mechanism, client));
@@ -154,7 +155,8 @@ absl::StatusOr<Login> Authenticator::Conclude(absl::StatusOr<Login> login, const
     return login;
   }
   ++shared_.failed_logins;
-  // A name that is no user may be a password that was typed into the wrong field.
+  // The log omits a name that belongs to no user, because it may be a password that was typed into
+  // the wrong field.
   const bool is_known = shared_.policy.Get().users->Find(user) != nullptr;
   shared_.Audit({.kind = AuditEvent::Kind::kFailedLogin,
                  .outcome = "failed",

@@ -56,7 +56,8 @@ class Authenticator {
 
  private:
   absl::StatusOr<Login> LoginOf(const PeerCertificate& certificate) const;
-  // `user` is the name that the client has claimed; it may be empty.
+  // Writes the outcome of a login to the audit log. `user` is the name that the client has claimed;
+  // it may be empty.
   absl::StatusOr<Login> Conclude(absl::StatusOr<Login> login, const std::string& user,
                                  const char* mechanism, const RequestContext& client);
 

@@ -9,8 +9,8 @@
 
 namespace conclave::security {
 
-// Takes the items without a permission out of a request, and puts their errors into the response
-// at the same places. The operation must return one result for each item, in their order.
+// Removes the denied items from a request, and inserts their errors into the response at the same
+// positions. The operation must return one result for each item, in their order.
 template <class Result>
 class DeniedItems {
  public:
@@ -28,7 +28,7 @@ class DeniedItems {
   // True if nothing is left of the request, so that the operation must not run.
   bool are_all() const { return are_all_; }
 
-  // Removes the same places from a list that has the order of the items.
+  // Removes the elements at the same positions from a list that has the order of the items.
   template <class Item>
   void RemoveFrom(google::protobuf::RepeatedPtrField<Item>& items) const {
     int kept = 0;

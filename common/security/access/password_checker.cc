@@ -12,8 +12,9 @@ constexpr size_t kMaxRememberedPasswords = 100'000;
 constexpr size_t kMaxWaitersOfCheck = 1000;
 constexpr v1::ScramMechanism kDigestHash = v1::SCRAM_MECHANISM_SHA_256;
 
-// Makes up a credential that resembles the one of the first user. That user's secret key makes the
-// salt unpredictable, and the same on all nodes.
+// Returns a false credential for an unknown user, so that clients cannot find out which users
+// exist. It resembles the credential of the first user. That user's secret key makes the salt
+// unpredictable, and the same on all nodes.
 v1::ScramCredential DecoyFor(const UserSet& users, const std::string& user,
                              v1::ScramMechanism mechanism) {
   v1::ScramCredential model;
@@ -89,8 +90,8 @@ std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
     running->second.push_back(std::move(waiter));
     return std::nullopt;
   }
-  // Every limit comes before the remembered passwords. Otherwise a client at a limit could still
-  // tell a right guess from a wrong one.
+  // The limits are checked before the cache of correct passwords. Otherwise a client that has
+  // reached a limit could still tell a right guess from a wrong one.
   const std::string host = HostOfPeer(attempt.peer);
   if (running != waiting_.end() || waiting_.size() >= kMaxChecks ||
       waiting_hosts_.count(host) >= kMaxChecksOfHost) {

@@ -26,8 +26,9 @@ namespace conclave::security {
 // user and a wrong password give the same error after the same work. Thread-safe.
 class PasswordChecker {
  public:
-  // An address may try so many wrong passwords for one user at once, and then so many a second. The
-  // user can still log in from other addresses, and keeps the connections that have logged in.
+  // The limits for wrong passwords from one address for one user: a first burst, and then a rate
+  // per second. The user can still log in from other addresses, and keeps the connections that have
+  // logged in.
   static constexpr double kFailureBurst = 20;
   static constexpr double kFailuresPerSecond = 2;
   // The limits for different passwords that wait to be hashed.
@@ -63,11 +64,12 @@ class PasswordChecker {
     std::string user;
     std::string peer;
     v1::ScramCredential credential;
-    // Stands for the credential together with the password, without revealing it.
+    // A hash of the credential and the password. It does not reveal the password.
     std::string digest;
   };
 
-  // Returns the result if it is known at once. Otherwise takes `waiter`.
+  // Returns the result if it is known at once. Otherwise stores `waiter`, which gets the result
+  // later.
   std::optional<absl::Status> Start(const Attempt& attempt, const std::string& password,
                                     Waiter& waiter) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Finish(const Attempt& attempt, bool is_right);
@@ -78,7 +80,8 @@ class PasswordChecker {
   const std::string digest_key_;
   RateBuckets<std::pair<std::string, std::string>> failures_;
   Mutex mutex_;
-  // The digests of right passwords, alone and followed by each connection that has sent them.
+  // The digests of correct passwords. Each is stored alone, and once for each connection that has
+  // sent it.
   std::set<std::string> accepted_ ABSL_GUARDED_BY(mutex_);
   std::map<std::string, std::vector<Waiter>> waiting_ ABSL_GUARDED_BY(mutex_);
   std::multiset<std::string> waiting_hosts_ ABSL_GUARDED_BY(mutex_);

@@ -5,7 +5,8 @@
 namespace conclave::security {
 namespace {
 
-// No two stores of a process have the same version, except for version 1, which is always empty.
+// Versions are unique among all stores of a process. The exception is version 1, which always has
+// no users, ACLs or quotas.
 std::atomic<uint64_t> last_policy_version = 1;
 
 }  // namespace

@@ -12,8 +12,8 @@
 
 namespace conclave::security {
 
-// Token buckets, one for each key. A bucket may go into debt. A full bucket needs no memory after a
-// while, so the keys may come from clients. Thread-safe.
+// Token buckets, one for each key. A bucket may go into debt. Full buckets are removed after a
+// while, so clients may choose the keys without exhausting the memory. Thread-safe.
 template <class Key>
 class RateBuckets {
  public:

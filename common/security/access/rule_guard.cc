@@ -20,13 +20,14 @@ namespace {
 
 using Mode = SecurityConfig::Mode;
 
-// A client that has been quiet may use the quota of this time at once.
+// An idle client may send a burst of its quota for this many seconds.
 constexpr double kQuotaBurstSeconds = 0.25;
-// A user who may not alter the cluster needs hours to push the older lines out of the audit log.
+// These limits ensure that a user who may not alter the cluster needs hours to push older lines out
+// of the audit log.
 constexpr size_t kMaxAuditedRequestBytes = 1 << 20;
 constexpr double kAuditBurstBytes = 8 << 20;
 constexpr double kAuditBytesPerSecond = 16 << 10;
-// The further denials of one request get a short text.
+// After this many denials in one request, further denials get only a short text.
 constexpr int kMaxExplainedDenials = 100;
 
 std::string UserOf(const Login& login) {
@@ -138,7 +139,8 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   const std::optional<v1::Acl> acl = security_->acls->Decide(request);
   const std::string operation = OperationName(request.operation);
   const std::string resource = DescribeResource(request.type, request.name);
-  // A client that looks for a coordinator usually wants to join the group, which needs more.
+  // A client that looks for a coordinator usually wants to join the group, so the hint names the
+  // permission for that.
   const std::string arguments =
       absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ",
                    !acl && rule_.name() == "FindCoordinator" ? "read" : operation, " --",
@@ -208,7 +210,8 @@ absl::Status RuleGuard::CheckCall() {
   if (shared_.mode == Mode::kOpen) return absl::OkStatus();
   absl::Status caller = LoginState();
   if (caller.ok()) caller = CheckRole();
-  // The stream of a client that is only logged goes on, and this is called for each message.
+  // In the mode kLogOnly, the stream stays open, and each message leads here. The log must not get
+  // a line for each.
   if (!caller.ok() && shared_.mode == Mode::kLogOnly && shared_.clock.Now() < next_log_)
     return absl::OkStatus();
   if (!caller.ok()) {
@@ -282,7 +285,8 @@ CallGuard::AuditOutcome RuleGuard::BeginAudit(const google::protobuf::Message& r
   return
       [&shared = shared_, client = client_, method = rule_.name(), request = AuditedJson(request)](
           const absl::Status& status, const google::protobuf::Message* response) {
-        // The client repeats such a request, usually at another node.
+        // The audit log skips this attempt, because it changed nothing and the client will repeat
+        // it.
         if (IsRetriable(status) && HasNoEffect(ErrorCodeOf(status))) return;
         std::string answer = response == nullptr ? "" : AuditedJson(*response);
         constexpr size_t kOtherBytesOfLine = 512;

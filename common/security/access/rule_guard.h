@@ -69,7 +69,7 @@ class RuleGuard : public CallGuard {
   bool is_password_current_ = false;
   // The version at the last call of HaveAclsChanged().
   uint64_t reported_version_;
-  // The time before which CheckCall() does not log the same caller again.
+  // CheckCall() does not log the same caller again before this time.
   MonotonicTime next_log_;
   // The number of denials with a full text since the last message of the client.
   int explained_denials_ = 0;

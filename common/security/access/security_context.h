@@ -17,7 +17,7 @@
 
 namespace conclave::security {
 
-// What the checks of all requests to a node share. Thread-safe.
+// The state that the checks of all requests to a node share. Thread-safe.
 struct SecurityContext {
   const SecurityConfig::Mode mode;
   const ClusterId cluster_id;

@@ -56,7 +56,8 @@ void AuditFile::Append(const std::string& line, bool sync) {
                          absl::StrCat("the disk of the audit log ", path_, " is too slow"));
     return;
   }
-  // A timer collects the lines of a moment, and never runs on the thread of the caller.
+  // A timer collects the lines for a moment, so that one write has many of them. The write never
+  // runs on the caller's thread.
   if (waiting_.empty()) executor_.PostAfter(Duration::Milliseconds(20), [this] { Flush(); });
   absl::StrAppend(&waiting_, line, "\n");
   needs_sync_ = needs_sync_ || sync;

@@ -19,7 +19,8 @@ namespace conclave::security {
 class AuditFile {
  public:
   static constexpr uint64_t kFullBytes = 32 << 20;
-  // Further lines are lost while so many bytes wait for the disk. Changes may use twice as much.
+  // New lines are dropped while this many bytes wait for the disk. For administrative changes, the
+  // limit is twice as high.
   static constexpr size_t kMaxWaitingBytes = 16 << 20;
 
   // The writes run on `executor`, which must stop before this object is destroyed.

@@ -13,7 +13,8 @@ namespace {
 using OrderedJson = nlohmann::ordered_json;
 
 constexpr size_t kMaxTextBytes = 512;
-// Ports are used again, so the log forgets the connections after this time or number.
+// Clients reuse their ports, so the log forgets the known connections after this time, or when
+// there are this many.
 constexpr Duration kLoginMemory = Duration::Seconds(3600);
 constexpr size_t kMaxRememberedLogins = 50'000;
 

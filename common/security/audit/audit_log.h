@@ -77,7 +77,7 @@ class AuditLog {
   const Sink sink_;
   Mutex mutex_;
   std::map<std::string, Repeated> repeated_ ABSL_GUARDED_BY(mutex_);
-  // The host "" stands for all that came after kMaxEvents.
+  // The events of each host in this period. After kMaxEvents, the host "" counts all further ones.
   std::map<std::string, OfHost> hosts_ ABSL_GUARDED_BY(mutex_);
   // The connections whose login has been written, with their principals.
   std::set<std::string> logins_ ABSL_GUARDED_BY(mutex_);

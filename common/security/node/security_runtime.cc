@@ -37,7 +37,7 @@ constexpr Metric kKeysFailing{
 constexpr const Metric* kSecurityMetrics[] = {&kInsecure,  &kFailedLogins, &kDenials,
                                               &kThrottled, &kLostAudit,    &kKeysFailing};
 
-// The directory has records, and the hashes of passwords.
+// Removes the access of other users, because the directory has records and the hashes of passwords.
 void CloseToOthers(const std::string& directory) {
   std::error_code error;
   std::filesystem::permissions(directory, std::filesystem::perms::others_all,

@@ -19,8 +19,8 @@ namespace conclave {
 absl::Status CheckListeners(const SecurityConfig& config,
                             const std::vector<NodeListener>& listeners);
 
-// Checks that the certificate is that of `node`, and that an authority in ca.crt vouches for it as
-// a server and as a client.
+// Checks that the certificate belongs to `node`, and that an authority in ca.crt has signed it for
+// use by a server and by a client.
 absl::Status CheckNodeCertificate(const TlsMaterial& material, const TlsPaths& paths,
                                   const NodeName& node);
 

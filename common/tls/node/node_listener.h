@@ -18,7 +18,7 @@ inline constexpr char kHttpListener[] = "http";
 struct NodeListener {
   std::string name;
   Endpoint address;
-  // The host that clients are told; nullopt for HTTP.
+  // The host that the node advertises to clients; nullopt for HTTP.
   std::optional<std::string> advertised_host = std::nullopt;
 };
 

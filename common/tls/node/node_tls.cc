@@ -38,8 +38,8 @@ constexpr Metric kClosedBeforeLogin{
 
 using FilesByListener = std::map<std::string, std::shared_ptr<TlsFiles>>;
 
-// Returns the authority on which a file depends: the one that has signed `own`, or else the one
-// that lasts longest. An old authority that is left after a rotation thus raises no alarm.
+// Returns the authority whose expiry matters: the one that has signed `own`, or else the one that
+// lasts longest. An old authority that remains after a rotation therefore raises no alarm.
 const Certificate& DecisiveAuthority(const std::vector<Certificate>& authorities,
                                      const Certificate& own) {
   return *std::ranges::max_element(authorities, {}, [&](const Certificate& authority) {

@@ -41,7 +41,7 @@ class NodeTls {
   ClientSecurity client_security() const;
 
   // Adds to `certificates` and `file_problems`. A file with several certificates appears once, with
-  // the time at which it stops being useful.
+  // the expiry of the certificate that the node depends on.
   void Describe(v1::NodeSecurity& security) const;
   void AddMetrics(MetricSamples& samples) const;
 

@@ -59,7 +59,7 @@ void DrawShards(Random random, Swarm& swarm) {
   swarm.cluster.max_shards = 3;
   swarm.cluster.directories = static_cast<int>(random.Between(1, 3));
   swarm.checks_order = random.Chance(0.3);
-  // Only if two other copies of every record exist.
+  // Disks are lost only if two other copies of every record exist.
   swarm.loses_disks = random.Chance(0.7) && swarm.replicas == 3 && !swarm.acknowledges_unsynced &&
                       !swarm.damages_journals && !swarm.admin && !swarm.between_moves &&
                       !swarm.topic_settings.contains("min.insync.replicas");

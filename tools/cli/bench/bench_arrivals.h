@@ -39,7 +39,7 @@ class DueTimes {
 // program than the producer.
 class Arrivals {
  public:
-  // `beside`: the session whose cluster, login and timeout are used. The first `warm_up`
+  // Uses the cluster, the login and the timeout of the session `beside`. The first `warm_up`
   // records are not measured.
   Arrivals(const DataSession& beside, BenchRecords records, const DueTimes& due, uint64_t warm_up);
 

@@ -50,7 +50,8 @@ absl::StatusOr<bool> AskIsRegistered(const Globals& globals, const NodeFiles& br
                    (globals.timeout_given ? std::chrono::seconds(globals.timeout_seconds)
                                           : kUsualWaitForControllers);
   for (int attempt = 0;; ++attempt) {
-    // A new session looks the names up again, and does not wait longer after each failure.
+    // Each attempt uses a new session, which resolves the host names again and starts without a
+    // backoff.
     AdminSession session({broker.controllers, login}, kQuestionTimeout);
     const auto cluster = session.Call(&client::AdminClient::DescribeCluster, {});
     if (cluster.ok()) {
@@ -149,7 +150,7 @@ void AddNodeCommands(Command& app, const Globals& globals, Run& run) {
     return command;
   };
   add("run", "Format the node if it is new, and run it in the foreground", RunNode);
-  // 'run' lacks this option, because it would stay in a start script.
+  // 'run' does not have this option, because an operator might leave it in a start script.
   add("format", "Format the node if it is new", FormatNode)
       ->AddFlag("--replace-lost-disk", arguments->replaces_lost_disk,
                 "Format every empty data directory, although the node has run before. The "

@@ -124,7 +124,7 @@ absl::StatusOr<client::ClientConfig> FindConfig(const Globals& globals,
     if (local && local->security().Exists()) return local->security().CertificateLogin();
   }
   auto config = client::LoadClientConfig();
-  // A file for another cluster must not keep the user from trying a local one.
+  // A credentials file for another cluster must not prevent the use of a local cluster.
   const bool needs_tls = !config.ok() || config->UsesTls();
   return needs_tls && IsLocalClusterWithoutTls(addresses) ? client::ClientConfig() : config;
 }
