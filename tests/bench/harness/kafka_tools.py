@@ -73,5 +73,6 @@ class System:
                           if line.count(",") == 9)
         result = dict(zip(header, values))
         if int(result["data.consumed.in.nMsg"]) != records:
-            raise ProgramFailed(f"{self.name} has not returned {records} records: {output}")
+            raise ProgramFailed(f"{self.name} has returned {result['data.consumed.in.nMsg']} records instead of "
+                                f"{records}: {output[-500:]}")
         return float(result["fetch.nMsg.sec"]) * RECORD / 1e6
