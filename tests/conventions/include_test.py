@@ -28,7 +28,7 @@ LIBRARIES = [
 ]
 
 COMMON = [
-    r"common/(types|random|error|metadata|config|buffer|record|bytes)/[a-z0-9_]+\.h",
+    r"common/(types|random|error|metadata|config|buffer|record|bytes|feature)/[a-z0-9_]+\.h",
 ]
 
 # Messages, but no services.

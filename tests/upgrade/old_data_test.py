@@ -72,4 +72,4 @@ class OldDataTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    test_main.main()
+    test_main.main(__name__)

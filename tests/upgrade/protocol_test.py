@@ -48,4 +48,4 @@ class ProtocolTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    test_main.main()
+    test_main.main(__name__)

@@ -93,7 +93,8 @@ TEST_F(FormatTest, RepeatsAnInterruptedFormat) {
   const auto made = FormatStorage(fs_, request_, random_);
   ASSERT_TRUE(made.ok()) << made.status();
   EXPECT_EQ(*OpenIdentity(fs_, request_.directory, NodeRole::kController, 1), *made);
-  const auto entries = fs_.List(request_.directory);
+  auto entries = fs_.List(request_.directory);
+  std::erase_if(*entries, [](const auto& entry) { return IsIgnoredEntry(entry.name); });
   ASSERT_EQ(entries->size(), 2u);
   EXPECT_EQ((*entries)[0].name, kIdentityFileName);
   EXPECT_EQ((*entries)[1].name, kRaftDirectoryName);
