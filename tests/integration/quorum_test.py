@@ -253,7 +253,7 @@ class RefusalTest(unittest.TestCase):
             self.assertNotEqual(result.returncode, 0)
             self.assertIn(foreign, result.stderr)
             self.assertIn(cluster.cluster_id, result.stderr)
-            self.assertEqual({k: v for k, v in files_of(data).items() if k != ".lock"}, before)
+            self.assertEqual(files_of(data), before)
 
     def test_a_directory_serves_one_process_at_a_time(self):
         with Cluster(controllers=1, brokers=1) as cluster:
