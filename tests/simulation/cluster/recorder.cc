@@ -72,7 +72,9 @@ void Recorder::RecordEnd(const std::string& topic, int partitions) {
   RecordLeaders();
   for (int i = 0; i < partitions; ++i) {
     ReadToTheEnd(topic, i);
-    for (int node = ControlPlane::kControllers; node < cluster_.plane().nodes(); ++node) {
+    // A broker whose disk hangs may still have the outdated log of a replica that has moved away.
+    for (const PartitionReplica& member : cluster_.StateOf(topic, i)->replicas) {
+      const int node = member.broker.value();
       if (cluster_.plane().IsUp(node)) DumpReplica(node, topic, i);
     }
   }
