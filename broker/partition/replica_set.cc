@@ -417,7 +417,7 @@ void ReplicaSet::RetryFailedCreations() {
 // --- Regular work
 
 void ReplicaSet::EverySecond() {
-  disk_.Tick(environment_.executor.clock().Now());
+  disk_.Tick(environment_.executor.clock().Now(), reads_.OldestUrgentRead());
   sender_.Tick();
   receiver_.Tick();
   environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });

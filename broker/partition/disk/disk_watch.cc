@@ -11,7 +11,7 @@ bool DiskWatch::Check(MonotonicTime now) {
       !running_syncs_.empty() &&
       (now - last_progress_ >= kHang || latest_finished_start_ - *running_syncs_.begin() >= kHang);
   const bool partitions_hang = last_tick_ && now - *last_tick_ >= kHang;
-  if (!syncs_hang && !partitions_hang) return false;
+  if (!syncs_hang && !reads_hang_ && !partitions_hang) return false;
   if (!last_hang_ || now - *last_hang_ >= kProbation) {
     LOG(ERROR) << "the disk of " << directory_ << " has not finished some work for "
                << kHang.milliseconds() << " ms, or the process was paused. Other in-sync replicas "
@@ -22,8 +22,9 @@ bool DiskWatch::Check(MonotonicTime now) {
   return true;
 }
 
-void DiskWatch::Tick(MonotonicTime now) {
+void DiskWatch::Tick(MonotonicTime now, std::optional<MonotonicTime> oldest_read) {
   const MutexLock lock(mutex_);
+  reads_hang_ = oldest_read && now - *oldest_read >= kHang;
   Check(now);
   last_tick_ = now;
 }

@@ -15,9 +15,12 @@ namespace conclave::broker {
 // Notices that the disk hangs. No write to the partitions that this broker leads would then be
 // acknowledged, so other brokers must lead them. Thread-safe.
 //
-// The disk hangs in three cases: syncs are running, but none has finished for kHang; one sync is
-// still running although a sync that began kHang later has finished; or the shard
-// has not called Tick() for kHang, because it waits for the disk itself.
+// The disk hangs in four cases:
+// - Syncs are running, but none has finished for kHang.
+// - One sync is still running although a sync that began kHang later has finished.
+// - A read for a follower or a coordinator has been running for kHang. With
+//   flush.policy=replicated, this may be the only work for which requests wait.
+// - The shard has not called Tick() for kHang, because it waits for the disk itself.
 class DiskWatch {
  public:
   static constexpr Duration kHang = Duration::Seconds(5);
@@ -27,8 +30,8 @@ class DiskWatch {
   // `directory` names the disk in the log.
   explicit DiskWatch(std::string directory) : directory_(std::move(directory)) {}
 
-  // The shard calls this every second.
-  void Tick(MonotonicTime now);
+  // The shard calls this every second. `oldest_read` is ReadScheduler::OldestUrgentRead().
+  void Tick(MonotonicTime now, std::optional<MonotonicTime> oldest_read = std::nullopt);
   // Report the beginning and the end of a sync for which requests may wait.
   void SyncStarted(MonotonicTime now);
   // `started` is the time that SyncStarted() got for this sync.
@@ -46,6 +49,7 @@ class DiskWatch {
   const std::string directory_;
   Mutex mutex_;
   std::optional<MonotonicTime> last_tick_ ABSL_GUARDED_BY(mutex_);
+  bool reads_hang_ ABSL_GUARDED_BY(mutex_) = false;
   // When each running sync began, and when the latest of the finished syncs began.
   std::multiset<MonotonicTime> running_syncs_ ABSL_GUARDED_BY(mutex_);
   MonotonicTime latest_finished_start_ ABSL_GUARDED_BY(mutex_);

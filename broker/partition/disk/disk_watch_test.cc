@@ -40,6 +40,18 @@ TEST_F(DiskWatchTest, ASyncThatDoesNotReturnIsAHang) {
   EXPECT_TRUE(watch_.IsHealthy(now_));
 }
 
+TEST_F(DiskWatchTest, AReadThatDoesNotReturnIsAHang) {
+  Pass(3);
+  watch_.Tick(kStart + Duration::Seconds(4), /*oldest_read=*/kStart);
+  EXPECT_FALSE(watch_.HangsNow(kStart + Duration::Seconds(4)));
+  now_ = kStart + Duration::Seconds(5);
+  watch_.Tick(now_, /*oldest_read=*/kStart);
+  EXPECT_TRUE(watch_.HangsNow(now_));
+  Pass(1);
+  EXPECT_FALSE(watch_.HangsNow(now_));
+  EXPECT_FALSE(watch_.IsHealthy(now_));
+}
+
 TEST_F(DiskWatchTest, ManySyncsThatFinishOneByOneAreNoHang) {
   for (int i = 0; i < 20; ++i) watch_.SyncStarted(now_);
   for (int i = 0; i < 20; ++i) {

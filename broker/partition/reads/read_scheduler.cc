@@ -23,13 +23,19 @@ ReadScheduler::Ticket ReadScheduler::Run(const ReadClient& client, Task work, Ta
   return job;
 }
 
+std::optional<MonotonicTime> ReadScheduler::OldestUrgentRead() const {
+  if (urgent_.running.empty()) return std::nullopt;
+  return *urgent_.running.begin();
+}
+
 // Urgent reads come first, but they cannot take all workers from the other reads.
 ReadScheduler::Lane* ReadScheduler::NextLane() {
   if (is_reserved_idle_ && !urgent_.queue.empty()) return &urgent_;
   if (idle_.empty()) return nullptr;
   const bool may_start_ordinary = !ordinary_.queue.empty();
   if (urgent_.queue.empty()) return may_start_ordinary ? &ordinary_ : nullptr;
-  return may_start_ordinary && ordinary_.running < urgent_.running ? &ordinary_ : &urgent_;
+  return may_start_ordinary && ordinary_.running.size() < urgent_.running.size() ? &ordinary_
+                                                                                 : &urgent_;
 }
 
 void ReadScheduler::StartReads() {
@@ -45,14 +51,14 @@ void ReadScheduler::Start(Lane& lane, const Ticket& job) {
     worker = idle_.back();
     idle_.pop_back();
   }
-  ++lane.running;
-  Task finish = [this, &lane, worker, weak = std::weak_ptr(job)] {
+  const auto running = lane.running.insert(executor_.clock().Now());
+  Task finish = [this, &lane, running, worker, weak = std::weak_ptr(job)] {
     if (worker == reserved_) {
       is_reserved_idle_ = true;
     } else {
       idle_.push_back(worker);
     }
-    --lane.running;
+    lane.running.erase(running);
     ++finished_;
     StartReads();
     if (const Ticket job = weak.lock()) job->done();

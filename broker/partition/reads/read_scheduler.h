@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +13,7 @@
 #include "absl/functional/any_invocable.h"
 #include "broker/partition/reads/fair_queue.h"
 #include "common/executor/executor.h"
+#include "common/types/time.h"
 
 namespace conclave::broker {
 
@@ -42,6 +45,9 @@ class ReadScheduler {
   // everything that it uses. `done` may destroy the ticket.
   [[nodiscard]] Ticket Run(const ReadClient& client, Task work, Task done);
 
+  // Returns when the oldest running urgent read has started; nullopt if none is running.
+  std::optional<MonotonicTime> OldestUrgentRead() const;
+
   // The numbers of reads that wait for a worker, and that have finished.
   size_t waiting() const { return waiting_; }
   uint64_t finished() const { return finished_; }
@@ -56,7 +62,8 @@ class ReadScheduler {
   };
   struct Lane {
     FairQueue<std::weak_ptr<Job>> queue;
-    size_t running = 0;
+    // When each running read has started.
+    std::multiset<MonotonicTime> running;
   };
 
   // Returns the lane that gets the next idle worker; nullptr if no read may start.

@@ -51,6 +51,15 @@ TEST_F(ReadSchedulerTest, AnUrgentReadNeverWaitsForConsumers) {
   EXPECT_EQ(done_, "aU");
 }
 
+TEST_F(ReadSchedulerTest, ReportsTheStartOfTheOldestUrgentRead) {
+  Read("consumer", 'a');
+  EXPECT_EQ(reads_.OldestUrgentRead(), std::nullopt);
+  Read("follower", 'b', /*is_urgent=*/true);
+  EXPECT_EQ(reads_.OldestUrgentRead(), clock_.Now());
+  RunSeconds(1);
+  EXPECT_EQ(reads_.OldestUrgentRead(), std::nullopt);
+}
+
 TEST_F(ReadSchedulerTest, UrgentReadsDoNotStarveConsumers) {
   for (int i = 0; i < 10; ++i) Read("follower", 'U', /*is_urgent=*/true);
   Read("consumer", 'a');

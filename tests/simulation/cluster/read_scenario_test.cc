@@ -258,6 +258,21 @@ TEST_P(SlowReadScenario, AFollowerJoinsTheIsrAlthoughManyConsumersReadFromFiles)
   cluster_.executor().Stop();
 }
 
+// No request waits for a sync here, so only the reads for the followers show the hang.
+TEST_P(SlowReadScenario, ALeaderWhoseReadsHangHandsOver) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3, {{"flush.policy", "replicated"}}), "");
+  const int hanging = cluster_.LeaderOf("t", 0);
+  SendAndWait(hanging, "before");
+  cluster_.RunFor(Duration::Seconds(2));
+  plane().HangDisk(hanging, Duration::Seconds(40));
+  Send(hanging, "during");
+  ASSERT_TRUE(cluster_.RunUntil(Duration::Seconds(10), [&] {
+    const int leader = cluster_.LeaderOf("t", 0);
+    return leader >= 0 && leader != hanging;
+  }));
+  ExpectWholeAndNothingLost();
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, SlowReadScenario, testing::Range(1, 3));
 INSTANTIATE_TEST_SUITE_P(Seeds, CommittedReadScenario, testing::Range(1, 7));
 INSTANTIATE_TEST_SUITE_P(Seeds, ReadScenario, testing::Range(1, 7));

@@ -366,6 +366,7 @@ void ControlPlane::ObserveReplicas(int node) {
 }
 
 void ControlPlane::Failed(int node, const absl::Status& why) {
+  if (is_expected_end_ && is_expected_end_(node, why)) LetFail(node);
   if (!host(node).may_fail) return Break(NameOf(node) + " ended: " + Describe(why));
   WriteTrace(NameOf(node) + " ends: " + Describe(why));
   // Ends the process in a later event, because its own task may be running. The machine may lose

@@ -154,6 +154,10 @@ class ControlPlane {
   bool has_stepped_clocks() const { return has_stepped_clocks_; }
   // The node's process may end by itself from now on, until it is started again.
   void LetFail(int node) { host(node).may_fail = true; }
+  // A process may also end by itself if `is_expected` returns true for the node and its error.
+  void LetFailIf(std::function<bool(int, const absl::Status&)> is_expected) {
+    is_expected_end_ = std::move(is_expected);
+  }
 
   // --- State
   // Returns the active controller, or -1 if there is none or more than one.
@@ -263,6 +267,7 @@ class ControlPlane {
   std::unique_ptr<MemoryNetwork> network_;
   std::vector<Host> hosts_;
   std::function<void(int, const broker::Replica&)> replica_observer_;
+  std::function<bool(int, const absl::Status&)> is_expected_end_;
   Observer* observer_ = nullptr;
 
   bool has_stepped_clocks_ = false;

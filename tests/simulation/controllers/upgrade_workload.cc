@@ -10,6 +10,40 @@ Release UpgradeWorkload::NewRelease() {
   return {old.version + "+test", old.lowest_level, kTestLevel};
 }
 
+void UpgradeWorkload::Start() {
+  for (int node = 0; node < ControlPlane::kControllers; ++node) {
+    voters_.insert(plane_.DirectoryIdOf(node));
+  }
+  plane_.LetFailIf(
+      [this](int node, const absl::Status& why) { return UpgradeUnknownObserver(node, why); });
+  Schedule();
+}
+
+void UpgradeWorkload::RememberVoters() {
+  const int active = plane_.Active();
+  if (active < 0) return;
+  voters_.clear();
+  for (int node = 0; node < ControlPlane::kControllers; ++node) {
+    const DirectoryId directory = plane_.DirectoryIdOf(node);
+    if (plane_.RaftOf(active).log().voters().Contains({NodeId(node), directory})) {
+      voters_.insert(directory);
+    }
+  }
+}
+
+bool UpgradeWorkload::UpgradeUnknownObserver(int node, const absl::Status& why_ended) {
+  if (node >= ControlPlane::kControllers || ErrorCodeOf(why_ended) != v1::UNSUPPORTED_VERSION ||
+      voters_.contains(plane_.DirectoryIdOf(node))) {
+    return false;
+  }
+  may_go_back_ = false;
+  plane_.Install(node, NewRelease());
+  plane_.scheduler().After(Duration::Seconds(1), [this, node] {
+    if (!plane_.IsUp(node)) plane_.Start(node);
+  });
+  return true;
+}
+
 void UpgradeWorkload::Schedule() {
   plane_.scheduler().After(Duration::Milliseconds(random_.Between(100, 3'000)), [this] {
     if (is_raised_) return;
@@ -47,6 +81,7 @@ void UpgradeWorkload::Replace(int node, const Release& release) {
 
 void UpgradeWorkload::Raise() {
   if (std::exchange(is_asking_, true)) return;
+  if (may_go_back_) RememberVoters();
   v1::UpgradeClusterRequest request;
   request.set_feature_level(kTestLevel);
   plane_.admin_client().UpgradeCluster(

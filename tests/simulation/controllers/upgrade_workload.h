@@ -2,7 +2,9 @@
 #define CONCLAVE_TESTS_SIMULATION_CONTROLLERS_UPGRADE_WORKLOAD_H_
 
 #include <cstdint>
+#include <set>
 
+#include "absl/status/status.h"
 #include "common/feature/release.h"
 #include "common/random/random.h"
 #include "tests/simulation/controllers/control_plane.h"
@@ -10,9 +12,9 @@
 namespace conclave::control_sim {
 
 // An operator who upgrades the cluster while other faults happen. It restarts nodes with the new
-// program, takes some back, and tries to raise the feature level at any time. No node may refuse to
-// start or end because of this. Once the level is raised, all directories must refuse the old
-// program. `plane` must outlive this object, and must not run afterwards.
+// program, takes some back, and tries to raise the feature level at any time. No broker and no
+// voter may refuse to start or end because of this. Once the level is raised, all directories must
+// refuse the old program. `plane` must outlive this object, and must not run afterwards.
 class UpgradeWorkload {
  public:
   struct Counters {
@@ -26,7 +28,7 @@ class UpgradeWorkload {
 
   UpgradeWorkload(ControlPlane& plane, const Random& random) : plane_(plane), random_(random) {}
 
-  void Start() { Schedule(); }
+  void Start();
   // Upgrades all remaining nodes now, and then raises the level.
   void Finish();
   bool is_raised() const { return is_raised_; }
@@ -38,10 +40,16 @@ class UpgradeWorkload {
   void Replace(int node, const Release& release);
   void Raise();
   void CheckOldProgramIsRefused();
+  void RememberVoters();
+  // The active controller cannot name an observer that has not contacted it yet. If such an
+  // observer ends because its program is too old, installs the new one and returns true.
+  bool UpgradeUnknownObserver(int node, const absl::Status& why_ended);
 
   ControlPlane& plane_;
   Random random_;
   Counters counters_;
+  // The directories of the voters at the last request before the first step.
+  std::set<DirectoryId> voters_;
   bool is_asking_ = false;
   // False once a request may have taken the first step.
   bool may_go_back_ = true;
