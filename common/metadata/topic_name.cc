@@ -50,6 +50,12 @@ absl::Status CheckTopicName(std::string_view name) {
 
 bool IsInternalTopicName(std::string_view name) { return name == kConsumerOffsetsTopic; }
 
+bool IsReservedTopicName(std::string_view name) {
+  const std::string canonical = CanonicalTopicName(name);
+  return IsInternalTopicName(canonical) || canonical == "__transaction_state" ||
+         canonical == "__share_group_state";
+}
+
 std::string CanonicalTopicName(std::string_view name) {
   std::string canonical(name);
   std::replace(canonical.begin(), canonical.end(), '.', '_');

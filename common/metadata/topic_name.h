@@ -19,6 +19,10 @@ absl::Status CheckTopicName(std::string_view name);
 // such a topic.
 bool IsInternalTopicName(std::string_view name);
 
+// Returns true if users must not create a topic with this name, because it collides with an
+// internal topic of this version or of a planned one. An upgrade would take such a topic over.
+bool IsReservedTopicName(std::string_view name);
+
 // Returns the name with '.' replaced by '_'. Both characters look the same in the names of metrics.
 // Two topic names therefore collide if their canonical names are equal.
 std::string CanonicalTopicName(std::string_view name);

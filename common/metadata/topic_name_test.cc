@@ -37,5 +37,12 @@ TEST(TopicNameTest, OnlyTheClustersOwnTopicsAreInternal) {
   EXPECT_FALSE(IsInternalTopicName(""));
 }
 
+TEST(TopicNameTest, ReservesTheNamesOfInternalTopicsAndThoseThatCollideWithThem) {
+  EXPECT_TRUE(IsReservedTopicName("__consumer.offsets"));
+  EXPECT_TRUE(IsReservedTopicName("__transaction_state"));
+  EXPECT_TRUE(IsReservedTopicName("._share_group_state"));
+  EXPECT_FALSE(IsReservedTopicName("__debezium-heartbeat"));
+}
+
 }  // namespace
 }  // namespace conclave

@@ -123,7 +123,7 @@ class TopicCreation {
   absl::Status CheckName(const std::string& name) const {
     RETURN_IF_ERROR(CheckTopicName(name));
     // A colliding name would keep the cluster from creating its own topic later.
-    if (requester_ == Requester::kUser && IsInternalTopicName(CanonicalTopicName(name))) {
+    if (requester_ == Requester::kUser && IsReservedTopicName(name)) {
       return MakeError(v1::INVALID_TOPIC, absl::StrCat("topic name ", name,
                                                        " is reserved for one of the cluster's own "
                                                        "topics; choose another name"));

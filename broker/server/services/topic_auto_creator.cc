@@ -13,7 +13,7 @@ void TopicAutoCreator::CreateUnknown(const v1::GetMetadataResponse& response,
   v1::CreateTopicsRequest request;
   for (const v1::TopicMetadata& topic : response.topics()) {
     const std::string& name = topic.name();
-    if (topic.error().code() != v1::UNKNOWN_TOPIC_OR_PARTITION || IsInternalTopicName(name) ||
+    if (topic.error().code() != v1::UNKNOWN_TOPIC_OR_PARTITION || IsReservedTopicName(name) ||
         !CheckTopicName(name).ok() || in_progress_.size() >= kMaxInProgress ||
         !in_progress_.insert(name).second) {
       continue;
