@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "broker/partition/replica/replica.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/metadata/offsets_topic.h"
@@ -339,6 +340,18 @@ class Run : private control_sim::ControlPlane::Observer {
            });
   }
 
+  // The final read ends at the high watermark. That of a new leader may be below acknowledged
+  // records for as long as an in-sync follower does not answer.
+  bool IsAllCommitted() {
+    if (!cluster_.IsWhole(kTopic)) return false;
+    for (int i = 0; i < swarm_.partitions; ++i) {
+      const broker::Replica& leader =
+          *cluster_.plane().FindReplica(cluster_.LeaderOf(kTopic, i), cluster_.IdOf(kTopic, i));
+      if (leader.high_watermark() < leader.log().log_end()) return false;
+    }
+    return true;
+  }
+
   // Checks the cluster after the faults: it must recover, accept requests, and have lost nothing.
   void Recover() {
     if (!AwaitNowAndThen(kWholeWithin, "after the last fault not whole", [&] {
@@ -369,6 +382,8 @@ class Run : private control_sim::ControlPlane::Observer {
     const bool quiet =
         Await(kQuietWithin, "requests had no outcome", [&] { return IsIdle(); }) &&
         (!kafka_ || FinishKafkaClients()) && (!changelog_ || CheckChangelog()) &&
+        AwaitNowAndThen(kWholeWithin, "the last records are not committed",
+                        [&] { return IsAllCommitted(); }) &&
         AwaitNowAndThen(kReadWithin, "the consumer has not read everything",
                         [&] { return !consumer_ || consumer_->IsAtEnd(); }) &&
         AwaitNowAndThen(
@@ -376,8 +391,7 @@ class Run : private control_sim::ControlPlane::Observer {
             [&] { return group_ == nullptr || group_->IsAtEnd(); },
             [&] { return group_ == nullptr ? 0 : group_->Committed(); }) &&
         // A session that a fault has broken may have ended only now.
-        AwaitNowAndThen(kWholeWithin, "not whole at the end",
-                        [&] { return cluster_.IsWhole(kTopic); });
+        AwaitNowAndThen(kWholeWithin, "not whole at the end", [&] { return IsAllCommitted(); });
     if (!quiet) return cluster_.plane().WriteTrace(cluster_.WhyNotWhole(kTopic));
     CheckFinal();
   }
