@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/coordinator/actions.h"
 #include "broker/group/records.h"
 #include "broker/group/types.h"
 #include "conclave/v1/group.pb.h"
@@ -14,13 +15,9 @@
 // order.
 namespace conclave::group {
 
-// Append these records as one batch with acks=all. Then call Appended() or AppendFailed() before
-// executing the next Append. After AppendFailed(), skip the later Append actions that were already
-// taken, because the coordinator has undone them, too.
-struct Append {
-  AppendTicket ticket;
-  std::vector<GroupRecord> records;
-};
+using coordinator::Append;
+using coordinator::ConfirmLeadership;
+using coordinator::LogLine;
 
 // Send the message on the member's stream.
 struct Send {
@@ -45,18 +42,6 @@ struct Reply {
   RequestId request;
   absl::Status status;
   Response response;
-};
-
-// Check whether this broker is still the leader of the partition in its leader epoch. Every replica
-// in the ISR and the ELR must confirm this in answer to a message that was sent after this action.
-// Then call LeadershipConfirmed() or LeadershipNotConfirmed(). Only one check runs at a time.
-struct ConfirmLeadership {
-  ReadRound round;
-};
-
-// Write a line to the broker's log.
-struct LogLine {
-  std::string text;
 };
 
 using Action = std::variant<Append, Send, EndStream, Reply, ConfirmLeadership, LogLine>;

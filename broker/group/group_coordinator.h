@@ -1,7 +1,6 @@
 #ifndef CONCLAVE_BROKER_GROUP_GROUP_COORDINATOR_H_
 #define CONCLAVE_BROKER_GROUP_GROUP_COORDINATOR_H_
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -14,12 +13,14 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/coordinator/coordinator_runtime.h"
 #include "broker/group/actions.h"
 #include "broker/group/classic_membership.h"
 #include "broker/group/coordinator_config.h"
 #include "broker/group/group_runtime.h"
 #include "broker/group/image.h"
 #include "broker/group/record_writer.h"
+#include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
 #include "common/metadata/deleted_topics.h"
@@ -42,7 +43,8 @@ namespace conclave::group {
 //
 // This class keeps the offsets of all groups, and the members of groups of type `consumer`.
 // ClassicCoordinator and HeartbeatAdapter add Kafka's two protocols to it.
-class GroupCoordinator final : public GroupRuntime {
+class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTypes>,
+                               public GroupRuntime {
  public:
   GroupCoordinator(CoordinatorConfig config, Random random);
 
@@ -50,30 +52,8 @@ class GroupCoordinator final : public GroupRuntime {
   // groups. `classic` must exist as long as this object is used.
   void SetClassicMembership(ClassicMembership& classic) { classic_ = &classic; }
 
-  // --- Loading: pass in all topics, then call Load(), then HighWatermark() ---
-
-  // Passes in the state after all records below `epoch_start`. The leader epoch begins at that
-  // offset. The coordinator starts to serve when the high watermark has reached it.
+  // See CoordinatorRuntime::Load(). Pass in all topics before.
   void Load(GroupImage groups, Offset epoch_start, Now now);
-  // Reports that the log could not be replayed. All callers get the error `why` until Load().
-  void LoadFailed(const absl::Status& why);
-
-  // --- The log ---
-
-  // Reports that the batch has been appended, and that the log end offset is now `end`.
-  void Appended(AppendTicket ticket, Offset end);
-  // Reports that the batch and all later ones are certainly not in the log. The coordinator undoes
-  // their changes, and the callers get the error `why`.
-  void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now);
-  // Reports that all records below this offset are committed.
-  void HighWatermark(Offset high_watermark, Now now);
-  // Reports that appended records may still be lost, because they are not committed
-  // (NOT_ENOUGH_REPLICAS_AFTER_APPEND). The callers that wait for them get the error `why` now.
-  void OutcomeUnknown(const absl::Status& why);
-
-  void LeadershipConfirmed(ReadRound round);
-  // `why` must be a retriable error.
-  void LeadershipNotConfirmed(ReadRound round, const absl::Status& why);
 
   // --- Metadata ---
 
@@ -103,44 +83,26 @@ class GroupCoordinator final : public GroupRuntime {
   void DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked, Now now);
   void DeleteOffsets(RequestId request, const v1::DeleteOffsetsRequest& asked, Now now);
 
-  // --- Time ---
-
-  void Tick(Now now);
-  // The time at which Tick() has something to do.
-  MonotonicTime NextDeadline() const { return next_deadline_; }
-
-  // Reports that the partition has a new leader or a new leader epoch. Answers all waiting calls
-  // and ends all streams. After that, this object answers every call with NOT_COORDINATOR. `hint`
-  // contains the new leader, if it is known.
-  void Resign(const v1::NodeHint& hint);
-
-  // Returns the actions to execute, in order. Each one is returned once.
-  std::vector<Action> TakeActions() { return std::exchange(actions_, {}); }
-
-  bool IsServing() const { return state_ == State::kServing; }
-  const GroupImage& committed() const { return committed_; }
-
   // --- GroupRuntime ---
 
   const CoordinatorConfig& config() const override { return config_; }
   const TopicView& topics() const override { return topics_; }
-  const GroupImage& speculative() const override { return speculative_; }
+  const GroupImage& speculative() const override { return CoordinatorRuntime::speculative(); }
   std::string DrawMemberId() override;
-  bool AcceptRequest(RequestId request, Now now) override;
-  void Hold(RequestId request) override;
-  void Answer(Reply reply) override;
-  RecordWriter NewWriter(Now now) override { return RecordWriter(speculative_, now.wall); }
+  bool AcceptRequest(RequestId request, Now now) override {
+    return CoordinatorRuntime::AcceptRequest(request, now);
+  }
+  void Hold(RequestId request) override { CoordinatorRuntime::Hold(request); }
+  void Answer(Reply reply) override { CoordinatorRuntime::Answer(std::move(reply)); }
+  RecordWriter NewWriter(Now now) override { return RecordWriter(mutable_speculative(), now.wall); }
   std::optional<AppendTicket> Write(RecordWriter& writer, std::vector<Reply> replies,
                                     Now now) override;
   void RemoveMembers(const std::string& group, const std::map<std::string, std::string>& reasons,
                      Now now) override;
-  void ScheduleTick(MonotonicTime at) override { next_deadline_ = std::min(next_deadline_, at); }
+  void ScheduleTick(MonotonicTime at) override { CoordinatorRuntime::ScheduleTick(at); }
   void Log(std::string line) override { AddAction(LogLine{std::move(line)}); }
 
  private:
-  enum class State { kLoading, kFailed, kServing, kResigned };
-  using MemberName = std::pair<std::string, std::string>;  // The group id and the member id.
-
   // The lease of a member, and everything about it that is not stored in records.
   struct Session {
     std::optional<StreamId> stream;
@@ -162,41 +124,18 @@ class GroupCoordinator final : public GroupRuntime {
     GroupEpoch reported_epoch;
   };
 
-  // Sends a member its current assignment. Like all deferred actions, it is executed when the
-  // records on which it is based have been committed.
-  struct MemberUpdate {
-    MemberName member;
-  };
-  // Sends a member its first assignment after it has joined or reconnected on this stream. Before
-  // that, the coordinator sends nothing on the stream, because changes that were committed earlier
-  // may belong to an earlier incarnation of the member. If the append fails, the stream ends with
-  // an error.
-  struct MemberWelcome {
-    MemberName member;
-    StreamId stream;
-  };
-  // Ends the stream of a removed member, after a last message if there is one.
-  struct MemberDismissal {
-    StreamId stream;
-    std::optional<v1::CoordinatorMessage> message;
-    absl::Status status;
-  };
-  using Deferred = std::variant<Reply, MemberUpdate, MemberWelcome, MemberDismissal>;
-
-  struct InFlight {
-    AppendTicket ticket;
-    std::optional<Offset> end;
-    std::vector<GroupRecord> records;
-    std::vector<Deferred> then;
-  };
-
-  struct Read {
-    RequestId request;
-    std::variant<v1::FetchOffsetsRequest, v1::DescribeGroupsRequest> what;
-  };
+  // --- CoordinatorRuntime ---
+  void OnActivated(Now now) override;
+  void Execute(Deferred deferred, Now now) override;
+  void Fail(Deferred deferred, const absl::Status& why, Now now) override;
+  void OnCommitted(AppendTicket ticket, Now now) override;
+  void OnUndone(AppendTicket ticket, std::vector<Deferred> undone, const absl::Status& why,
+                Now now) override;
+  void OnRead(const Read& read) override { Answer(ReplyTo(read)); }
+  void OnTick(Now now) override;
+  void OnResigned(const absl::Status& why) override;
 
   // --- group_coordinator.cc ---
-  void Activate(Now now);
   void UpdateAllGroups(Now now);
   void UpdateGroup(const std::string& group, Now now);
   void ExpireGroups(Now now);
@@ -204,16 +143,10 @@ class GroupCoordinator final : public GroupRuntime {
   size_t RemoveGroup(const std::string& group, std::vector<Deferred> then, Now now);
   void SyncSessions(Now now, const absl::Status& why);
   // Appends the records of `writer`, and executes `then` when they have been committed.
-  void Finish(RecordWriter& writer, std::vector<Deferred> then, Now now);
-  void Execute(Deferred deferred);
-  void Fail(Deferred deferred, const absl::Status& why, Now now);
-  // Executes `deferred` when all records so far have been committed.
-  void Defer(Deferred deferred);
-  void AddAction(Action action) { actions_.push_back(std::move(action)); }
+  std::optional<AppendTicket> Finish(RecordWriter& writer, std::vector<Deferred> then, Now now);
   size_t ClassicMemberCount(const std::string& group) const;
   // Returns the number of present members, whatever the type of the group is.
   size_t MemberCount(const std::string& group) const;
-  absl::Status CheckServing() const;
   static absl::Status UnknownGroup(const std::string& name);
 
   // --- unread_offsets.cc ---
@@ -248,15 +181,12 @@ class GroupCoordinator final : public GroupRuntime {
   void WatchRevocations(const MemberName& name, Now now);
 
   // --- group_requests.cc ---
-  void Refuse(RequestId request, const absl::Status& why);
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now);
   absl::Status CheckReader(const v1::FetchOffsetsRequest& fetch) const;
   absl::Status CheckOffset(const v1::CommitOffsetsRequest& commit, const v1::OffsetCommit& offset,
                            PartitionId& partition, std::string& topic) const;
   absl::StatusOr<PartitionId> Locate(const std::string& topic, const std::string& topic_id,
                                      int32_t partition) const;
-  void StartRead(RequestId request, Read read, Now now);
-  void StartRound();
   Reply ReplyTo(const Read& read) const;
   v1::FetchOffsetsResponse OffsetsOf(const v1::FetchOffsetsRequest& fetch) const;
   v1::GroupDescription DescriptionOf(const std::string& group) const;
@@ -266,19 +196,9 @@ class GroupCoordinator final : public GroupRuntime {
   const CoordinatorConfig config_;
   Random random_;
   ClassicMembership* classic_ = nullptr;
-  State state_ = State::kLoading;
-  absl::Status load_failure_;
-  v1::NodeHint hint_;
-  std::optional<Offset> epoch_start_;
-  Offset high_watermark_;
-
-  GroupImage committed_;
-  GroupImage speculative_;
   TopicView topics_;
   DeletedTopics deleted_topics_;
 
-  AppendTicket last_ticket_;
-  std::deque<InFlight> in_flight_;
   std::map<MemberName, Session> sessions_;
   std::map<StreamId, MemberName> streams_;
   // The streams of removed members. They get a last message when the removal has been committed.
@@ -287,22 +207,9 @@ class GroupCoordinator final : public GroupRuntime {
   std::map<MemberName, std::string> removals_;
   std::deque<MemberName> removals_in_order_;
 
-  // Waiting calls, and the times at which they time out.
-  std::map<RequestId, MonotonicTime> requests_;
-  // Waiting calls that have no timeout; see Hold().
-  std::set<RequestId> held_requests_;
-  ReadRound last_round_;
-  // The reads that wait for the running leadership check.
-  std::vector<Read> round_reads_;
-  // The reads that arrived after that check had started. They wait for the next one.
-  std::vector<Read> next_reads_;
-  bool round_under_way_ = false;
-
-  MonotonicTime next_deadline_ = MonotonicTime::Never();
   MonotonicTime next_expiry_check_ = MonotonicTime::Never();
   // When to update all groups again after an append has failed.
   MonotonicTime next_group_update_ = MonotonicTime::Never();
-  std::vector<Action> actions_;
 };
 
 }  // namespace conclave::group

@@ -66,7 +66,7 @@ void GroupCoordinator::HandleFirstMessage(StreamId stream, const v1::MemberMessa
     } else if (message.member_epoch() < kTemporaryLeaveEpoch) {
       taken = Invalid(absl::StrCat("member epoch ", message.member_epoch(),
                                    " is invalid: 0 joins, -1 leaves, -2 leaves for a restart"));
-    } else if (speculative_.FindMember(name.first, name.second) == nullptr) {
+    } else if (speculative().FindMember(name.first, name.second) == nullptr) {
       taken = UnknownMember(name);
     } else {
       Leave(stream, name, message.member_epoch() == kTemporaryLeaveEpoch, now);
@@ -92,8 +92,8 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
   }
   const std::string id = message.member_id().empty() ? DrawMemberId() : message.member_id();
   ASSIGN_OR_RETURN(const auto replaced, IdToReplace(group, message.instance_id(), id));
-  const Member* before = speculative_.FindMember(group, replaced.empty() ? id : replaced);
-  const Group* found = speculative_.Find(group);
+  const Member* before = speculative().FindMember(group, replaced.empty() ? id : replaced);
+  const Group* found = speculative().Find(group);
   if (before == nullptr && found != nullptr &&
       found->members.size() >= config_.max_members_per_group) {
     return MakeError(v1::GROUP_MAX_SIZE_REACHED,
@@ -101,7 +101,7 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
                                   " members, which is the maximum"));
   }
 
-  RecordWriter writer(speculative_, now.wall);
+  RecordWriter writer = NewWriter(now);
   const Member inherited = before == nullptr ? Member() : *before;
   if (found != nullptr && found->classic) writer.Put(GenerationTombstone(group));
   StartNewPartitionsAtZero(writer, group, topics_);
@@ -133,7 +133,7 @@ absl::Status GroupCoordinator::Join(StreamId stream, const v1::MemberMessage& me
 
 absl::Status GroupCoordinator::Resume(StreamId stream, const v1::MemberMessage& message, Now now) {
   const MemberName name(message.group(), message.member_id());
-  const Member* member = speculative_.FindMember(name.first, name.second);
+  const Member* member = speculative().FindMember(name.first, name.second);
   if (member == nullptr) return UnknownMember(name);
   RETURN_IF_ERROR(CheckEpoch(name, message));
   // A polling member learns of a new epoch only from the response to this message.
@@ -172,7 +172,7 @@ absl::Status GroupCoordinator::HandleNextMessage(StreamId stream, const MemberNa
 
 absl::Status GroupCoordinator::CheckEpoch(const MemberName& name,
                                           const v1::MemberMessage& message) const {
-  const Member& member = *speculative_.FindMember(name.first, name.second);
+  const Member& member = *speculative().FindMember(name.first, name.second);
   const GroupEpoch epoch(message.member_epoch());
   if (epoch > member.epoch) {
     return MakeError(
@@ -199,7 +199,7 @@ absl::Status GroupCoordinator::ApplyMessage(const MemberName& name,
                                             const v1::MemberMessage& message, Now now,
                                             std::vector<Deferred> then) {
   const auto& [group, id] = name;
-  const MemberDescription before = *speculative_.FindMember(group, id)->description;
+  const MemberDescription before = *speculative().FindMember(group, id)->description;
   MemberDescription after = before;
   if (message.has_subscription()) {
     ASSIGN_OR_RETURN(auto description, Describe(message, &before));
@@ -210,7 +210,7 @@ absl::Status GroupCoordinator::ApplyMessage(const MemberName& name,
   session.ends_at = now.mono + after.session_timeout;
   ScheduleTick(session.ends_at);
 
-  RecordWriter writer(speculative_, now.wall);
+  RecordWriter writer = NewWriter(now);
   const bool changes_targets = after.topics != before.topics ||
                                after.topic_pattern != before.topic_pattern ||
                                after.assignor != before.assignor;
@@ -288,7 +288,7 @@ absl::StatusOr<MemberDescription> GroupCoordinator::Describe(
 absl::StatusOr<std::string> GroupCoordinator::IdToReplace(const std::string& group,
                                                           const std::string& instance,
                                                           const std::string& member) const {
-  const Group* found = speculative_.Find(group);
+  const Group* found = speculative().Find(group);
   const std::string* other = found == nullptr ? nullptr : found->FindInstance(instance);
   if (other == nullptr || *other == member) return std::string();
   if (!sessions_.at({group, *other}).stream) return *other;
@@ -318,7 +318,7 @@ void GroupCoordinator::AttachStream(StreamId stream, const MemberName& name, Now
   session.owned.reset();
   session.sent_epoch = GroupEpoch(0);
   session.ends_at =
-      now.mono + speculative_.FindMember(name.first, name.second)->description->session_timeout;
+      now.mono + speculative().FindMember(name.first, name.second)->description->session_timeout;
   ScheduleTick(session.ends_at);
   streams_[stream] = name;
 }
@@ -327,7 +327,7 @@ void GroupCoordinator::AttachStream(StreamId stream, const MemberName& name, Now
 
 void GroupCoordinator::SendAssignment(const MemberName& name) {
   const auto session = sessions_.find(name);
-  const Member* member = committed_.FindMember(name.first, name.second);
+  const Member* member = committed().FindMember(name.first, name.second);
   if (session == sessions_.end() || member == nullptr) return;
   if (!session->second.stream || !session->second.welcomed) return;
   session->second.sent_epoch = member->epoch;
@@ -337,7 +337,7 @@ void GroupCoordinator::SendAssignment(const MemberName& name) {
   message.set_heartbeat_interval_ms(
       static_cast<int32_t>(config_.heartbeat_interval.milliseconds()));
   *message.mutable_assignment() = ToProto(member->Assigned());
-  message.set_reason(committed_.Find(name.first)->reason);
+  message.set_reason(committed().Find(name.first)->reason);
   AddAction(Send{*session->second.stream, std::move(message)});
 }
 
@@ -372,7 +372,7 @@ PartitionSet GroupCoordinator::OwnedOf(const v1::OwnedPartitions& owned) const {
 // --- Leaving ---
 
 void GroupCoordinator::Leave(StreamId stream, const MemberName& name, bool will_be_back, Now now) {
-  const Member& member = *speculative_.FindMember(name.first, name.second);
+  const Member& member = *speculative().FindMember(name.first, name.second);
   if (sessions_.at(name).stream != stream) AttachStream(stream, name, now);
   if (will_be_back && member.description->IsStatic()) {
     // The member keeps its partitions until its session ends, so that the restarted instance can
@@ -393,7 +393,7 @@ void GroupCoordinator::StreamClosed(StreamId stream, Now now) {
   session.stream.reset();
   session.welcomed = false;
   session.sent_epoch = GroupEpoch(0);
-  const MemberDescription& member = *speculative_.FindMember(name.first, name.second)->description;
+  const MemberDescription& member = *speculative().FindMember(name.first, name.second)->description;
   if (member.IsStatic() || member.polls) return;
   session.grace_ends_at = now.mono + config_.stream_grace;
   ScheduleTick(session.grace_ends_at);
@@ -401,7 +401,7 @@ void GroupCoordinator::StreamClosed(StreamId stream, Now now) {
 
 void GroupCoordinator::RemoveMembers(const std::string& group,
                                      const std::map<std::string, std::string>& reasons, Now now) {
-  RecordWriter writer(speculative_, now.wall);
+  RecordWriter writer = NewWriter(now);
   StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<Deferred> then;
   std::string all;
@@ -434,7 +434,7 @@ void GroupCoordinator::EndSessions(Now now) {
   std::map<std::string, std::map<std::string, std::string>> ended;
   for (const auto& [name, session] : sessions_) {
     const MemberDescription& member =
-        *speculative_.FindMember(name.first, name.second)->description;
+        *speculative().FindMember(name.first, name.second)->description;
     std::string& reason = ended[name.first][name.second];
     if (session.grace_ends_at <= now.mono) {
       reason = absl::StrCat("its stream broke, and it did not reconnect within ",
@@ -457,7 +457,7 @@ void GroupCoordinator::EndSessions(Now now) {
 
 void GroupCoordinator::WatchRevocations(const MemberName& name, Now now) {
   const auto session = sessions_.find(name);
-  const Member* member = speculative_.FindMember(name.first, name.second);
+  const Member* member = speculative().FindMember(name.first, name.second);
   if (session == sessions_.end() || member == nullptr) return;
   const bool revoking = std::any_of(member->held.begin(), member->held.end(),
                                     [](const auto& holding) { return holding.second.IsRevoked(); });

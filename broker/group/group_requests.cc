@@ -41,48 +41,13 @@ absl::Status GroupCoordinator::UnknownGroup(const std::string& name) {
                                 "; 'conclave group list' shows all groups"));
 }
 
-// --- Waiting calls ---
-
-bool GroupCoordinator::AcceptRequest(RequestId request, Now now) {
-  absl::Status refused = CheckServing();
-  if (refused.ok() && requests_.size() >= config_.max_waiting_requests) {
-    refused = MakeError(
-        v1::OVERLOADED,
-        absl::StrCat(
-            config_.max_waiting_requests,
-            " requests are waiting at this coordinator, which is the maximum; retry later"));
-  }
-  requests_[request] = now.mono + config_.request_timeout;
-  if (!refused.ok()) {
-    Refuse(request, refused);
-    return false;
-  }
-  ScheduleTick(now.mono + config_.request_timeout);
-  return true;
-}
-
-void GroupCoordinator::Answer(Reply reply) {
-  // If the request is not in the map, it has already been answered, for example because it timed
-  // out.
-  if (requests_.erase(reply.request) + held_requests_.erase(reply.request) > 0)
-    AddAction(std::move(reply));
-}
-
-void GroupCoordinator::Hold(RequestId request) {
-  if (requests_.erase(request) > 0) held_requests_.insert(request);
-}
-
-void GroupCoordinator::Refuse(RequestId request, const absl::Status& why) {
-  Answer({request, why, {}});
-}
-
 // --- Commits ---
 
 void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsRequest& commit,
                                      Now now) {
   if (!AcceptRequest(request, now)) return;
   if (absl::Status may = AdmitCommit(commit, now); !may.ok()) return Refuse(request, may);
-  RecordWriter writer(speculative_, now.wall);
+  RecordWriter writer = NewWriter(now);
   v1::CommitOffsetsResponse response;
   for (const v1::OffsetCommit& offset : commit.offsets()) {
     v1::OffsetCommitResult& result = *response.add_offsets();
@@ -99,7 +64,7 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
     result.set_topic_id(partition.topic.ToBytes());
     if (offset.offset() < 0) {
       // Kafka's clients commit a negative offset in order to have none.
-      const Group* group = speculative_.Find(commit.group());
+      const Group* group = speculative().Find(commit.group());
       if (group != nullptr && group->offsets.contains(partition)) {
         writer.Put(OffsetTombstone(commit.group(), partition));
       }
@@ -109,7 +74,7 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
                               {Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
                                offset.metadata(), topic, now.wall}));
   }
-  const Group* group = speculative_.Find(commit.group());
+  const Group* group = speculative().Find(commit.group());
   if (!writer.empty() && group != nullptr && MemberCount(commit.group()) == 0) {
     const std::optional<WallTime> since = group->empty_since;
     if (!since || now.wall.unix_millis() - since->unix_millis() >= kEmptySinceStepMs) {
@@ -132,7 +97,7 @@ absl::Status GroupCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& commi
   const size_t members = MemberCount(commit.group());
   if (commit.kafka_rules()) {
     if (members == 0 && commit.member_epoch() < 0) return absl::OkStatus();
-    if (members == 0 && speculative_.Find(commit.group()) == nullptr)
+    if (members == 0 && speculative().Find(commit.group()) == nullptr)
       return UnknownGroup(commit.group());
   } else if (commit.member_id().empty()) {
     if (commit.member_epoch() != -1) {
@@ -147,7 +112,7 @@ absl::Status GroupCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& commi
                      "), and only they may commit offsets. Stop them, or commit as a member"));
   }
   if (ClassicMemberCount(commit.group()) > 0) return classic_->AdmitCommit(commit, now);
-  const Member* member = speculative_.FindMember(commit.group(), commit.member_id());
+  const Member* member = speculative().FindMember(commit.group(), commit.member_id());
   if (member == nullptr) return UnknownMember({commit.group(), commit.member_id()});
   if (GroupEpoch(commit.member_epoch()) > member->epoch) {
     return MakeError(
@@ -193,7 +158,7 @@ absl::Status GroupCoordinator::CheckOffset(const v1::CommitOffsetsRequest& commi
     return MakeError(v1::INVALID_REQUEST, "the metadata of an offset must be valid UTF-8");
   }
   // The coordinator does not know who owns the partitions of a classic group.
-  const Member* found = speculative_.FindMember(commit.group(), commit.member_id());
+  const Member* found = speculative().FindMember(commit.group(), commit.member_id());
   if (found == nullptr) return absl::OkStatus();
   const Member& member = *found;
   // Kafka's clients may commit any partition with their current epoch.
@@ -246,7 +211,7 @@ void GroupCoordinator::DeleteGroup(RequestId request, const v1::DeleteGroupReque
                                      absl::StrCat("group ", asked.group(), " has members (",
                                                   members, "); stop them before you delete it")));
   }
-  const Group* group = speculative_.Find(asked.group());
+  const Group* group = speculative().Find(asked.group());
   if (group == nullptr) return Refuse(request, UnknownGroup(asked.group()));
   v1::DeleteGroupResponse response;
   response.set_offsets(static_cast<int32_t>(group->offsets.size()));
@@ -259,46 +224,20 @@ void GroupCoordinator::DeleteGroup(RequestId request, const v1::DeleteGroupReque
 
 void GroupCoordinator::FetchOffsets(RequestId request, const v1::FetchOffsetsRequest& fetch,
                                     Now now) {
-  StartRead(request, {request, fetch}, now);
+  if (AcceptRequest(request, now)) StartRead({request, fetch});
 }
 
 void GroupCoordinator::DescribeGroups(RequestId request, const v1::DescribeGroupsRequest& describe,
                                       Now now) {
-  StartRead(request, {request, describe}, now);
-}
-
-void GroupCoordinator::StartRead(RequestId request, Read read, Now now) {
-  if (!AcceptRequest(request, now)) return;
-  next_reads_.push_back(std::move(read));
-  if (!round_under_way_) StartRound();
-}
-
-void GroupCoordinator::StartRound() {
-  round_under_way_ = true;
-  round_reads_ = std::exchange(next_reads_, {});
-  AddAction(ConfirmLeadership{++last_round_});
-}
-
-void GroupCoordinator::LeadershipConfirmed(ReadRound round) {
-  if (!round_under_way_ || round != last_round_) return;
-  round_under_way_ = false;
-  for (const Read& read : std::exchange(round_reads_, {})) Answer(ReplyTo(read));
-  if (!next_reads_.empty()) StartRound();
-}
-
-void GroupCoordinator::LeadershipNotConfirmed(ReadRound round, const absl::Status& why) {
-  if (!round_under_way_ || round != last_round_) return;
-  round_under_way_ = false;
-  for (const Read& read : std::exchange(round_reads_, {})) Refuse(read.request, why);
-  if (!next_reads_.empty()) StartRound();
+  if (AcceptRequest(request, now)) StartRead({request, describe});
 }
 
 absl::Status GroupCoordinator::CheckReader(const v1::FetchOffsetsRequest& fetch) const {
   RETURN_IF_ERROR(CheckGroupId(fetch.group()));
-  const Group* group = committed_.Find(fetch.group());
+  const Group* group = committed().Find(fetch.group());
   if (fetch.member_id().empty() || group == nullptr || group->members.empty())
     return absl::OkStatus();
-  const Member* member = committed_.FindMember(fetch.group(), fetch.member_id());
+  const Member* member = committed().FindMember(fetch.group(), fetch.member_id());
   if (member == nullptr) return UnknownMember({fetch.group(), fetch.member_id()});
   if (GroupEpoch(fetch.member_epoch()) <= member->epoch) return absl::OkStatus();
   return MakeError(
@@ -341,7 +280,7 @@ v1::CommittedOffset GroupCoordinator::OffsetToProto(const PartitionId& partition
 
 v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsRequest& fetch) const {
   v1::FetchOffsetsResponse response;
-  const Group* group = committed_.Find(fetch.group());
+  const Group* group = committed().Find(fetch.group());
   if (fetch.topics().empty()) {
     if (group == nullptr) return response;
     for (const auto& [partition, offset] : group->offsets) {
@@ -391,7 +330,7 @@ void GroupCoordinator::DescribeMember(const Member& member, v1::MemberDescriptio
 v1::GroupDescription GroupCoordinator::DescriptionOf(const std::string& name) const {
   v1::GroupDescription out;
   out.set_group(name);
-  const Group* group = committed_.Find(name);
+  const Group* group = committed().Find(name);
   if (ClassicMemberCount(name) > 0) {
     classic_->Describe(name, out);
   } else if (group == nullptr) {
@@ -424,7 +363,7 @@ void GroupCoordinator::ListGroups(RequestId request, const v1::ListGroupsRequest
   if (classic_ != nullptr) {
     for (const std::string& name : classic_->GroupsWithMembers()) groups[name] = nullptr;
   }
-  for (const auto& [name, group] : committed_.groups()) groups[name] = &group;
+  for (const auto& [name, group] : committed().groups()) groups[name] = &group;
   v1::ListGroupsResponse response;
   for (const auto& [name, group] : groups) {
     v1::GroupListing& listing = *response.add_groups();

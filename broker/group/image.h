@@ -76,6 +76,9 @@ class GroupImage {
   absl::Status Apply(std::string_view key, std::optional<std::string_view> value);
   void Apply(const GroupRecord& record);
 
+  // Returns false if the key is invalid, or has a kind that only a newer version knows.
+  static bool KnowsKey(std::string_view key) { return ParseRecordKey(key).ok(); }
+
   // Removes members whose description is missing because compaction has already deleted that
   // record. Then removes empty groups. Call this after the whole log has been replayed.
   void RemoveIncomplete();

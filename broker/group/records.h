@@ -23,13 +23,7 @@ namespace conclave::group {
 struct Group;
 struct Member;
 
-// A record of the log. Without a value it is a tombstone: the key has been deleted.
-struct GroupRecord {
-  std::string key;
-  std::optional<std::string> value;
-
-  friend bool operator==(const GroupRecord&, const GroupRecord&) = default;
-};
+using GroupRecord = coordinator::Record;
 
 // The subscription and the settings of a member, as it sent them.
 struct MemberDescription {

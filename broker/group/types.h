@@ -3,11 +3,17 @@
 
 #include <cstdint>
 
+#include "broker/coordinator/types.h"
 #include "common/types/strong_int.h"
 #include "common/types/time.h"
 
 // Common types of group coordination.
 namespace conclave::group {
+
+using coordinator::AppendTicket;
+using coordinator::Now;
+using coordinator::ReadRound;
+using coordinator::RequestId;
 
 // The version of a group's assignment. It increases with every rebalance, when a member receives or
 // must revoke a partition, and when the last member leaves. A member's epoch is the group epoch at
@@ -28,23 +34,6 @@ inline constexpr int32_t kTemporaryLeaveEpoch = -2;
 
 // No log reaches this offset. The limit keeps sums of offsets from overflowing.
 inline constexpr int64_t kMaxCommittedOffset = int64_t{1} << 62;
-
-// Identifies a call that waits for its response. The driver chooses the id and never uses it again.
-using RequestId = StrongInt<struct RequestIdTag, uint64_t>;
-
-// Identifies an append to the log. The numbers start at 1 and increase by one.
-using AppendTicket = StrongInt<struct AppendTicketTag, uint64_t>;
-
-// Identifies a leadership check. The numbers start at 1 and increase by one.
-using ReadRound = StrongInt<struct ReadRoundTag, uint64_t>;
-
-// The current time, which the driver passes to every method that depends on it.
-struct Now {
-  // The monotonic time, which all timeouts use.
-  MonotonicTime mono;
-  // The wall clock time, which is written into records.
-  WallTime wall;
-};
 
 }  // namespace conclave::group
 

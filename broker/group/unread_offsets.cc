@@ -55,7 +55,7 @@ std::optional<std::set<TopicId>> GroupCoordinator::TopicsInUse(const std::string
     auto known = classic_->SubscribedTopics(name);
     if (!known) return std::nullopt;
     subscribed = *std::move(known);
-  } else if (const Group* group = speculative_.Find(name)) {
+  } else if (const Group* group = speculative().Find(name)) {
     for (const auto& [id, member] : group->members) {
       subscribed.merge(SubscribedTopics(*member.description, topics_));
       for (const auto& [partition, held] : member.held) used.insert(partition.topic);
@@ -70,7 +70,7 @@ std::optional<std::set<TopicId>> GroupCoordinator::TopicsInUse(const std::string
 // The retention begins when no member reads the topic, and not at the last commit as in Kafka.
 // Otherwise a short restart of a quiet topic's only reader would delete its offsets.
 void GroupCoordinator::ExpireUnreadOffsets(const std::string& name, Now now) {
-  const Group& group = *speculative_.Find(name);
+  const Group& group = *speculative().Find(name);
   const std::optional<std::set<TopicId>> used = TopicsInUse(name);
   std::vector<GroupRecord> records;
   size_t expired = 0;
@@ -86,7 +86,7 @@ void GroupCoordinator::ExpireUnreadOffsets(const std::string& name, Now now) {
       ++expired;
     }
   }
-  RecordWriter writer(speculative_, now.wall);
+  RecordWriter writer = NewWriter(now);
   for (GroupRecord& record : records) writer.Put(std::move(record));
   Finish(writer, {}, now);
   if (expired == 0) return;
@@ -110,7 +110,7 @@ absl::StatusOr<PartitionSet> GroupCoordinator::OffsetsToDelete(
                                   " has members whose topics the coordinator does not know; no "
                                   "offset was deleted. Stop these members first"));
   }
-  const Group* group = speculative_.Find(asked.group());
+  const Group* group = speculative().Find(asked.group());
   PartitionSet selected;
   for (const v1::GroupTopicPartitions& topic : asked.topics()) {
     if (asked.allow_partial()) ListRefused(topic, topics_, *used, response);
@@ -134,7 +134,7 @@ absl::StatusOr<PartitionSet> GroupCoordinator::OffsetsToDelete(
 void GroupCoordinator::DeleteOffsets(RequestId request, const v1::DeleteOffsetsRequest& asked,
                                      Now now) {
   if (!AcceptRequest(request, now)) return;
-  const Group* group = speculative_.Find(asked.group());
+  const Group* group = speculative().Find(asked.group());
   if (group == nullptr && MemberCount(asked.group()) == 0)
     return Refuse(request, UnknownGroup(asked.group()));
   v1::DeleteOffsetsResponse response;
@@ -143,7 +143,7 @@ void GroupCoordinator::DeleteOffsets(RequestId request, const v1::DeleteOffsetsR
   for (const PartitionId& partition : *partitions) {
     *response.add_offsets() = OffsetToProto(partition, &group->offsets.at(partition));
   }
-  RecordWriter writer(speculative_, now.wall);
+  RecordWriter writer = NewWriter(now);
   for (const PartitionId& partition : *partitions) {
     writer.Put(OffsetTombstone(asked.group(), partition));
   }

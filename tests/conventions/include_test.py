@@ -38,7 +38,8 @@ CORES = {
     "raft/core": [r"raft/core/.*\.h"],
     "controller/core": [r"controller/core/.*\.h"],
     "broker/replication": [r"broker/replication/.*\.h"],
-    "broker/group": [r"broker/group/.*\.h", r"re2/re2\.h"],
+    "broker/coordinator": [r"broker/coordinator/.*\.h"],
+    "broker/group": [r"broker/(coordinator|group)/.*\.h", r"re2/re2\.h"],
     "broker/group/classic": [r"broker/group/.*\.h", r"common/kafka/.*\.h"],
     # Several state machines use the metadata image, so the same rules apply to it.
     "common/metadata": [r"common/.*\.h"],

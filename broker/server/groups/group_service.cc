@@ -1,31 +1,25 @@
 #include "broker/server/groups/group_service.h"
 
-#include <glog/logging.h>
-
 #include <optional>
 #include <set>
 #include <utility>
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "broker/group/group_partition.h"
 #include "broker/server/groups/client_names.h"
 #include "broker/server/groups/group_permissions.h"
 #include "broker/server/services/partition_lookup.h"
-#include "common/config/replication_factor.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/rpc/controller_methods.h"
 #include "common/rpc/group_methods.h"
 
 namespace conclave::broker {
 namespace {
 
-constexpr Duration kCreationTimeout = Duration::Seconds(10);
-
-// The newest segment is never compacted, so a broker replays all its records after a start.
-constexpr int64_t kOffsetsSegmentBytes = int64_t{8} << 20;
+absl::Status CheckNamed(const std::string& group) {
+  if (!group.empty()) return absl::OkStatus();
+  return MakeError(v1::INVALID_GROUP_ID, "the name of a group must not be empty");
+}
 
 // Refuses offsets that cannot exist, and topic ids that belong to another topic than the request
 // names. The coordinator checks everything else.
@@ -47,19 +41,6 @@ absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsReq
         .status();
   }
   return absl::OkStatus();
-}
-
-// Replaces the default address of the coordinator by its address for a client's listener.
-absl::StatusOr<v1::FindCoordinatorResponse> AtListener(
-    absl::StatusOr<v1::FindCoordinatorResponse> found, const MetadataImage& image,
-    const std::string& listener) {
-  if (!found.ok()) return found;
-  found->set_endpoint(image.FindBroker(BrokerId(found->broker_id()))->EndpointOf(listener));
-  if (!found->endpoint().empty()) return found;
-  return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
-                   absl::StrCat("broker ", found->broker_id(),
-                                " coordinates the group, but has no listener with the name ",
-                                listener, "; add it to the settings of that broker"));
 }
 
 // A request that names no topic needs only the permission for its group. MethodTable has checked
@@ -105,7 +86,7 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
       const auto host = service_.HostOf(message.group());
       if (!host.ok()) return End(host.status());
       has_group_ = true;
-      host_ = (*host)->weak_from_this();
+      host_ = std::static_pointer_cast<GroupHost>((*host)->shared_from_this());
     }
     // If the host does not exist any more, it has already ended this stream, so the message can be
     // dropped.
@@ -165,8 +146,9 @@ GroupService::GroupService(ClusterId cluster_id, BrokerId self, Duration offsets
       offsets_retention_(offsets_retention),
       random_(random),
       replicas_(replicas),
-      controllers_(controllers),
-      executor_(executor) {}
+      executor_(executor),
+      coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
+                    controllers, executor) {}
 
 GroupService::~GroupService() = default;
 
@@ -174,13 +156,12 @@ GroupService::~GroupService() = default;
 
 void GroupService::OnMetadata(const MetadataDelta* delta) {
   if (delta != nullptr) NotifyTopicsChanged(*delta);
-  UpdateReplayers();
-  UpdateHosts();
+  coordinators_.Update();
 }
 
 std::vector<const group::GroupImage*> GroupService::Images() const {
   std::vector<const group::GroupImage*> images;
-  for (const auto& [partition, host] : hosts_) images.push_back(&host->groups());
+  for (const auto& [partition, host] : coordinators_.hosts()) images.push_back(&host->groups());
   return images;
 }
 
@@ -203,67 +184,18 @@ void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
         {topic->name, group::TopicInfo{id, static_cast<int32_t>(topic->partitions.size())}});
   }
   if (changes.empty()) return;
-  for (const auto& [partition, host] : std::map(hosts_)) {
+  for (const auto& [partition, host] : std::map(coordinators_.hosts())) {
     host->Coordinator()->TopicsChanged(changes, deleted, host->Now());
   }
 }
 
-void GroupService::UpdateReplayers() {
-  std::erase_if(replayers_, [](const auto& entry) { return entry.second->IsObsolete(); });
-  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
-  if (topic == nullptr) return;
-  for (int32_t partition = 0; partition < std::ssize(topic->partitions); ++partition) {
-    const Replica* replica = replicas_.Find({topic->id, PartitionIndex(partition)});
-    if (replica == nullptr) continue;
-    std::shared_ptr<GroupReplayer>& replayer = replayers_[partition];
-    if (replayer == nullptr) {
-      replayer =
-          std::make_shared<GroupReplayer>(*replica, replicas_.partitions(), replicas_.reads(),
-                                          executor_, [this, partition] { LoadHost(partition); });
-    }
-    replayer->Update();
-  }
-}
-
-void GroupService::LoadHost(int32_t partition) {
-  const auto host = hosts_.find(partition);
-  if (host != hosts_.end()) host->second->LoadFrom(*replayers_.at(partition));
-}
-
-void GroupService::UpdateHosts() {
-  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
-  const auto leads = [&](int32_t partition) -> const replication::LeaderReplica* {
-    if (topic == nullptr) return nullptr;
-    const Replica* replica = replicas_.Find({topic->id, PartitionIndex(partition)});
-    if (replica == nullptr || replicas_.lease().unconfirmed().contains(replica->id()))
-      return nullptr;
-    return replica->leader();
-  };
-  for (auto it = hosts_.begin(); it != hosts_.end();) {
-    const replication::LeaderReplica* leader = leads(it->first);
-    if (leader != nullptr && leader->leader_epoch() == it->second->epoch()) {
-      ++it;
-      continue;
-    }
-    // This sends the members the address of the new coordinator.
-    const bool is_known = topic != nullptr && !IsUnconfirmed(*topic, it->first);
-    it->second->Coordinator()->Resign(is_known ? HintOf(*topic, it->first) : v1::NodeHint());
-    it = hosts_.erase(it);
-  }
-  if (topic == nullptr) return;
-  for (size_t i = 0; i < topic->partitions.size(); ++i) {
-    const auto partition = static_cast<int32_t>(i);
-    if (hosts_.count(partition) > 0 || leads(partition) == nullptr) continue;
-    group::CoordinatorConfig config;
-    config.self = self_;
-    config.offsets_retention = offsets_retention_;
-    hosts_[partition] =
-        std::make_shared<GroupHost>(PartitionId{topic->id, PartitionIndex(partition)}, config,
-                                    random_.Fork(absl::StrCat("group host ", ++last_host_)),
-                                    HostOutputs(), replicas_, executor_);
-    hosts_[partition]->Start();
-    LoadHost(partition);
-  }
+std::shared_ptr<GroupHost> GroupService::MakeHost(const PartitionId& id) {
+  group::CoordinatorConfig config;
+  config.self = self_;
+  config.offsets_retention = offsets_retention_;
+  return std::make_shared<GroupHost>(id, config,
+                                     random_.Fork(absl::StrCat("group host ", ++last_host_)),
+                                     HostOutputs(), replicas_, executor_);
 }
 
 GroupHost::Outputs GroupService::HostOutputs() {
@@ -287,116 +219,9 @@ GroupHost::Outputs GroupService::HostOutputs() {
               }};
 }
 
-bool GroupService::IsUnconfirmed(const Topic& topic, int32_t partition) const {
-  const Replica* replica = replicas_.Find({topic.id, PartitionIndex(partition)});
-  return replica != nullptr && replica->leader() != nullptr && !replicas_.lease().Holds(*replica);
-}
-
-absl::Status GroupService::NotConfirmed(int32_t partition) const {
-  return MakeError(
-      v1::COORDINATOR_NOT_AVAILABLE,
-      absl::StrCat("broker ", self_.value(), " does not coordinate the groups of ",
-                   kConsumerOffsetsTopic, "-", partition, ": ", replicas_.lease().Explanation()));
-}
-
-v1::NodeHint GroupService::HintOf(const Topic& topic, int32_t partition) const {
-  v1::NodeHint hint;
-  const Partition& state = topic.partitions.at(static_cast<size_t>(partition));
-  hint.set_node_id(state.leader.value());
-  hint.set_epoch(state.leader_epoch.value());
-  if (const Broker* broker = replicas_.image().FindBroker(state.leader)) {
-    hint.set_endpoint(broker->endpoint);
-  }
-  return hint;
-}
-
-absl::StatusOr<v1::FindCoordinatorResponse> GroupService::FindCoordinator(
-    const std::string& group) {
-  if (group.empty()) {
-    return MakeError(v1::INVALID_GROUP_ID, "the name of a group must not be empty");
-  }
-  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
-  if (topic == nullptr) {
-    CreateOffsetsTopic();
-    return MakeError(
-        v1::COORDINATOR_NOT_AVAILABLE,
-        absl::StrCat("the topic ", kConsumerOffsetsTopic, " is being created; try again"));
-  }
-  const int32_t partition =
-      group::PartitionOfGroup(group, static_cast<int32_t>(topic->partitions.size()));
-  if (IsUnconfirmed(*topic, partition)) return NotConfirmed(partition);
-  const v1::NodeHint hint = HintOf(*topic, partition);
-  if (hint.node_id() < 0 || hint.endpoint().empty()) {
-    return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
-                     absl::StrCat("group \"", group, "\" has no coordinator, because ",
-                                  kConsumerOffsetsTopic, "-", partition, " has no leader: ",
-                                  topic->partitions[static_cast<size_t>(partition)].note));
-  }
-  v1::FindCoordinatorResponse response;
-  response.set_broker_id(hint.node_id());
-  response.set_endpoint(hint.endpoint());
-  response.set_partition(partition);
-  return response;
-}
-
-absl::Status GroupService::NotStarted(const std::string& group, int32_t partition) const {
-  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
-  const LogCreation* creation =
-      replicas_.partitions().FindCreation({topic->id, PartitionIndex(partition)});
-  const std::string why =
-      creation != nullptr && !creation->error.ok()
-          ? absl::StrCat("cannot create its log: ", std::string(creation->error.message()))
-          : "is still starting; try again";
-  return MakeError(
-      v1::COORDINATOR_NOT_AVAILABLE,
-      absl::StrCat("broker ", self_.value(), ", the coordinator of group \"", group, "\", ", why));
-}
-
 absl::StatusOr<GroupHost*> GroupService::HostOf(const std::string& group) {
-  ASSIGN_OR_RETURN(const auto found, FindCoordinator(group));
-  const auto host = hosts_.find(found.partition());
-  if (host != hosts_.end()) return host->second.get();
-  if (BrokerId(found.broker_id()) == self_) return NotStarted(group, found.partition());
-  v1::NodeHint hint;
-  hint.set_node_id(found.broker_id());
-  hint.set_endpoint(found.endpoint());
-  return MakeError(v1::NOT_COORDINATOR,
-                   absl::StrCat("broker ", self_.value(), " is not the coordinator of group \"",
-                                group, "\"; broker ", found.broker_id(), " is"),
-                   hint);
-}
-
-void GroupService::CreateOffsetsTopic() {
-  if (std::exchange(creating_, true)) return;
-  v1::CreateTopicsRequest request;
-  v1::NewTopic* topic = request.add_topics();
-  topic->set_name(kConsumerOffsetsTopic);
-  topic->set_partitions(group::kOffsetsPartitions);
-  for (const auto& [key, value] : RequiredTopicConfigs(kConsumerOffsetsTopic)) {
-    (*topic->mutable_configs())[key] = value;
-  }
-  (*topic->mutable_configs())["segment.bytes"] = absl::StrCat(kOffsetsSegmentBytes);
-  controllers_.Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
-      controller_methods::kCreateInternalTopics, request, Repeatable::kYes,
-      executor_.clock().Now() + kCreationTimeout,
-      [this](absl::StatusOr<v1::CreateTopicsResponse> response) {
-        creating_ = false;
-        const absl::Status status =
-            response.ok() ? StatusFromError(response->topics(0).error()) : response.status();
-        if (status.ok()) return WarnOfFewReplicas(response->topics(0).replication_factor());
-        // Another broker may have created the topic at the same time.
-        if (ErrorCodeOf(status) == v1::TOPIC_ALREADY_EXISTS) return;
-        LOG(WARNING) << "the topic " << kConsumerOffsetsTopic
-                     << " cannot be created: " << Describe(status);
-      });
-}
-
-void GroupService::WarnOfFewReplicas(int32_t replicas) {
-  if (replicas >= kDefaultReplicationFactor) return;
-  LOG(WARNING) << "the topic " << kConsumerOffsetsTopic << " has only " << replicas
-               << " replicas, because no more brokers are registered. If disks fail, committed "
-               << "offsets may be lost. The topic grows to " << kDefaultReplicationFactor
-               << " replicas when more brokers arrive";
+  RETURN_IF_ERROR(CheckNamed(group));
+  return coordinators_.HostOf(group);
 }
 
 // --- Calls
@@ -435,7 +260,7 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
           if (!reply.status.ok()) return answer(reply.status);
           answer(std::get<Response>(std::move(reply.response)));
         });
-        ((*host)->Coordinator().template Get<Part>().*call)(id, request, (*host)->Now());
+        ((*(*host)->template Coordinator<Part>()).*call)(id, request, (*host)->Now());
       });
 }
 
@@ -503,11 +328,10 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request, const Reques
     }
   };
   const auto collector = std::make_shared<Collector>(std::move(respond));
-  const Topic* topic = replicas_.image().FindTopic(std::string_view(kConsumerOffsetsTopic));
-  for (int32_t i = 0; topic != nullptr && i < std::ssize(topic->partitions); ++i) {
-    if (IsUnconfirmed(*topic, i)) collector->failed = NotConfirmed(i);
+  for (int32_t i = 0; i < coordinators_.topic().partitions(); ++i) {
+    collector->failed.Update(coordinators_.topic().CheckConfirmed(i));
   }
-  for (const auto& [partition, host] : std::map(hosts_)) {
+  for (const auto& [partition, host] : std::map(coordinators_.hosts())) {
     ++collector->open;
     const group::RequestId id =
         NewRequest([collector, permissions = GroupPermissions(replicas_.image(), caller.guard)](
@@ -537,7 +361,8 @@ void GroupService::AddMethods(MethodTable& table) {
               absl::StrCat("broker ", self_.value(), " belongs to cluster ", cluster_id_.ToString(),
                            ", but the request is for another cluster")));
         }
-        respond(AtListener(FindCoordinator(request.group()), replicas_.image(), caller.listener));
+        if (absl::Status named = CheckNamed(request.group()); !named.ok()) return respond(named);
+        respond(coordinators_.topic().Find(request.group(), caller.listener));
       });
   table.Stream<v1::MemberMessage, v1::CoordinatorMessage>(
       group_methods::kMember, executor_, [this](std::unique_ptr<MemberStream::Stream> stream) {

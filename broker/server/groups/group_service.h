@@ -11,8 +11,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/partition/replica_set.h"
+#include "broker/server/coordinators/coordinator_set.h"
 #include "broker/server/groups/group_host.h"
-#include "broker/server/groups/group_replayer.h"
 #include "common/executor/executor.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/image.h"
@@ -52,25 +52,11 @@ class GroupService {
   class MemberStream;
   using ReplyHandler = std::function<void(group::Reply)>;
 
-  // Makes sure that each replica of __consumer_offsets on this broker has one replayer.
-  void UpdateReplayers();
-  void LoadHost(int32_t partition);
-  // Starts and ends coordinators, after the leadership of partitions has changed.
-  void UpdateHosts();
+  std::shared_ptr<GroupHost> MakeHost(const PartitionId& id);
   GroupHost::Outputs HostOutputs();
   void NotifyTopicsChanged(const MetadataDelta& delta);
-  // Returns the host of the group's partition. Errors: COORDINATOR_NOT_AVAILABLE if the partition
-  // has no leader, or if this broker is still becoming the leader. NOT_COORDINATOR, with the
-  // leader's address, if another broker is the leader.
+  // See CoordinatorSet::HostOf().
   absl::StatusOr<GroupHost*> HostOf(const std::string& group);
-  v1::NodeHint HintOf(const Topic& topic, int32_t partition) const;
-  // Returns true if this broker leads the partition of __consumer_offsets, but its leadership is
-  // not confirmed. NotConfirmed() returns the error for clients then.
-  bool IsUnconfirmed(const Topic& topic, int32_t partition) const;
-  absl::Status NotConfirmed(int32_t partition) const;
-  absl::StatusOr<v1::FindCoordinatorResponse> FindCoordinator(const std::string& group);
-  void CreateOffsetsTopic();
-  static void WarnOfFewReplicas(int32_t replicas);
 
   template <class Request, class Response, class Part>
   void AddCall(MethodTable& table, const Method<Request, Response>& method,
@@ -79,8 +65,6 @@ class GroupService {
                       Responder<v1::DescribeGroupsResponse> respond);
   void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
                   Responder<v1::ListGroupsResponse> respond);
-  // The error while this broker is still becoming the leader of `partition`.
-  absl::Status NotStarted(const std::string& group, int32_t partition) const;
   group::RequestId NewRequest(ReplyHandler handler);
 
   const ClusterId cluster_id_;
@@ -88,12 +72,8 @@ class GroupService {
   const Duration offsets_retention_;
   Random random_;
   ReplicaSet& replicas_;
-  FailoverCaller& controllers_;
   Executor& executor_;
-  bool creating_ = false;
-  std::map<int32_t, std::shared_ptr<GroupReplayer>> replayers_;
-  // The hosts of the partitions of __consumer_offsets that this broker leads, by partition number.
-  std::map<int32_t, std::shared_ptr<GroupHost>> hosts_;
+  CoordinatorSet<GroupHost, group::GroupImage> coordinators_;
   uint64_t last_host_ = 0;
   uint64_t last_stream_ = 0;
   uint64_t last_request_ = 0;

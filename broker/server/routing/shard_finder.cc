@@ -1,6 +1,6 @@
 #include "broker/server/routing/shard_finder.h"
 
-#include "broker/group/group_partition.h"
+#include "broker/coordinator/key_partition.h"
 #include "common/metadata/offsets_topic.h"
 #include "common/metadata/shard_scope.h"
 #include "common/metadata/topic_name.h"
@@ -21,7 +21,7 @@ int ShardFinder::ShardOf(const std::string& group) const {
   if (topic == nullptr) return AnyShard();
   const auto partitions = static_cast<int32_t>(topic->partitions.size());
   return ShardOf(
-      PartitionId{topic->id, PartitionIndex(group::PartitionOfGroup(group, partitions))});
+      PartitionId{topic->id, PartitionIndex(coordinator::PartitionOfKey(group, partitions))});
 }
 
 int ShardFinder::AnyShard() const {

@@ -1,4 +1,4 @@
-#include "broker/server/groups/group_replayer.h"
+#include "broker/server/coordinators/replayer.h"
 
 #include <gtest/gtest.h>
 
@@ -6,6 +6,7 @@
 #include <string>
 
 #include "broker/group/records.h"
+#include "broker/group/runtime_types.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/partition/testing/partition_world.h"
 #include "common/record/batch_builder.h"
@@ -19,9 +20,9 @@ group::GroupRecord CommitOf(const std::string& name) {
   return group::RecordOfOffset(name, PartitionWorld::Id(0), {});
 }
 
-class GroupReplayerTest : public testing::Test {
+class ReplayerTest : public testing::Test {
  protected:
-  GroupReplayerTest() {
+  ReplayerTest() {
     replica_.SetConfig(ResolveTopicConfig({}, 1));
     replica_.Follow(BrokerId(2), kEpoch);
     replica_.follower()->Begin();
@@ -53,11 +54,13 @@ class GroupReplayerTest : public testing::Test {
   PartitionWorld world_;
   Replica& replica_ = world_.Create(0);
   int steps_ = 0;
-  std::shared_ptr<GroupReplayer> replayer_ = std::make_shared<GroupReplayer>(
-      replica_, world_.partitions, world_.reads, world_.executor, [this] { ++steps_; });
+  std::shared_ptr<ImageReplayer<group::GroupImage>> replayer_ =
+      std::make_shared<ImageReplayer<group::GroupImage>>(group::kGroups, replica_,
+                                                         world_.partitions, world_.reads,
+                                                         world_.executor, [this] { ++steps_; });
 };
 
-TEST_F(GroupReplayerTest, AFollowerAppliesOnlyCommittedRecords) {
+TEST_F(ReplayerTest, AFollowerAppliesOnlyCommittedRecords) {
   Receive(CommitOf("a"), 0);
   EXPECT_EQ(Groups(), "");
   Receive(CommitOf("b"), 1);
@@ -66,7 +69,7 @@ TEST_F(GroupReplayerTest, AFollowerAppliesOnlyCommittedRecords) {
   EXPECT_EQ(Groups(), "b");
 }
 
-TEST_F(GroupReplayerTest, AChangeOfRoleOrEpochReplaysNothingAgain) {
+TEST_F(ReplayerTest, AChangeOfRoleOrEpochReplaysNothingAgain) {
   Receive(CommitOf("a"), 1);
   ASSERT_EQ(Groups(), "a");
   replication::PartitionState state;
@@ -82,7 +85,7 @@ TEST_F(GroupReplayerTest, AChangeOfRoleOrEpochReplaysNothingAgain) {
   EXPECT_EQ(steps_, 1);
 }
 
-TEST_F(GroupReplayerTest, StartsAgainAfterCommittedRecordsWereTruncated) {
+TEST_F(ReplayerTest, StartsAgainAfterCommittedRecordsWereTruncated) {
   Receive(CommitOf("a"), 1);
   Receive(CommitOf("b"), 2);
   ASSERT_EQ(Groups(), "ab");
@@ -94,7 +97,7 @@ TEST_F(GroupReplayerTest, StartsAgainAfterCommittedRecordsWereTruncated) {
   EXPECT_EQ(Groups(), "ac");
 }
 
-TEST_F(GroupReplayerTest, StartsAgainAfterTheLogWasReset) {
+TEST_F(ReplayerTest, StartsAgainAfterTheLogWasReset) {
   Receive(CommitOf("a"), 1);
   ASSERT_EQ(Groups(), "a");
   ASSERT_TRUE(ResetNow(replica_.log(), Offset(1), {}).ok());
@@ -102,7 +105,7 @@ TEST_F(GroupReplayerTest, StartsAgainAfterTheLogWasReset) {
   EXPECT_EQ(Groups(), "b");
 }
 
-TEST_F(GroupReplayerTest, StartsAgainOnlyIfUnreadTombstonesWereRemoved) {
+TEST_F(ReplayerTest, StartsAgainOnlyIfUnreadTombstonesWereRemoved) {
   Receive(CommitOf("a"), 1);
   ASSERT_EQ(Groups(), "a");
   ASSERT_TRUE(replica_.log().ExpectRemovedTombstones(Offset(1)).ok());
@@ -114,7 +117,7 @@ TEST_F(GroupReplayerTest, StartsAgainOnlyIfUnreadTombstonesWereRemoved) {
   EXPECT_EQ(Groups(), "a");
 }
 
-TEST_F(GroupReplayerTest, StartsAgainAfterACompactionBelowTheRemovedTombstonesOfTheLeader) {
+TEST_F(ReplayerTest, StartsAgainAfterACompactionBelowTheRemovedTombstonesOfTheLeader) {
   Receive(CommitOf("a"), 1);
   ASSERT_TRUE(replica_.log().ExpectRemovedTombstones(Offset(5)).ok());
   ASSERT_EQ(Groups(), "a");
@@ -125,7 +128,7 @@ TEST_F(GroupReplayerTest, StartsAgainAfterACompactionBelowTheRemovedTombstonesOf
   EXPECT_EQ(replayer_->position(), Offset(0));
 }
 
-TEST_F(GroupReplayerTest, SkipsUnknownKeysButStopsAtAnInvalidValue) {
+TEST_F(ReplayerTest, SkipsUnknownKeysButStopsAtAnInvalidValue) {
   Receive({"junk", "junk"}, 1);
   Receive(CommitOf("a"), 2);
   Receive({CommitOf("b").key, "junk"}, 3);
@@ -137,7 +140,7 @@ TEST_F(GroupReplayerTest, SkipsUnknownKeysButStopsAtAnInvalidValue) {
   EXPECT_EQ(steps_, 2) << "the replayer tries again";
 }
 
-TEST_F(GroupReplayerTest, StopsWhenItsReplicaIsRemoved) {
+TEST_F(ReplayerTest, StopsWhenItsReplicaIsRemoved) {
   Receive(CommitOf("a"), 1);
   world_.partitions.TakeReplicas();
   EXPECT_TRUE(replayer_->IsObsolete());

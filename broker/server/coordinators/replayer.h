@@ -1,12 +1,14 @@
-#ifndef CONCLAVE_BROKER_SERVER_GROUPS_GROUP_REPLAYER_H_
-#define CONCLAVE_BROKER_SERVER_GROUPS_GROUP_REPLAYER_H_
+#ifndef CONCLAVE_BROKER_SERVER_COORDINATORS_REPLAYER_H_
+#define CONCLAVE_BROKER_SERVER_COORDINATORS_REPLAYER_H_
 
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string_view>
 
 #include "absl/status/status.h"
-#include "broker/group/image.h"
+#include "broker/coordinator/coordinator_errors.h"
 #include "broker/partition/reads/batch_source.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
@@ -17,17 +19,18 @@
 
 namespace conclave::broker {
 
-// Applies the committed records of one replica of __consumer_offsets to a GroupImage, whatever the
-// role of the replica is. A new coordinator starts from this image (decision 0035).
+// Applies the committed records of one replica of a coordinator's topic to an image, whatever the
+// role of the replica is. A new coordinator starts from this image (decision 0035). ImageReplayer
+// adds the image.
 //
 // Not thread-safe; use it on the shard's executor, and own it with a std::shared_ptr.
-class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_this<GroupReplayer> {
+class Replayer : private ReplicaWatcher, public std::enable_shared_from_this<Replayer> {
  public:
   // `on_progress` is called after each step of the replay, also after a failed one. The other
   // references must outlive this object; `replica` need not.
-  GroupReplayer(const Replica& replica, const PartitionStates& partitions, ReadScheduler& reads,
-                Executor& executor, std::function<void()> on_progress);
-  ~GroupReplayer() override;
+  Replayer(const coordinator::Kind& kind, const Replica& replica, const PartitionStates& partitions,
+           ReadScheduler& reads, Executor& executor, std::function<void()> on_progress);
+  ~Replayer() override;
 
   // Discards the image if it does not match the log any more, and schedules the replay of new
   // records. Call this after the constructor, and before reading the image outside `on_progress`.
@@ -36,14 +39,17 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
   // Returns true if the replica has been removed or replaced. This object then does nothing more.
   bool IsObsolete() const { return FindReplica() == nullptr; }
 
-  // The state after the records below position(). It is complete only at the end of the log,
+  // The image has the records below this offset. It is complete only at the end of the log,
   // because compaction removes records that later ones have replaced.
-  const group::GroupImage& image() const { return image_; }
   Offset position() const { return position_; }
   // The error of the last step. The replayer repeats a failed step after a delay.
   const absl::Status& failure() const { return failure_; }
 
  private:
+  virtual void ClearImage() = 0;
+  virtual absl::Status Apply(std::string_view key, std::optional<std::string_view> value) = 0;
+  virtual bool KnowsKey(std::string_view key) const = 0;
+
   void OnReplicaChanged(const PartitionId&) override { Update(); }
   const Replica* FindReplica() const;
 
@@ -54,6 +60,7 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
   absl::Status Replay(const Buffer& batches);
   absl::Status ReplayBatch(const Buffer& batch);
 
+  const coordinator::Kind kind_;
   const PartitionId id_;
   const uint64_t incarnation_;
   const PartitionStates& partitions_;
@@ -62,7 +69,6 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
   const uint64_t watch_;
   BatchSource source_;
 
-  group::GroupImage image_;
   Offset position_;
   absl::Status failure_;
   bool is_step_scheduled_ = false;
@@ -73,6 +79,24 @@ class GroupReplayer : private ReplicaWatcher, public std::enable_shared_from_thi
   Offset clean_end_;
 };
 
+// `Image` has the methods Apply() and KnowsKey(), like group::GroupImage.
+template <class Image>
+class ImageReplayer final : public Replayer {
+ public:
+  using Replayer::Replayer;
+
+  const Image& image() const { return image_; }
+
+ private:
+  void ClearImage() override { image_ = Image(); }
+  absl::Status Apply(std::string_view key, std::optional<std::string_view> value) override {
+    return image_.Apply(key, value);
+  }
+  bool KnowsKey(std::string_view key) const override { return Image::KnowsKey(key); }
+
+  Image image_;
+};
+
 }  // namespace conclave::broker
 
-#endif  // CONCLAVE_BROKER_SERVER_GROUPS_GROUP_REPLAYER_H_
+#endif  // CONCLAVE_BROKER_SERVER_COORDINATORS_REPLAYER_H_

@@ -1,14 +1,14 @@
-#include "broker/group/group_partition.h"
+#include "broker/coordinator/key_partition.h"
 
 #include <gtest/gtest.h>
 
 #include <limits>
 
-namespace conclave::group {
+namespace conclave::coordinator {
 namespace {
 
 // The expected values come from java.lang.String.hashCode().
-TEST(GroupPartitionTest, HashesLikeJava) {
+TEST(KeyPartitionTest, HashesLikeJava) {
   EXPECT_EQ(JavaStringHash(""), 0);
   EXPECT_EQ(JavaStringHash("a"), 97);
   EXPECT_EQ(JavaStringHash("hello"), 99162322);
@@ -21,14 +21,14 @@ TEST(GroupPartitionTest, HashesLikeJava) {
   EXPECT_EQ(JavaStringHash("\xFF"), 0xFFFD);
 }
 
-TEST(GroupPartitionTest, ChoosesTheSamePartitionAsKafka) {
-  EXPECT_EQ(PartitionOfGroup("hello"), 99162322 % 50);
-  EXPECT_EQ(PartitionOfGroup("polygenelubricants"), 0);
+TEST(KeyPartitionTest, ChoosesTheSamePartitionAsKafka) {
+  EXPECT_EQ(PartitionOfKey("hello"), 99162322 % 50);
+  EXPECT_EQ(PartitionOfKey("polygenelubricants"), 0);
   // The hash is negative, so its absolute value counts.
   EXPECT_EQ(JavaStringHash("my-group"), -1906497762);
-  EXPECT_EQ(PartitionOfGroup("my-group"), 12);
-  EXPECT_EQ(PartitionOfGroup("hello", 7), 99162322 % 7);
+  EXPECT_EQ(PartitionOfKey("my-group"), 12);
+  EXPECT_EQ(PartitionOfKey("hello", 7), 99162322 % 7);
 }
 
 }  // namespace
-}  // namespace conclave::group
+}  // namespace conclave::coordinator

@@ -1,4 +1,4 @@
-#include "broker/server/groups/group_replayer.h"
+#include "broker/server/coordinators/replayer.h"
 
 #include <glog/logging.h>
 
@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "broker/group/records.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
@@ -22,10 +21,11 @@ constexpr Duration kRetryDelay = Duration::Seconds(1);
 
 }  // namespace
 
-GroupReplayer::GroupReplayer(const Replica& replica, const PartitionStates& partitions,
-                             ReadScheduler& reads, Executor& executor,
-                             std::function<void()> on_progress)
-    : id_(replica.id()),
+Replayer::Replayer(const coordinator::Kind& kind, const Replica& replica,
+                   const PartitionStates& partitions, ReadScheduler& reads, Executor& executor,
+                   std::function<void()> on_progress)
+    : kind_(kind),
+      id_(replica.id()),
       incarnation_(replica.incarnation()),
       partitions_(partitions),
       executor_(executor),
@@ -33,23 +33,23 @@ GroupReplayer::GroupReplayer(const Replica& replica, const PartitionStates& part
       watch_(replica.Watch(this)),
       source_(reads, [this] { ScheduleStep(Duration()); }) {}
 
-GroupReplayer::~GroupReplayer() {
+Replayer::~Replayer() {
   if (const Replica* replica = FindReplica()) replica->Unwatch(watch_);
 }
 
-const Replica* GroupReplayer::FindReplica() const {
+const Replica* Replayer::FindReplica() const {
   const Replica* replica = partitions_.FindReplica(id_);
   return replica != nullptr && replica->incarnation() == incarnation_ ? replica : nullptr;
 }
 
-void GroupReplayer::Update() {
+void Replayer::Update() {
   const Replica* replica = FindReplica();
   if (replica == nullptr) return;
   RestartUnlessMatching(*replica);
   if (position_ < replica->high_watermark()) ScheduleStep(failure_.ok() ? Duration() : kRetryDelay);
 }
 
-void GroupReplayer::ScheduleStep(Duration delay) {
+void Replayer::ScheduleStep(Duration delay) {
   if (std::exchange(is_step_scheduled_, true)) return;
   const auto step = [weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->Step();
@@ -61,7 +61,7 @@ void GroupReplayer::ScheduleStep(Duration delay) {
   }
 }
 
-bool GroupReplayer::MatchesLog(const Replica& replica) const {
+bool Replayer::MatchesLog(const Replica& replica) const {
   const log::PartitionLog& log = replica.log();
   if (log.resets() != resets_ || position_ < log.log_start()) return false;
   // The high watermark falls only if committed records were truncated.
@@ -73,9 +73,9 @@ bool GroupReplayer::MatchesLog(const Replica& replica) const {
          log.compaction().clean_end == clean_end_;
 }
 
-void GroupReplayer::RestartUnlessMatching(const Replica& replica) {
+void Replayer::RestartUnlessMatching(const Replica& replica) {
   if (!MatchesLog(replica)) {
-    image_ = group::GroupImage();
+    ClearImage();
     position_ = replica.log().log_start();
     failure_ = absl::OkStatus();
   }
@@ -84,20 +84,20 @@ void GroupReplayer::RestartUnlessMatching(const Replica& replica) {
   clean_end_ = replica.log().compaction().clean_end;
 }
 
-void GroupReplayer::Step() {
+void Replayer::Step() {
   is_step_scheduled_ = false;
   const Replica* replica = FindReplica();
   // The replica notifies its watchers after the truncation.
   if (replica == nullptr || replica->log().is_truncating()) return;
   RestartUnlessMatching(*replica);
   const Offset before = position_;
-  const auto read = source_.Read(*replica, {"groups", /*is_urgent=*/true}, position_, kStepBytes,
+  const auto read = source_.Read(*replica, {kind_.topic, /*is_urgent=*/true}, position_, kStepBytes,
                                  replica->high_watermark());
   if (read.ok() && !*read) return;
   absl::Status replayed = read.ok() ? Replay((*read)->batches) : read.status();
   if (!replayed.ok()) {
     replayed = MakeError(ErrorCodeOf(replayed),
-                         absl::StrCat("this broker cannot coordinate the groups of ",
+                         absl::StrCat("this broker cannot coordinate the ", kind_.subject, "s of ",
                                       replica->name(), ": ", std::string(replayed.message())));
     LOG_IF(ERROR, failure_.ok()) << Describe(replayed);
   }
@@ -107,7 +107,7 @@ void GroupReplayer::Step() {
   on_progress_();
 }
 
-absl::Status GroupReplayer::Replay(const Buffer& batches) {
+absl::Status Replayer::Replay(const Buffer& batches) {
   ASSIGN_OR_RETURN(const auto run, CheckBatchRun(batches));
   for (const auto& [at, header] : run) {
     const Buffer batch = batches.Sub(at, static_cast<size_t>(header.size_bytes()));
@@ -117,7 +117,7 @@ absl::Status GroupReplayer::Replay(const Buffer& batches) {
   return absl::OkStatus();
 }
 
-absl::Status GroupReplayer::ReplayBatch(const Buffer& batch) {
+absl::Status Replayer::ReplayBatch(const Buffer& batch) {
   ASSIGN_OR_RETURN(auto reader, BatchReader::Open(batch));
   RecordView record;
   for (;;) {
@@ -125,8 +125,8 @@ absl::Status GroupReplayer::ReplayBatch(const Buffer& batch) {
     if (!more.ok() || !*more) return more.status();
     if (record.offset < position_) continue;
     const std::string_view key = record.key.value_or(std::string_view());
-    const absl::Status applied = image_.Apply(key, record.value);
-    if (!applied.ok() && group::ParseRecordKey(key).ok()) {
+    const absl::Status applied = Apply(key, record.value);
+    if (!applied.ok() && KnowsKey(key)) {
       return MakeError(ErrorCodeOf(applied),
                        absl::StrCat("the record at offset ", record.offset.value(),
                                     " is invalid: ", std::string(applied.message())));

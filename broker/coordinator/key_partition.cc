@@ -1,11 +1,11 @@
-#include "broker/group/group_partition.h"
+#include "broker/coordinator/key_partition.h"
 
 #include <cstddef>
 #include <limits>
 
 #include "common/bytes/utf8.h"
 
-namespace conclave::group {
+namespace conclave::coordinator {
 namespace {
 
 // Reads one character of a valid UTF-8 text at position `at`, and moves `at` behind it.
@@ -36,10 +36,10 @@ int32_t JavaStringHash(std::string_view text) {
   return static_cast<int32_t>(hash);
 }
 
-int32_t PartitionOfGroup(std::string_view group, int32_t partitions) {
-  const int32_t hash = JavaStringHash(group);
+int32_t PartitionOfKey(std::string_view key, int32_t partitions) {
+  const int32_t hash = JavaStringHash(key);
   if (hash == std::numeric_limits<int32_t>::min()) return 0;
   return (hash < 0 ? -hash : hash) % partitions;
 }
 
-}  // namespace conclave::group
+}  // namespace conclave::coordinator

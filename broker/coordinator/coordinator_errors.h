@@ -1,0 +1,29 @@
+#ifndef CONCLAVE_BROKER_COORDINATOR_COORDINATOR_ERRORS_H_
+#define CONCLAVE_BROKER_COORDINATOR_COORDINATOR_ERRORS_H_
+
+#include <cstddef>
+
+#include "absl/status/status.h"
+#include "common/types/ids.h"
+#include "conclave/v1/errors.pb.h"
+
+namespace conclave::coordinator {
+
+// Names a kind of coordinator in messages.
+struct Kind {
+  // The internal topic that stores the state.
+  const char* topic;
+  // What the coordinator is responsible for, such as "group".
+  const char* subject;
+};
+
+// The errors with which every coordinator answers calls.
+absl::Status StillLoading(const Kind& kind, BrokerId self);
+absl::Status Moved(const Kind& kind, BrokerId self, const v1::NodeHint& hint);
+absl::Status MovedAfterAppend(const Kind& kind, const v1::NodeHint& hint);
+absl::Status TimedOut(const Kind& kind);
+absl::Status TooManyRequests(size_t limit);
+
+}  // namespace conclave::coordinator
+
+#endif  // CONCLAVE_BROKER_COORDINATOR_COORDINATOR_ERRORS_H_

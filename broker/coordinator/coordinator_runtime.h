@@ -1,0 +1,251 @@
+#ifndef CONCLAVE_BROKER_COORDINATOR_COORDINATOR_RUNTIME_H_
+#define CONCLAVE_BROKER_COORDINATOR_COORDINATOR_RUNTIME_H_
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/coordinator/actions.h"
+#include "broker/coordinator/coordinator.h"
+#include "broker/coordinator/coordinator_errors.h"
+#include "broker/coordinator/pending_batches.h"
+#include "broker/coordinator/read_rounds.h"
+#include "broker/coordinator/types.h"
+#include "broker/coordinator/waiting_requests.h"
+#include "common/types/ids.h"
+
+namespace conclave::coordinator {
+
+struct RuntimeOptions {
+  Kind kind;
+  BrokerId self;
+  // A call that is not finished after this time fails with REQUEST_TIMED_OUT.
+  Duration request_timeout;
+  size_t max_waiting_requests = 0;
+};
+
+// The part that all coordinators have in common: loading, appends and their undoing, replies after
+// the commit, reads after a leadership check, timeouts, and the end of the leadership. A subclass
+// adds the rules. One object serves one partition during one leader epoch. It has no I/O, and is
+// not thread-safe.
+//
+// `Types` has these members:
+// - Image: the state. It can be copied, and has `void Apply(const Record&)`.
+// - Reply: has the members `request`, `status` and `response`, in this order.
+// - Action: a std::variant that includes Reply and the types of actions.h.
+// - Deferred: a std::variant of the things to do after a commit. It includes Reply.
+// - Read: describes a read. It has the member `request`.
+template <class Types>
+class CoordinatorRuntime : public Coordinator {
+ public:
+  using Image = typename Types::Image;
+  using Reply = typename Types::Reply;
+  using Action = typename Types::Action;
+
+  // Passes in the state after all records below `epoch_start`. The leader epoch begins at that
+  // offset. The coordinator starts to serve when the high watermark has reached it.
+  void Load(Image image, Offset epoch_start, Now now) {
+    CHECK(state_ != State::kResigned && !epoch_start_);
+    state_ = State::kLoading;
+    batches_.Reset(std::move(image));
+    epoch_start_ = epoch_start;
+    HighWatermark(high_watermark_, now);
+  }
+  void LoadFailed(const absl::Status& why) final {
+    CHECK(state_ != State::kResigned && !epoch_start_ && !why.ok());
+    state_ = State::kFailed;
+    load_failure_ = why;
+  }
+
+  void Appended(AppendTicket ticket, Offset end) final { batches_.Appended(ticket, end); }
+  void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) final {
+    DropAppendActions(ticket);
+    OnUndone(ticket, batches_.Undo(ticket), why, now);
+  }
+  void HighWatermark(Offset high_watermark, Now now) final {
+    high_watermark_ = std::max(high_watermark_, high_watermark);
+    if (state_ == State::kLoading && epoch_start_ && high_watermark_ >= *epoch_start_) {
+      state_ = State::kServing;
+      OnActivated(now);
+    }
+    while (auto batch = batches_.TakeCommitted(high_watermark_)) {
+      for (Deferred& deferred : batch->then) Execute(std::move(deferred), now);
+      OnCommitted(batch->ticket, now);
+    }
+  }
+  void OutcomeUnknown(const absl::Status& why) final {
+    for (const auto& batch : batches_.batches()) {
+      for (const Deferred& deferred : batch.then) {
+        if (const auto* reply = std::get_if<Reply>(&deferred)) Refuse(reply->request, why);
+      }
+    }
+  }
+
+  void LeadershipConfirmed(ReadRound round) final {
+    for (const Read& read : rounds_.Finish(round)) OnRead(read);
+    StartRound();
+  }
+  void LeadershipNotConfirmed(ReadRound round, const absl::Status& why) final {
+    for (const Read& read : rounds_.Finish(round)) Refuse(read.request, why);
+    StartRound();
+  }
+
+  void Tick(Now now) final {
+    if (!IsServing()) return;
+    for (const RequestId request : requests_.Expired(now.mono)) {
+      Refuse(request, TimedOut(options_.kind));
+    }
+    next_deadline_ = requests_.NextDeadline();
+    OnTick(now);
+  }
+  MonotonicTime NextDeadline() const final { return next_deadline_; }
+
+  void Resign(const v1::NodeHint& hint) final {
+    if (std::exchange(state_, State::kResigned) == State::kResigned) return;
+    hint_ = hint;
+    const absl::Status moved = CheckServing();
+    OnResigned(moved);
+    for (auto& batch : batches_.Reset(Image())) {
+      const absl::Status why = batch.end ? MovedAfterAppend(options_.kind, hint) : moved;
+      for (Deferred& deferred : batch.then) Fail(std::move(deferred), why, Now());
+    }
+    for (const RequestId request : requests_.All()) Refuse(request, moved);
+    DropAppendActions(AppendTicket());
+    rounds_.Clear();
+    next_deadline_ = MonotonicTime::Never();
+  }
+
+  // Returns the actions to execute, in order. Each one is returned once.
+  std::vector<Action> TakeActions() { return std::exchange(actions_, {}); }
+
+  bool IsServing() const { return state_ == State::kServing; }
+  const Image& committed() const { return batches_.committed(); }
+  // The state after all records, including those that are not committed yet.
+  const Image& speculative() const { return batches_.speculative(); }
+
+ protected:
+  using Deferred = typename Types::Deferred;
+  using Read = typename Types::Read;
+
+  explicit CoordinatorRuntime(const RuntimeOptions& options) : options_(options) {}
+
+  // --- The rules, which the subclass implements ---
+
+  // The coordinator starts to serve.
+  virtual void OnActivated(Now now) = 0;
+  // The records on which `deferred` is based are committed, or they have been given up.
+  virtual void Execute(Deferred deferred, Now now) = 0;
+  virtual void Fail(Deferred deferred, const absl::Status& why, Now now) = 0;
+  // Follows the calls of Execute() for a batch.
+  virtual void OnCommitted(AppendTicket /*ticket*/, Now /*now*/) {}
+  // This append and all later ones have failed, and the speculative image has been rebuilt. The
+  // subclass must pass each element of `undone` to Fail().
+  virtual void OnUndone(AppendTicket ticket, std::vector<Deferred> undone, const absl::Status& why,
+                        Now now) = 0;
+  // The leadership is confirmed. The subclass may answer from the committed image.
+  virtual void OnRead(const Read& read) = 0;
+  // Each tick cancels all earlier calls of ScheduleTick().
+  virtual void OnTick(Now now) = 0;
+  // Precedes the errors for all waiting calls.
+  virtual void OnResigned(const absl::Status& why) = 0;
+
+  // --- Services for the subclass ---
+
+  absl::Status CheckServing() const {
+    if (state_ == State::kServing) return absl::OkStatus();
+    if (state_ == State::kLoading) return StillLoading(options_.kind, options_.self);
+    return state_ == State::kFailed ? load_failure_ : Moved(options_.kind, options_.self, hint_);
+  }
+
+  // Registers a call. Returns false if the coordinator has refused the call and has answered it. A
+  // registered call gets an error at its timeout, or when the coordinator resigns.
+  bool AcceptRequest(RequestId request, Now now) {
+    absl::Status refused = CheckServing();
+    if (refused.ok() && requests_.size() >= options_.max_waiting_requests)
+      refused = TooManyRequests(options_.max_waiting_requests);
+    if (!refused.ok()) {
+      AddAction(Reply{request, std::move(refused), {}});
+      return false;
+    }
+    requests_.Add(request, now.mono + options_.request_timeout);
+    ScheduleTick(now.mono + options_.request_timeout);
+    return true;
+  }
+  bool IsWaiting(RequestId request) const { return requests_.Contains(request); }
+  // Hold() stops the timeout of a call, and Release() starts it again.
+  void Hold(RequestId request) { requests_.Hold(request); }
+  void Release(RequestId request, Now now) {
+    const MonotonicTime deadline = now.mono + options_.request_timeout;
+    if (requests_.Release(request, deadline)) ScheduleTick(deadline);
+  }
+  // Answer a registered call now, unless it has been answered.
+  void Answer(Reply reply) {
+    if (requests_.Remove(reply.request)) AddAction(std::move(reply));
+  }
+  void Refuse(RequestId request, const absl::Status& why) { Answer({request, why, {}}); }
+
+  // Apply new records to this image, and then pass them to Commit().
+  Image& mutable_speculative() { return batches_.mutable_speculative(); }
+  // Appends the records as one batch, and returns its ticket; nullopt if there are none. Executes
+  // `then` when all records so far are committed.
+  std::optional<AppendTicket> Commit(std::vector<Record> records, std::vector<Deferred> then,
+                                     Now now) {
+    if (!records.empty()) {
+      const AppendTicket ticket = batches_.Add(records, std::move(then));
+      AddAction(Append{ticket, std::move(records)});
+      return ticket;
+    }
+    for (Deferred& deferred : then) Defer(std::move(deferred), now);
+    return std::nullopt;
+  }
+  void Defer(Deferred deferred, Now now) {
+    if (batches_.batches().empty()) return Execute(std::move(deferred), now);
+    batches_.Defer(std::move(deferred));
+  }
+
+  // Passes the read to OnRead() after a leadership check. Its call must be registered.
+  void StartRead(Read read) {
+    rounds_.Add(std::move(read));
+    StartRound();
+  }
+
+  // Requests a tick at this time or earlier.
+  void ScheduleTick(MonotonicTime at) { next_deadline_ = std::min(next_deadline_, at); }
+  void AddAction(Action action) { actions_.push_back(std::move(action)); }
+
+ private:
+  enum class State { kLoading, kFailed, kServing, kResigned };
+
+  void StartRound() {
+    if (const auto round = rounds_.Start()) AddAction(ConfirmLeadership{*round});
+  }
+  void DropAppendActions(AppendTicket from) {
+    std::erase_if(actions_, [from](const Action& action) {
+      const auto* append = std::get_if<Append>(&action);
+      return append != nullptr && append->ticket >= from;
+    });
+  }
+
+  const RuntimeOptions options_;
+  State state_ = State::kLoading;
+  absl::Status load_failure_;
+  v1::NodeHint hint_;
+  std::optional<Offset> epoch_start_;
+  Offset high_watermark_;
+  PendingBatches<Image, Deferred> batches_;
+  WaitingRequests requests_;
+  ReadRounds<Read> rounds_;
+  MonotonicTime next_deadline_ = MonotonicTime::Never();
+  std::vector<Action> actions_;
+};
+
+}  // namespace conclave::coordinator
+
+#endif  // CONCLAVE_BROKER_COORDINATOR_COORDINATOR_RUNTIME_H_

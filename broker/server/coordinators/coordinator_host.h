@@ -1,0 +1,145 @@
+#ifndef CONCLAVE_BROKER_SERVER_COORDINATORS_COORDINATOR_HOST_H_
+#define CONCLAVE_BROKER_SERVER_COORDINATORS_COORDINATOR_HOST_H_
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/coordinator/actions.h"
+#include "broker/coordinator/coordinator.h"
+#include "broker/coordinator/coordinator_errors.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/partition/replica_set.h"
+#include "broker/server/coordinators/replayer.h"
+#include "common/executor/executor.h"
+#include "common/feature/release.h"
+
+namespace conclave::broker {
+
+// Runs a coordinator for one partition of its topic, while this broker is the leader in one leader
+// epoch. The coordinator has no I/O. The host loads its state, appends its records, reports their
+// commit, checks the leadership for its reads, and keeps its timer. A subclass owns the
+// coordinator, and executes the actions that only this kind of coordinator has.
+//
+// Not thread-safe; use it on the shard's executor, and own it with a std::shared_ptr. All
+// references must outlive it.
+class CoordinatorHost : private ReplicaWatcher,
+                        public std::enable_shared_from_this<CoordinatorHost> {
+ public:
+  // Gives access to a part of the coordinator. When the handle is destroyed, the host executes the
+  // actions that the coordinator has requested. Keep it only within one statement or function.
+  template <class Part>
+  class Handle {
+   public:
+    Handle(CoordinatorHost& host, Part& part) : host_(host.shared_from_this()), part_(part) {}
+    ~Handle() { host_->RunActions(); }
+    Handle(const Handle&) = delete;
+    Handle& operator=(const Handle&) = delete;
+
+    Part* operator->() const { return &part_; }
+    Part& operator*() const { return part_; }
+
+   private:
+    const std::shared_ptr<CoordinatorHost> host_;
+    Part& part_;
+  };
+
+  ~CoordinatorHost() override;
+
+  // Loads the coordinator if `replayer` has applied all records of earlier leader epochs. Call this
+  // after each step of the replayer. `Host` is the subclass; it needs a method Coordinator().
+  template <class Host, class Image>
+  static void LoadFrom(Host& host, const ImageReplayer<Image>& replayer) {
+    CoordinatorHost& base = host;
+    if (!base.BeginLoad(replayer)) return;
+    const auto coordinator = host.Coordinator();
+    coordinator->Load(replayer.image(), base.epoch_start_, base.Now());
+    coordinator->HighWatermark(base.Leader()->high_watermark(), base.Now());
+  }
+
+  LeaderEpoch epoch() const { return epoch_; }
+  coordinator::Now Now() const;
+
+ protected:
+  // This broker must be the leader of `id`.
+  CoordinatorHost(const coordinator::Kind& kind, PartitionId id, ReplicaSet& replicas,
+                  Executor& executor);
+
+  virtual coordinator::Coordinator& state_machine() = 0;
+  // Takes the waiting actions and passes them to ExecuteAll(). Returns its result.
+  virtual bool ExecuteActions() = 0;
+  // Every record passes this check before it is appended.
+  virtual absl::Status Admit(coordinator::Record& record, FeatureLevel level) const = 0;
+
+  // Executes the actions of coordinator/actions.h, and passes the others to `execute_own`. Returns
+  // false if the list is empty.
+  template <class Action, class ExecuteOwn>
+  bool ExecuteAll(std::vector<Action> actions, const ExecuteOwn& execute_own) {
+    bool has_failed = false;
+    for (Action& action : actions) {
+      if (auto* append = std::get_if<coordinator::Append>(&action)) {
+        // After a failed append, the coordinator has undone the later appends of this list, too.
+        has_failed = has_failed || !Append(std::move(*append));
+      } else if (const auto* confirm = std::get_if<coordinator::ConfirmLeadership>(&action)) {
+        ConfirmLeadership(confirm->round);
+      } else if (const auto* line = std::get_if<coordinator::LogLine>(&action)) {
+        Log(*line);
+      } else {
+        execute_own(action);
+      }
+    }
+    return !actions.empty();
+  }
+
+  ReplicaSet& replicas() const { return replicas_; }
+
+ private:
+  void OnReplicaChanged(const PartitionId& id) override;
+  // Return nullptr or an empty handle if this broker is not the leader in this epoch any more.
+  const Replica* Leader() const;
+  ReplicaHandle LeaderForUpdate();
+  Handle<coordinator::Coordinator> Events() { return {*this, state_machine()}; }
+  // Returns true if the caller must load the coordinator now.
+  bool BeginLoad(const Replayer& replayer);
+
+  void RunActions();
+  // These two append the batches as far as the log takes them now. If that fails, they notify the
+  // coordinator and return false.
+  bool Append(coordinator::Append append);
+  bool AppendBatches();
+  // Returns false if the batch must wait for the log.
+  absl::StatusOr<bool> TryAppend(const coordinator::Append& append);
+  void OnLogReady(const absl::Status& status);
+  void FailAppends(const absl::Status& why);
+  absl::StatusOr<Buffer> BatchOf(const coordinator::Append& append) const;
+  void ConfirmLeadership(coordinator::ReadRound round);
+  static void Log(const coordinator::LogLine& line);
+  absl::Status NotCoordinator() const;
+  void ArmTimer();
+
+  const coordinator::Kind kind_;
+  const PartitionId id_;
+  ReplicaSet& replicas_;
+  Executor& executor_;
+  LeaderEpoch epoch_;
+  // The log end offset at the start of this leader epoch. Earlier leaders wrote the records below
+  // it, so they must be replayed.
+  Offset epoch_start_;
+  bool loaded_ = false;
+  uint64_t watch_ = 0;
+  // The batches that wait while the log starts a new segment, the oldest first.
+  std::deque<coordinator::Append> unappended_;
+  bool waits_for_log_ = false;
+  std::optional<TimerId> timer_;
+  MonotonicTime timer_at_ = MonotonicTime::Never();
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_COORDINATORS_COORDINATOR_HOST_H_
