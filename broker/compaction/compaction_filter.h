@@ -12,6 +12,7 @@
 #include "broker/log/derived/producer_state.h"
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
+#include "broker/log/derived/aborted_transactions.h"
 
 namespace conclave::compaction {
 
@@ -27,6 +28,8 @@ class CompactionFilter {
     Offset high_watermark;
     // The memory for keys, in bytes.
     size_t key_bytes = 0;
+    // The aborted transactions among the batches. All others must have committed.
+    log::AbortedTransactions aborted = {};
   };
 
   // `producers` is the current state of the log's idempotent producers.
@@ -44,6 +47,9 @@ class CompactionFilter {
   // Removes replaced records and expired tombstones from `batch`. Records without a key stay. An
   // empty batch keeps its producer only if replicas need it to detect duplicates (KIP-98). Returns
   // true if the batch has changed.
+  //
+  // Also removes aborted records, and the transactional bit of all other batches. Their markers are
+  // then needless, and expire like tombstones. The last marker of each producer stays.
   absl::StatusOr<bool> Apply(StoredBatch& batch);
 
   // The approximate size of all records that AddKeys() and Apply() have read, without compression.
@@ -56,12 +62,18 @@ class CompactionFilter {
     // True if a truncation can remove all batches that the log remembers of this producer. The log
     // then rebuilds the producer's state from its last older batch.
     bool may_be_truncated = false;
+    // The markers from this offset on stay.
+    Offset markers_from;
   };
 
   bool Keeps(const RecordView& record) const;
   bool NeedsSequences(const BatchHeader& header) const;
+  // Return the changed batch; nullopt if it stays as it is.
+  std::optional<Buffer> FilterMarker(const BatchHeader& header) const;
+  absl::StatusOr<std::optional<Buffer>> FilterRecords(const StoredBatch& batch);
 
   const Offset tombstones_end_;
+  const log::AbortedTransactions aborted_;
   LatestOffsets keys_;
   Offset keys_end_;
   uint64_t decoded_bytes_ = 0;

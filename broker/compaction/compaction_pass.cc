@@ -7,12 +7,19 @@
 #include "common/error/status_macros.h"
 
 namespace conclave::compaction {
+namespace {
+
+log::AbortedTransactions AbortedBelow(const log::PartitionLog& log, Offset end) {
+  return log.transactions().AbortedIn(Offset(), end);
+}
+
+}  // namespace
 
 CompactionPass::CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan,
                                Offset high_watermark, size_t key_bytes)
     : plan_(plan),
       resets_(log.resets()),
-      filter_({log.compaction().clean_end, plan.tombstones_end, high_watermark, key_bytes},
+      filter_({log.compaction().clean_end, plan.tombstones_end, high_watermark, key_bytes, AbortedBelow(log, plan.end)},
               log.producers().producers()) {}
 
 // --- On any thread

@@ -32,7 +32,8 @@ namespace conclave::compaction {
 class CompactionPass {
  public:
   // `key_bytes` limits the memory for keys. Call Advance() in the same task in which the plan was
-  // made. From then on, the log treats the tombstones of the plan as removed.
+  // made. From then on, the log treats the tombstones of the plan as removed. The plan must end at
+  // or below the last stable offset.
   CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan, Offset high_watermark,
                  size_t key_bytes);
 

@@ -126,6 +126,12 @@ class CoordinatorRuntime : public Coordinator {
   std::vector<Action> TakeActions() { return std::exchange(actions_, {}); }
 
   bool IsServing() const { return state_ == State::kServing; }
+  // Returns the error for calls while the coordinator is not serving.
+  absl::Status CheckServing() const {
+    if (state_ == State::kServing) return absl::OkStatus();
+    if (state_ == State::kLoading) return StillLoading(options_.kind, options_.self);
+    return state_ == State::kFailed ? load_failure_ : Moved(options_.kind, options_.self, hint_);
+  }
   const Image& committed() const { return batches_.committed(); }
   // The state after all records, including those that are not committed yet.
   const Image& speculative() const { return batches_.speculative(); }
@@ -157,12 +163,6 @@ class CoordinatorRuntime : public Coordinator {
   virtual void OnResigned(const absl::Status& why) = 0;
 
   // --- Services for the subclass ---
-
-  absl::Status CheckServing() const {
-    if (state_ == State::kServing) return absl::OkStatus();
-    if (state_ == State::kLoading) return StillLoading(options_.kind, options_.self);
-    return state_ == State::kFailed ? load_failure_ : Moved(options_.kind, options_.self, hint_);
-  }
 
   // Registers a call. Returns false if the coordinator has refused the call and has answered it. A
   // registered call gets an error at its timeout, or when the coordinator resigns.

@@ -10,6 +10,7 @@
 #include "broker/group/records.h"
 #include "broker/group/types.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/transaction.pb.h"
 
 // The actions that a GroupCoordinator requests from its driver. The driver must execute them in
 // order.
@@ -38,13 +39,19 @@ struct Reply {
       std::variant<std::monostate, v1::CommitOffsetsResponse, v1::FetchOffsetsResponse,
                    v1::DescribeGroupsResponse, v1::ListGroupsResponse, v1::DeleteGroupResponse,
                    v1::DeleteOffsetsResponse, v1::ConsumerHeartbeatResponse, v1::JoinGroupResponse,
-                   v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse>;
+                   v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse, v1::EndGroupTransactionResponse>;
   RequestId request;
   absl::Status status;
   Response response;
 };
 
-using Action = std::variant<Append, Send, EndStream, Reply, ConfirmLeadership, LogLine>;
+// Send this request to the transaction coordinator, and pass its result to TransactionVerified().
+struct VerifyTransaction {
+  RequestId request;
+  v1::VerifyTransactionRequest verify;
+};
+
+using Action = std::variant<Append, Send, EndStream, Reply, VerifyTransaction, ConfirmLeadership, LogLine>;
 
 }  // namespace conclave::group
 

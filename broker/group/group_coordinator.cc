@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/rebalance.h"
 #include "common/error/error.h"
+#include "broker/group/pending_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -22,6 +23,7 @@ bool HasExpired(const Group& group, Duration retention, WallTime now) {
   const auto is_old = [&](WallTime time) {
     return now.unix_millis() - time.unix_millis() >= retention.milliseconds();
   };
+  if (!group.pending.empty()) return false;
   if (group.MemberCount() > 0 || !group.empty_since || !is_old(*group.empty_since)) return false;
   // Commits move `empty_since` only once a minute, which is not enough for a short retention.
   return std::all_of(group.offsets.begin(), group.offsets.end(),
@@ -81,6 +83,7 @@ void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
     if (deleted_topics_.Contains(partition.topic)) gone.push_back(partition);
   }
   for (const PartitionId& partition : gone) writer.Put(OffsetTombstone(group, partition));
+  DropPendingOffsets(writer, group, [this](const PartitionId& id) { return deleted_topics_.Contains(id.topic); });
   if (!gone.empty()) {
     AddAction(LogLine{absl::StrCat("group ", group, ": dropped ", gone.size(),
                                    " committed offsets of deleted topics")});
@@ -130,6 +133,7 @@ std::optional<AppendTicket> GroupCoordinator::Write(RecordWriter& writer,
 
 void GroupCoordinator::Execute(Deferred deferred, Now) {
   if (auto* reply = std::get_if<Reply>(&deferred)) return Answer(std::move(*reply));
+  if (const auto* unconfirmed = std::get_if<ConfirmedReply>(&deferred)) return StartRead({unconfirmed->reply.request, unconfirmed->reply});
   if (const auto* update = std::get_if<MemberUpdate>(&deferred))
     return SendAssignment(update->member);
   if (const auto* welcome = std::get_if<MemberWelcome>(&deferred)) {
@@ -146,6 +150,7 @@ void GroupCoordinator::Execute(Deferred deferred, Now) {
 
 void GroupCoordinator::Fail(Deferred deferred, const absl::Status& why, Now now) {
   if (const auto* reply = std::get_if<Reply>(&deferred)) return Refuse(reply->request, why);
+  if (const auto* unconfirmed = std::get_if<ConfirmedReply>(&deferred)) return Refuse(unconfirmed->reply.request, why);
   if (const auto* welcome = std::get_if<MemberWelcome>(&deferred)) {
     const auto bound = streams_.find(welcome->stream);
     if (bound == streams_.end()) return;
@@ -263,6 +268,7 @@ size_t GroupCoordinator::RemoveGroup(const std::string& group, std::vector<Defer
   std::vector<PartitionId> partitions;
   for (const auto& [id, offset] : speculative().Find(group)->offsets) partitions.push_back(id);
   for (const PartitionId& id : partitions) writer.Put(OffsetTombstone(group, id));
+  DropPendingOffsets(writer, group, [](const PartitionId&) { return true; });
   const Group* rest = speculative().Find(group);
   if (rest != nullptr && rest->classic) writer.Put(GenerationTombstone(group));
   writer.Put(GroupTombstone(group));

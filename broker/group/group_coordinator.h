@@ -28,6 +28,7 @@
 #include "common/types/ids.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/group.pb.h"
+#include "absl/status/statusor.h"
 
 namespace conclave::group {
 
@@ -82,6 +83,10 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void ListGroups(RequestId request, const v1::ListGroupsRequest& list);
   void DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked, Now now);
   void DeleteOffsets(RequestId request, const v1::DeleteOffsetsRequest& asked, Now now);
+  void EndTransaction(RequestId request, const v1::EndGroupTransactionRequest& end, Now now);
+
+  // Reports the result of a VerifyTransaction action.
+  void TransactionVerified(RequestId request, const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now);
 
   // --- GroupRuntime ---
 
@@ -122,6 +127,13 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
     GroupEpoch sent_epoch;
     // The greatest epoch in the messages of a polling member. A message with a smaller one is late.
     GroupEpoch reported_epoch;
+  };
+
+  // A commit in a transaction that waits for the transaction coordinator.
+  struct Unverified {
+    v1::CommitOffsetsRequest commit;
+    // The numbers of the producer's transactions that have ended meanwhile.
+    std::set<int32_t> ended;
   };
 
   // --- CoordinatorRuntime ---
@@ -181,6 +193,11 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void WatchRevocations(const MemberName& name, Now now);
 
   // --- group_requests.cc ---
+  // Without a transaction number, the offsets are committed at once.
+  void StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit, std::optional<int32_t> transaction_number, Now now);
+  // Keeps the offsets of a group without members for longer.
+  void RenewEmptyGroup(RecordWriter& writer, const std::string& name) const;
+  void MarkUnstable(const v1::FetchOffsetsRequest& fetch, v1::FetchOffsetsResponse& response) const;
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now);
   absl::Status CheckReader(const v1::FetchOffsetsRequest& fetch) const;
   absl::Status CheckOffset(const v1::CommitOffsetsRequest& commit, const v1::OffsetCommit& offset,
@@ -206,6 +223,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   // The reasons for the latest removals, for members that come back.
   std::map<MemberName, std::string> removals_;
   std::deque<MemberName> removals_in_order_;
+
+  std::map<RequestId, Unverified> unverified_;
 
   MonotonicTime next_expiry_check_ = MonotonicTime::Never();
   // When to update all groups again after an append has failed.

@@ -7,6 +7,7 @@
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "broker/group/pending_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -47,8 +48,54 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
                                      Now now) {
   if (!AcceptRequest(request, now)) return;
   if (absl::Status may = AdmitCommit(commit, now); !may.ok()) return Refuse(request, may);
+  if (!commit.has_transaction()) return StoreOffsets(request, commit, std::nullopt, now);
+  v1::VerifyTransactionRequest verify;
+  verify.set_transactional_id(commit.transaction().transactional_id());
+  verify.set_producer_id(commit.transaction().producer_id());
+  verify.set_producer_epoch(commit.transaction().producer_epoch());
+  verify.add_groups(commit.group());
+  verify.set_adds(!commit.transaction().is_added());
+  unverified_[request].commit = commit;
+  AddAction(VerifyTransaction{request, std::move(verify)});
+}
+
+void GroupCoordinator::TransactionVerified(RequestId request, const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now) {
+  const auto entry = unverified_.extract(request);
+  if (!IsWaiting(request)) return;
+  if (!result.ok()) return Refuse(request, result.status());
+  const auto& [commit, ended] = entry.mapped();
+  if (ended.contains(result->transaction_number())) {
+    return Refuse(request, MakeError(v1::COORDINATOR_NOT_AVAILABLE, "a transaction of the producer has ended while these offsets were waiting. Send them again"));
+  }
+  // The member may have lost its partitions meanwhile.
+  if (absl::Status may = AdmitCommit(commit, now); !may.ok()) return Refuse(request, may);
+  StoreOffsets(request, commit, result->transaction_number(), now);
+}
+
+void GroupCoordinator::EndTransaction(RequestId request, const v1::EndGroupTransactionRequest& end, Now now) {
+  if (!AcceptRequest(request, now)) return;
+  for (auto& [waiting, unverified] : unverified_) {
+    if (unverified.commit.transaction().producer_id() == end.producer_id()) unverified.ended.insert(end.transaction_number());
+  }
+  RecordWriter writer = NewWriter(now);
+  EndPendingOffsets(writer, end.group(), ProducerId(end.producer_id()), end.transaction_number(), end.commit());
+  const Reply reply{request, absl::OkStatus(), v1::EndGroupTransactionResponse()};
+  if (writer.empty()) return Defer(ConfirmedReply{reply}, now);
+  RenewEmptyGroup(writer, end.group());
+  Finish(writer, {reply}, now);
+}
+
+void GroupCoordinator::RenewEmptyGroup(RecordWriter& writer, const std::string& name) const {
+  const Group* group = speculative().Find(name);
+  if (writer.empty() || group == nullptr || MemberCount(name) > 0) return;
+  const std::optional<WallTime> since = group->empty_since;
+  if (!since || writer.wall().unix_millis() - since->unix_millis() >= kEmptySinceStepMs) writer.SetEmptySince(name, writer.wall());
+}
+
+void GroupCoordinator::StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit, std::optional<int32_t> transaction_number, Now now) {
   RecordWriter writer = NewWriter(now);
   v1::CommitOffsetsResponse response;
+  PartitionSet replaced;
   for (const v1::OffsetCommit& offset : commit.offsets()) {
     v1::OffsetCommitResult& result = *response.add_offsets();
     result.set_topic(offset.topic());
@@ -62,25 +109,22 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
-    if (offset.offset() < 0) {
-      // Kafka's clients commit a negative offset in order to have none.
-      const Group* group = speculative().Find(commit.group());
-      if (group != nullptr && group->offsets.contains(partition)) {
-        writer.Put(OffsetTombstone(commit.group(), partition));
-      }
+    const StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()), offset.metadata(), topic, now.wall};
+    const Group* group = speculative().Find(commit.group());
+    if (transaction_number) {
+      AddPendingOffset(writer, commit.group(), {partition, ProducerId(commit.transaction().producer_id())}, stored, *transaction_number);
       continue;
     }
-    writer.Put(RecordOfOffset(commit.group(), partition,
-                              {Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
-                               offset.metadata(), topic, now.wall}));
-  }
-  const Group* group = speculative().Find(commit.group());
-  if (!writer.empty() && group != nullptr && MemberCount(commit.group()) == 0) {
-    const std::optional<WallTime> since = group->empty_since;
-    if (!since || now.wall.unix_millis() - since->unix_millis() >= kEmptySinceStepMs) {
-      writer.SetEmptySince(commit.group(), now.wall);
+    if (group != nullptr && HasPendingOffset(*group, partition)) replaced.insert(partition);
+    if (offset.offset() >= 0) {
+      writer.Put(RecordOfOffset(commit.group(), partition, stored));
+    } else if (group != nullptr && group->offsets.contains(partition)) {
+      // Kafka's clients commit a negative offset in order to have none.
+      writer.Put(OffsetTombstone(commit.group(), partition));
     }
   }
+  if (!replaced.empty()) DropPendingOffsets(writer, commit.group(), [&](const PartitionId& id) { return replaced.contains(id); });
+  RenewEmptyGroup(writer, commit.group());
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
   Finish(writer, std::move(then), now);
@@ -97,6 +141,8 @@ absl::Status GroupCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& commi
   const size_t members = MemberCount(commit.group());
   if (commit.kafka_rules()) {
     if (members == 0 && commit.member_epoch() < 0) return absl::OkStatus();
+    const bool names_no_member = commit.member_id().empty() && commit.instance_id().empty() && commit.member_epoch() < 0;
+    if (commit.has_transaction() && names_no_member) return absl::OkStatus();
     if (members == 0 && speculative().Find(commit.group()) == nullptr)
       return UnknownGroup(commit.group());
   } else if (commit.member_id().empty()) {
@@ -248,10 +294,14 @@ absl::Status GroupCoordinator::CheckReader(const v1::FetchOffsetsRequest& fetch)
 }
 
 Reply GroupCoordinator::ReplyTo(const Read& read) const {
+  if (const auto* ready = std::get_if<Reply>(&read.what)) return *ready;
   Reply reply{read.request, absl::OkStatus(), {}};
   if (const auto* fetch = std::get_if<v1::FetchOffsetsRequest>(&read.what)) {
     reply.status = CheckReader(*fetch);
-    if (reply.status.ok()) reply.response = OffsetsOf(*fetch);
+    if (!reply.status.ok()) return reply;
+    v1::FetchOffsetsResponse response = OffsetsOf(*fetch);
+    if (fetch->require_stable()) MarkUnstable(*fetch, response);
+    reply.response = std::move(response);
     return reply;
   }
   v1::DescribeGroupsResponse response;
@@ -311,6 +361,24 @@ v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsReque
     }
   }
   return response;
+}
+
+void GroupCoordinator::MarkUnstable(const v1::FetchOffsetsRequest& fetch, v1::FetchOffsetsResponse& response) const {
+  const Group* group = committed().Find(fetch.group());
+  if (group == nullptr || group->pending.empty()) return;
+  PartitionSet only_pending;
+  for (const auto& [key, pending] : group->pending) {
+    if (fetch.topics().empty() && !group->offsets.contains(key.first) && only_pending.insert(key.first).second)
+      *response.add_offsets() = OffsetToProto(key.first, &pending.offset);
+  }
+  for (v1::CommittedOffset& offset : *response.mutable_offsets()) {
+    const auto topic = TopicId::FromBytes(offset.topic_id());
+    if (!topic || !HasPendingOffset(*group, {*topic, PartitionIndex(offset.partition())})) continue;
+    offset.clear_offset();
+    offset.clear_metadata();
+    offset.set_leader_epoch(-1);
+    *offset.mutable_error() = ErrorFromStatus(MakeError(v1::UNSTABLE_OFFSET_COMMIT, "a transaction that has not ended yet may change this offset; try again"));
+  }
 }
 
 void GroupCoordinator::DescribeMember(const Member& member, v1::MemberDescription& out) const {

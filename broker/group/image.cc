@@ -43,19 +43,26 @@ bool Group::IsStable() const {
   return true;
 }
 
+absl::Status GroupImage::ApplyOffset(const RecordName& name, std::optional<std::string_view> value) {
+  const PendingKey key(name.partition, name.producer);
+  if (name.kind == RecordKind::kOffset && value) {
+    ASSIGN_OR_RETURN(auto offset, ParseOffsetValue(*value));
+    groups_[name.group].offsets[name.partition] = std::move(offset);
+  } else if (name.kind == RecordKind::kOffset) {
+    groups_[name.group].offsets.erase(name.partition);
+  } else if (value) {
+    ASSIGN_OR_RETURN(auto pending, ParsePendingValue(*value));
+    groups_[name.group].pending[key] = std::move(pending);
+  } else {
+    groups_[name.group].pending.erase(key);
+  }
+  RemoveIfEmpty(name.group);
+  return absl::OkStatus();
+}
+
 absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_view> value) {
   ASSIGN_OR_RETURN(const auto name, ParseRecordKey(key));
-  if (name.kind == RecordKind::kOffset) {
-    if (!value) {
-      const auto found = groups_.find(name.group);
-      if (found != groups_.end()) found->second.offsets.erase(name.partition);
-    } else {
-      ASSIGN_OR_RETURN(auto offset, ParseOffsetValue(*value));
-      groups_[name.group].offsets[name.partition] = std::move(offset);
-    }
-    RemoveIfEmpty(name.group);
-    return absl::OkStatus();
-  }
+  if (name.kind == RecordKind::kOffset || name.kind == RecordKind::kPending) return ApplyOffset(name, value);
   absl::Status parsed;
   Group& group = groups_[name.group];
   if (name.kind == RecordKind::kGroup) {

@@ -56,6 +56,7 @@ struct Group {
   // The members of a group of type `consumer`.
   std::map<std::string, Member> members;
   std::map<PartitionId, StoredOffset> offsets;
+  std::map<PendingKey, PendingOffset> pending;
   // The last generation if this is a classic group. `members` is empty then.
   std::optional<ClassicGeneration> classic;
 
@@ -92,6 +93,7 @@ class GroupImage {
   friend bool operator==(const GroupImage&, const GroupImage&) = default;
 
  private:
+  absl::Status ApplyOffset(const RecordName& name, std::optional<std::string_view> value);
   void RemoveIfEmpty(const std::string& group);
 
   std::map<std::string, Group> groups_;

@@ -55,12 +55,40 @@ std::string TargetKeyBytes(const std::string& group, const std::string& member) 
 std::string HoldingKeyBytes(const std::string& group, const std::string& member) {
   return MemberKey(&v1::GroupRecordKey::mutable_holding, group, member).SerializeAsString();
 }
+v1::GroupOffsetKey OffsetKey(const std::string& group, const PartitionId& partition) {
+  v1::GroupOffsetKey key;
+  key.set_group(group);
+  key.set_topic_id(partition.topic.ToBytes());
+  key.set_partition(partition.index.value());
+  return key;
+}
 std::string OffsetKeyBytes(const std::string& group, const PartitionId& partition) {
   v1::GroupRecordKey key;
-  key.mutable_offset()->set_group(group);
-  key.mutable_offset()->set_topic_id(partition.topic.ToBytes());
-  key.mutable_offset()->set_partition(partition.index.value());
+  *key.mutable_offset() = OffsetKey(group, partition);
   return key.SerializeAsString();
+}
+std::string PendingKeyBytes(const std::string& group, const PendingKey& pending) {
+  v1::GroupRecordKey key;
+  *key.mutable_pending()->mutable_offset() = OffsetKey(group, pending.first);
+  key.mutable_pending()->set_producer_id(pending.second.value());
+  return key.SerializeAsString();
+}
+
+void StoreOffset(const StoredOffset& offset, v1::GroupOffsetValue& out) {
+  out.set_offset(offset.offset.value());
+  out.set_leader_epoch(offset.leader_epoch.value());
+  out.set_metadata(offset.metadata);
+  out.set_topic(offset.topic);
+  out.set_committed_unix_ms(offset.committed_at.unix_millis());
+  if (offset.unread_since) out.set_unread_since_unix_ms(offset.unread_since->unix_millis());
+}
+
+StoredOffset RestoreOffset(const v1::GroupOffsetValue& in) {
+  StoredOffset offset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
+                      in.topic(), WallTime::FromUnixMillis(in.committed_unix_ms())};
+  if (in.has_unread_since_unix_ms())
+    offset.unread_since = WallTime::FromUnixMillis(in.unread_since_unix_ms());
+  return offset;
 }
 
 GroupRecord MakeRecord(std::string key, v1::GroupRecordValue value) {
@@ -93,6 +121,12 @@ absl::StatusOr<TopicId> ParseTopicId(const std::string& bytes) {
 absl::StatusOr<RecordName> NameOfMember(RecordKind kind, const v1::GroupMemberKey& key) {
   if (key.group().empty() || key.member_id().empty()) return Corrupt("it has no member id");
   return RecordName{kind, key.group(), key.member_id(), {}};
+}
+
+absl::StatusOr<RecordName> NameOfOffset(RecordKind kind, const v1::GroupOffsetKey& key, ProducerId producer = {}) {
+  ASSIGN_OR_RETURN(const auto topic, ParseTopicId(key.topic_id()));
+  if (key.group().empty() || key.partition() < 0) return Corrupt("an offset has no group id or no partition");
+  return RecordName{kind, key.group(), {}, {topic, PartitionIndex(key.partition())}, producer};
 }
 
 }  // namespace
@@ -165,14 +199,16 @@ GroupRecord RecordOfHolding(const std::string& group, const std::string& member,
 GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partition,
                            const StoredOffset& offset) {
   v1::GroupRecordValue value;
-  v1::GroupOffsetValue& out = *value.mutable_offset();
-  out.set_offset(offset.offset.value());
-  out.set_leader_epoch(offset.leader_epoch.value());
-  out.set_metadata(offset.metadata);
-  out.set_topic(offset.topic);
-  out.set_committed_unix_ms(offset.committed_at.unix_millis());
-  if (offset.unread_since) out.set_unread_since_unix_ms(offset.unread_since->unix_millis());
+  StoreOffset(offset, *value.mutable_offset());
   return MakeRecord(OffsetKeyBytes(group, partition), std::move(value));
+}
+
+GroupRecord RecordOfPending(const std::string& group, const PendingKey& key, const PendingOffset& pending) {
+  v1::GroupRecordValue value;
+  StoreOffset(pending.offset, *value.mutable_pending()->mutable_offset());
+  value.mutable_pending()->set_transaction_number(pending.transaction_number);
+  value.mutable_pending()->set_order(pending.order);
+  return MakeRecord(PendingKeyBytes(group, key), std::move(value));
 }
 
 GroupRecord RecordOfGeneration(const std::string& group, const ClassicGeneration& generation) {
@@ -219,6 +255,9 @@ GroupRecord HoldingTombstone(const std::string& group, const std::string& member
 GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partition) {
   return {OffsetKeyBytes(group, partition), std::nullopt};
 }
+GroupRecord PendingTombstone(const std::string& group, const PendingKey& key) {
+  return {PendingKeyBytes(group, key), std::nullopt};
+}
 
 absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level) {
   v1::GroupRecordKey key;
@@ -251,16 +290,10 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
       return NameOfMember(RecordKind::kTarget, key.target());
     case v1::GroupRecordKey::kHolding:
       return NameOfMember(RecordKind::kHolding, key.holding());
-    case v1::GroupRecordKey::kOffset: {
-      ASSIGN_OR_RETURN(const auto topic, ParseTopicId(key.offset().topic_id()));
-      if (key.offset().group().empty() || key.offset().partition() < 0) {
-        return Corrupt("an offset has no group id or no partition");
-      }
-      return RecordName{RecordKind::kOffset,
-                        key.offset().group(),
-                        {},
-                        {topic, PartitionIndex(key.offset().partition())}};
-    }
+    case v1::GroupRecordKey::kOffset:
+      return NameOfOffset(RecordKind::kOffset, key.offset());
+    case v1::GroupRecordKey::kPending:
+      return NameOfOffset(RecordKind::kPending, key.pending().offset(), ProducerId(key.pending().producer_id()));
     case v1::GroupRecordKey::KEY_NOT_SET:
       break;
   }
@@ -350,12 +383,13 @@ absl::Status ParseHoldingValue(std::string_view bytes, Member& member) {
 
 absl::StatusOr<StoredOffset> ParseOffsetValue(std::string_view bytes) {
   ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kOffset));
-  const v1::GroupOffsetValue& in = value.offset();
-  StoredOffset offset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
-                      in.topic(), WallTime::FromUnixMillis(in.committed_unix_ms())};
-  if (in.has_unread_since_unix_ms())
-    offset.unread_since = WallTime::FromUnixMillis(in.unread_since_unix_ms());
-  return offset;
+  return RestoreOffset(value.offset());
+}
+
+absl::StatusOr<PendingOffset> ParsePendingValue(std::string_view bytes) {
+  ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kPending));
+  const v1::PendingOffsetValue& in = value.pending();
+  return PendingOffset{RestoreOffset(in.offset()), in.transaction_number(), in.order()};
 }
 
 }  // namespace conclave::group

@@ -15,6 +15,8 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
+#include <cstdint>
+#include <utility>
 
 // Creates and parses the records of __consumer_offsets, which are defined in
 // proto/conclave/v1/group_records.proto.
@@ -63,6 +65,16 @@ struct StoredOffset {
   friend bool operator==(const StoredOffset&, const StoredOffset&) = default;
 };
 
+// An offset that becomes the committed one if its transaction commits. See PendingOffsetValue.
+struct PendingOffset {
+  StoredOffset offset;
+  int32_t transaction_number = 0;
+  int64_t order = 0;
+
+  friend bool operator==(const PendingOffset&, const PendingOffset&) = default;
+};
+using PendingKey = std::pair<PartitionId, ProducerId>;
+
 GroupRecord RecordOfGroup(const std::string& name, const Group& group);
 GroupRecord RecordOfMember(const std::string& group, const std::string& member,
                            const MemberDescription& description);
@@ -74,6 +86,7 @@ GroupRecord RecordOfHolding(const std::string& group, const std::string& member,
 GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partition,
                            const StoredOffset& offset);
 GroupRecord RecordOfGeneration(const std::string& group, const ClassicGeneration& generation);
+GroupRecord RecordOfPending(const std::string& group, const PendingKey& key, const PendingOffset& pending);
 
 GroupRecord GenerationTombstone(const std::string& group);
 GroupRecord GroupTombstone(const std::string& group);
@@ -81,12 +94,13 @@ GroupRecord MemberTombstone(const std::string& group, const std::string& member)
 GroupRecord TargetTombstone(const std::string& group, const std::string& member);
 GroupRecord HoldingTombstone(const std::string& group, const std::string& member);
 GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partition);
+GroupRecord PendingTombstone(const std::string& group, const PendingKey& key);
 
 // Every record passes this function before it is appended to the log of a cluster with the feature
 // level `level`. Returns the errors of CheckLevel().
 absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level);
 
-enum class RecordKind { kGroup, kMember, kTarget, kHolding, kOffset, kGeneration };
+enum class RecordKind { kGroup, kMember, kTarget, kHolding, kOffset, kGeneration, kPending };
 
 // The decoded key of a record.
 struct RecordName {
@@ -94,15 +108,17 @@ struct RecordName {
   std::string group;
   // The member id; empty for the records of groups, generations and offsets.
   std::string member;
-  // The partition of a committed offset; unused for all other records.
+  // The partition of a committed or a pending offset; unused for all other records.
   PartitionId partition;
+  // The producer of a pending offset.
+  ProducerId producer = {};
 };
 
 // Returns CORRUPT_MESSAGE if `key` cannot be parsed, and UNSUPPORTED_VERSION for an unknown kind of
 // key.
 absl::StatusOr<RecordName> ParseRecordKey(std::string_view key);
 
-// Parse the value of a record whose key has the matching kind. All except ParseOffsetValue() store
+// Parse the value of a record whose key has the matching kind. All except the last two store
 // it in the second argument. If the value is invalid, they change nothing and return
 // CORRUPT_MESSAGE or UNSUPPORTED_VERSION.
 absl::Status ParseGroupValue(std::string_view value, Group& group);
@@ -111,6 +127,7 @@ absl::Status ParseMemberValue(std::string_view value, Member& member);
 absl::Status ParseTargetValue(std::string_view value, Member& member);
 absl::Status ParseHoldingValue(std::string_view value, Member& member);
 absl::StatusOr<StoredOffset> ParseOffsetValue(std::string_view value);
+absl::StatusOr<PendingOffset> ParsePendingValue(std::string_view value);
 
 }  // namespace conclave::group
 

@@ -41,15 +41,21 @@ struct MemberDismissal {
   absl::Status status;
 };
 
+// Answers a call after a leadership check. The call has found nothing to change, but a newer
+// coordinator may have more.
+struct ConfirmedReply {
+  Reply reply;
+};
+
 // The types with which GroupCoordinator uses CoordinatorRuntime.
 struct RuntimeTypes {
   using Image = GroupImage;
   using Reply = group::Reply;
   using Action = group::Action;
-  using Deferred = std::variant<Reply, MemberUpdate, MemberWelcome, MemberDismissal>;
+  using Deferred = std::variant<Reply, MemberUpdate, MemberWelcome, MemberDismissal, ConfirmedReply>;
   struct Read {
     RequestId request;
-    std::variant<v1::FetchOffsetsRequest, v1::DescribeGroupsRequest> what;
+    std::variant<v1::FetchOffsetsRequest, v1::DescribeGroupsRequest, Reply> what;
   };
 };
 

@@ -11,6 +11,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/group/rebalance.h"
 #include "common/error/error.h"
+#include "broker/group/pending_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -147,6 +148,7 @@ void GroupCoordinator::DeleteOffsets(RequestId request, const v1::DeleteOffsetsR
   for (const PartitionId& partition : *partitions) {
     writer.Put(OffsetTombstone(asked.group(), partition));
   }
+  DropPendingOffsets(writer, asked.group(), [&](const PartitionId& id) { return partitions->contains(id); });
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
   Finish(writer, std::move(then), now);

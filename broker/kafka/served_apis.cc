@@ -15,6 +15,8 @@
 #include "broker/kafka/security/quotas.h"
 #include "broker/kafka/security/sasl.h"
 #include "broker/kafka/security/users.h"
+#include "broker/kafka/transactions/admin_apis.h"
+#include "broker/kafka/transactions/producer_apis.h"
 
 namespace conclave::kafka {
 
@@ -27,6 +29,15 @@ ApiTable ServedApis() {
   apis.Add(&HandleOffsetForLeaderEpoch);
   apis.Add(&HandleDeleteRecords);
   AddGroupApis(apis);
+
+  apis.Add(&HandleAddPartitionsToTxn);
+  apis.Add(&HandleAddOffsetsToTxn);
+  apis.Add(&HandleTxnOffsetCommit);
+  apis.Add(&HandleEndTxn);
+  apis.Add(&HandleListTransactions);
+  apis.Add(&HandleDescribeTransactions);
+  apis.Add(&HandleDescribeProducers);
+  apis.Add(&HandleWriteTxnMarkers);
 
   apis.Add(&HandleMetadata);
   apis.Add(&HandleDescribeTopicPartitions);

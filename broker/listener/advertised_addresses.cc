@@ -3,6 +3,7 @@
 namespace conclave::broker {
 
 void AdvertisedAddresses::Update(const MetadataImage& image) {
+  feature_level_ = image.feature_level();
   const MutexLock lock(mutex_);
   if (brokers_ != image.brokers()) brokers_ = image.brokers();
 }

@@ -12,11 +12,13 @@
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
 #include "conclave/v1/errors.pb.h"
+#include <atomic>
+#include "common/feature/release.h"
 
 namespace conclave::broker {
 
-// The addresses that all brokers advertise on their listeners. It is a copy of a part of the
-// metadata, for code that runs on any executor. Thread-safe.
+// The addresses that all brokers advertise on their listeners, and the feature level. It is a copy
+// of a part of the metadata, for code that runs on any executor. Thread-safe.
 class AdvertisedAddresses {
  public:
   struct Address {
@@ -35,9 +37,12 @@ class AdvertisedAddresses {
   // that names a controller stays unchanged.
   void Rewrite(v1::NodeHint& hint, std::string_view listener) const;
 
+  FeatureLevel feature_level() const { return feature_level_; }
+
  private:
   mutable Mutex mutex_;
   std::map<BrokerId, Broker> brokers_ ABSL_GUARDED_BY(mutex_);
+  std::atomic<FeatureLevel> feature_level_ = kFirstLevel;
 };
 
 }  // namespace conclave::broker

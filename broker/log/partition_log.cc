@@ -569,6 +569,7 @@ FileChange PartitionLog::BeginCompactionStore(const CompactionState& state) {
       [this, state](const absl::Status& result) {
         storing_removed_below_ = Offset();
         if (result.ok()) files_.compaction = state;
+        files_.derived->ForgetAborted(files_.compaction.clean_end);
         return result;
       }));
 }

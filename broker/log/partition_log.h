@@ -41,6 +41,7 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
+#include "broker/log/derived/transaction_index.h"
 
 namespace conclave::log {
 
@@ -131,6 +132,11 @@ class PartitionLog {
   LeaderEpoch last_epoch() const;
   const EpochCache& epochs() const { return files_.derived->epochs(); }
   const ProducerState& producers() const { return files_.derived->producers(); }
+  const TransactionIndex& transactions() const { return files_.derived->transactions(); }
+  // A restart rebuilds the producers and the transactions from the batches after this offset.
+  Offset producers_stored_through() const { return files_.derived->stored_through(); }
+  // See TransactionIndex::MarkCommitted().
+  void MarkCommitted(Offset high_watermark) { files_.derived->MarkCommitted(high_watermark); }
   uint64_t size_bytes() const;
   size_t segment_count() const { return files_.segments.size(); }
   // The base offset of the oldest segment.

@@ -15,9 +15,16 @@ namespace conclave::broker {
 
 namespace {
 
-v1::DescribeBrokerResponse DescribeShard(const ReplicaSet& replicas, int directory, bool with_logs,
-                                         MonotonicTime now) {
+constexpr int kMaxTransactionsOfShard = 5;
+
+v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory, bool with_logs) {
+  const ReplicaSet& replicas = shard.replicas();
+  const MonotonicTime now = shard.executor().clock().Now();
   v1::DescribeBrokerResponse response;
+  for (const v1::OpenTransaction& open : shard.transactions().OpenTransactions()) {
+    const int listed = response.transactions_size();
+    if (listed == 0 || (listed < kMaxTransactionsOfShard && !open.delay().empty())) *response.add_transactions() = open;
+  }
   for (const auto& [leader, why] : replicas.UnreachableLeaders()) {
     v1::UnreachableLeader& unreachable = *response.add_unreachable_leaders();
     unreachable.set_broker_id(leader.value());
@@ -75,8 +82,7 @@ void DescribeBroker(ShardSet& shards, bool with_logs,
       [=](ServedDirectory::Member& member, int directory, const ReportFinding& report) {
         Shard& shard = *member.shard;
         report([=, &member, condition = shard.CurrentCondition(),
-                part = DescribeShard(shard.replicas(), directory, with_logs,
-                                     shard.executor().clock().Now())] {
+                part = DescribeShard(shard, directory, with_logs)] {
           member.condition = condition;
           response->MergeFrom(part);
           ++(*answers)[static_cast<size_t>(directory)];

@@ -27,6 +27,7 @@ void Fill(const v1::ListOffsetsResponse& answer, const PartitionPointers& partit
     partitions[i]->set_log_start_offset(result.log_start_offset());
     partitions[i]->set_high_watermark(result.high_watermark());
     partitions[i]->set_log_end_offset(result.log_end_offset());
+    *partitions[i]->mutable_markers() = result.markers();
   }
 }
 
@@ -45,6 +46,7 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
       const auto leader = brokers.find(partition.leader());
       if (leader == brokers.end()) continue;
       auto& [request, pointers] = requests[leader->second];
+      request.set_with_markers(true);
       v1::ListOffsetsPartition* asked = request.add_partitions();
       asked->set_topic_id(topic.topic_id());
       asked->set_partition(partition.partition());

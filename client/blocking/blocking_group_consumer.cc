@@ -47,6 +47,21 @@ absl::Status BlockingGroupConsumer::Commit() {
   return runtime_.Await<absl::Status>([this](auto done) { consumer_->Commit(std::move(done)); });
 }
 
+absl::StatusOr<v1::CommitOffsetsRequest> BlockingGroupConsumer::OffsetsForTransaction() {
+  RETURN_IF_ERROR(runtime_.CheckCanWait());
+  return runtime_.Await<absl::StatusOr<v1::CommitOffsetsRequest>>([this](auto done) { done(consumer_->OffsetsForTransaction()); });
+}
+
+void BlockingGroupConsumer::TransactionCommitted(const v1::CommitOffsetsRequest& offsets) {
+  runtime_.Run([&] { consumer_->TransactionCommitted(offsets); });
+}
+
+absl::Status BlockingGroupConsumer::Rewind() {
+  RETURN_IF_ERROR(runtime_.CheckCanWait());
+  runtime_.Run([this] { consumer_->Rewind(); });
+  return absl::OkStatus();
+}
+
 absl::Status BlockingGroupConsumer::Close() {
   RETURN_IF_ERROR(runtime_.CheckCanWait());
   return runtime_.Await<absl::Status>([this](auto done) { consumer_->Close(std::move(done)); });

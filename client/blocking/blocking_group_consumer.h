@@ -48,7 +48,15 @@ class BlockingGroupConsumer {
   // `commit_timeout` and a few seconds. Afterwards the consumer can only be destroyed.
   absl::Status Close();
 
+  // Returns to the committed offsets; see GroupConsumer::Rewind().
+  absl::Status Rewind();
+
  private:
+  friend class BlockingTransactionalProducer;
+
+  absl::StatusOr<v1::CommitOffsetsRequest> OffsetsForTransaction();
+  void TransactionCommitted(const v1::CommitOffsetsRequest& offsets);
+
   ClientRuntime runtime_;
   std::unique_ptr<GroupConsumer> consumer_;
 };

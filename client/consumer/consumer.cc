@@ -52,7 +52,7 @@ Consumer::Consumer(ConsumerOptions options, Transport& transport, Executor& exec
       random_(random.Fork("consumer")),
       metadata_({.bootstrap = options_.bootstrap, .max_age = options_.metadata_max_age}, transport,
                 executor, random, [this] { Wake(); }),
-      lookup_(metadata_, transport, executor, random) {}
+      lookup_(metadata_, transport, executor, random, options_.read_committed) {}
 
 Consumer::~Consumer() {
   executor_.Cancel(timer_);

@@ -106,6 +106,9 @@ struct ConsumerOptions {
   ResetPolicy reset = ResetPolicy::kLatest;
   // Used by ResetPolicy::kByDuration: the consumer starts with records of this age.
   Duration reset_duration;
+  // If true, the consumer gets no records of aborted transactions, and waits for the end of open
+  // ones (isolation.level=read_committed). Otherwise it gets all records at once.
+  bool read_committed = true;
   // The maximum size in bytes of the records in one fetch response (fetch.max.bytes). Only the last
   // batch in a response may exceed it, so that batches of any size can be read.
   size_t fetch_bytes = size_t{4} << 20;

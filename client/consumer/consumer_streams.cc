@@ -78,6 +78,7 @@ void Consumer::CheckSilentStreams() {
 
 void Consumer::OpenStream(FetchConnection& connection, const FetchConnection::Members& members) {
   v1::FetchRequest request;
+  request.set_read_committed(options_.read_committed);
   request.set_max_bytes(static_cast<int32_t>(options_.fetch_bytes));
   for (const auto& [name, member] : members) {
     const Partition& partition = *Find(name);

@@ -20,8 +20,8 @@ constexpr Duration kDamagePatience = Duration::Seconds(30);
 }  // namespace
 
 OffsetLookup::OffsetLookup(MetadataCache& metadata, Transport& transport, Executor& executor,
-                           const Random& random)
-    : metadata_(metadata),
+                           const Random& random, bool read_committed)
+ : read_committed_(read_committed), metadata_(metadata),
       transport_(transport),
       executor_(executor),
       random_(random.Fork("offset lookup")) {}
@@ -107,6 +107,7 @@ void OffsetLookup::Step() {
     group.entries.push_back(entry);
   }
   for (auto& [endpoint, group] : groups) {
+    group.request.set_read_committed(read_committed_);
     CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
         transport_, endpoint, fetch_methods::kListOffsets, group.request,
         {.deadline = now + kLookupAttemptTimeout}, executor_,

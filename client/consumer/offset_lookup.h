@@ -49,8 +49,8 @@ class OffsetLookup {
  public:
   using Done = absl::AnyInvocable<void(absl::StatusOr<OffsetAnswer>)>;
 
-  OffsetLookup(MetadataCache& metadata, Transport& transport, Executor& executor,
-               const Random& random);
+  // With `read_committed`, the latest offset is the one below which all transactions have ended.
+  OffsetLookup(MetadataCache& metadata, Transport& transport, Executor& executor, const Random& random, bool read_committed);
   ~OffsetLookup();
 
   // Looks up an offset. Retries until `deadline`, and then passes the last error to `done`. Fails
@@ -82,6 +82,7 @@ class OffsetLookup {
   void HandleError(Entry entry, const absl::Status& status);
   void Finish(Entry entry, absl::StatusOr<OffsetAnswer> answer);
 
+  const bool read_committed_;
   MetadataCache& metadata_;
   Transport& transport_;
   Executor& executor_;

@@ -4,6 +4,7 @@
 
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/group_methods.h"
+#include "common/rpc/transaction_methods.h"
 
 namespace conclave::client {
 
@@ -30,14 +31,24 @@ void CoordinatorCaller::Find(MonotonicTime deadline, Done<std::string> done) {
 }
 
 void CoordinatorCaller::Ask() {
+  if (options_.is_for_transactions) {
+    v1::FindTransactionCoordinatorRequest request;
+    request.set_transactional_id(group_);
+    return Ask(transaction_methods::kFindTransactionCoordinator, std::move(request));
+  }
   v1::FindCoordinatorRequest request;
   request.set_group(group_);
+  Ask(group_methods::kFindCoordinator, std::move(request));
+}
+
+template <class Request>
+void CoordinatorCaller::Ask(const Method<Request, v1::FindCoordinatorResponse>& method, Request request) {
   request.set_cluster_id(metadata_.cluster_id());
   MonotonicTime last;
   for (const Waiting& waiting : waiting_) last = std::max(last, waiting.deadline);
   const std::string endpoint = metadata_.endpoint();
-  CallMethod<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
-      transport_, endpoint, group_methods::kFindCoordinator, request,
+  CallMethod<Request, v1::FindCoordinatorResponse>(
+      transport_, endpoint, method, request,
       {.deadline = std::min(last, executor_.clock().Now() + options_.attempt_timeout)}, executor_,
       lifetime_.Guard([this, endpoint](absl::StatusOr<v1::FindCoordinatorResponse> response) {
         Found(endpoint, std::move(response));
@@ -47,9 +58,10 @@ void CoordinatorCaller::Ask() {
 void CoordinatorCaller::Found(const std::string& asked,
                               absl::StatusOr<v1::FindCoordinatorResponse> response) {
   // An error from a node of another cluster, or from a controller, says nothing about the group.
-  // The next broker may answer.
+  // The next broker may answer. A broker sends the same code if the cluster has no transactions.
+  const bool lacks_transactions = options_.is_for_transactions && !metadata_.cluster_id().empty();
   const bool no_broker = ErrorCodeOf(response.status()) == v1::UNSUPPORTED_VERSION &&
-                         !metadata_.no_endpoint_serves_metadata();
+                         !metadata_.no_endpoint_serves_metadata() && !lacks_transactions;
   const bool final = response.ok() || !(no_broker || IsRetriableElsewhere(response.status()));
   if (response.ok()) {
     coordinator_ = response->endpoint();
@@ -89,6 +101,7 @@ void CoordinatorCaller::Failed(const std::string& endpoint, const absl::Status& 
   if (endpoint != coordinator_) return;
   switch (ErrorCodeOf(status)) {
     case v1::COORDINATOR_LOAD_IN_PROGRESS:
+    case v1::CONCURRENT_TRANSACTIONS:
     case v1::OVERLOADED:
       return;  // This broker is the coordinator.
     case v1::NOT_COORDINATOR:

@@ -21,10 +21,11 @@
 #include "common/transport/transport.h"
 #include "common/types/time.h"
 #include "conclave/v1/group.pb.h"
+#include <cstdint>
 
 namespace conclave::client {
 
-// Finds the coordinator of one consumer group and sends requests to it. Any broker can name the
+// Finds the coordinator of one consumer group or transactional id, and sends requests to it. Any broker can name the
 // coordinator. If the coordinator has moved or is unreachable, the caller looks for it again. It
 // also uses the address in a NOT_COORDINATOR error.
 //
@@ -45,6 +46,8 @@ class CoordinatorCaller {
     std::vector<std::string> bootstrap;
     // How long the caller waits for the answer of one broker.
     Duration attempt_timeout = Duration::Seconds(5);
+    // If true, `group` is a transactional id.
+    bool is_for_transactions = false;
   };
 
   CoordinatorCaller(Options options, std::string group, Transport& transport, Executor& executor,
@@ -52,6 +55,8 @@ class CoordinatorCaller {
   ~CoordinatorCaller();
 
   const std::string& group() const { return group_; }
+  // The number of failed attempts of Call() that the coordinator may have executed.
+  uint64_t unclear_attempts() const { return unclear_attempts_; }
 
   // Passes the coordinator's address, as host:port, to `done`; immediately if it is known. `done`
   // gets an error that is not retriable at once. Otherwise it gets the last error when no further
@@ -106,6 +111,7 @@ class CoordinatorCaller {
     absl::Status status = response.status();
     if (status.ok() && call->check) status = call->check(*response);
     if (status.ok()) return call->done(std::move(response));
+    if (!HasNoEffect(ErrorCodeOf(status))) ++unclear_attempts_;
     Failed(endpoint, status);
     const MonotonicTime again = executor_.clock().Now() + call->pause.Next(random_);
     if (!IsRetriable(status) || again >= call->deadline) return call->done(std::move(status));
@@ -113,6 +119,8 @@ class CoordinatorCaller {
   }
 
   void Ask();
+  template <class Request>
+  void Ask(const Method<Request, v1::FindCoordinatorResponse>& method, Request request);
   void Found(const std::string& asked, absl::StatusOr<v1::FindCoordinatorResponse> response);
 
   const Options options_;
@@ -127,6 +135,7 @@ class CoordinatorCaller {
   bool followed_hint_ = false;
   std::vector<Waiting> waiting_;
   bool asking_ = false;
+  uint64_t unclear_attempts_ = 0;
   TimerId timer_;
   Backoff pause_{Duration::Milliseconds(20), Duration::Milliseconds(500)};
   Lifetime lifetime_;

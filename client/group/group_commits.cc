@@ -21,7 +21,7 @@ void GroupConsumer::CommitBy(MonotonicTime deadline, Done done) {
 void GroupConsumer::CommitChosenPositions() {
   const bool any = std::any_of(held_.begin(), held_.end(),
                                [](const auto& held) { return held.second.chosen.has_value(); });
-  if (!any || state_ != State::kMember) return;
+  if (!any || state_ != State::kMember || options_.transactional) return;
   commit_waiters_.push_back({executor_.clock().Now() + options_.commit_timeout, false,
                              lifetime_.Guard([this](const absl::Status& status) {
                                if (status.ok()) return;
@@ -31,8 +31,76 @@ void GroupConsumer::CommitChosenPositions() {
 }
 
 std::optional<Offset> GroupConsumer::ToCommit(const Held& held, bool consumed) const {
+  // A late commit of the member could replace the offsets of a later transaction.
+  if (options_.transactional) return std::nullopt;
   const std::optional<Offset> offset = consumed && held.consumed ? held.consumed : held.chosen;
   return offset == held.committed ? std::nullopt : offset;
+}
+
+v1::CommitOffsetsRequest GroupConsumer::NewCommit() const {
+  v1::CommitOffsetsRequest request;
+  request.set_group(options_.group);
+  // The coordinator refuses the commit if the member's epoch is outdated, because the partitions
+  // may belong to another member.
+  request.set_member_id(membership_.member_id());
+  request.set_member_epoch(membership_.member_epoch());
+  return request;
+}
+
+void GroupConsumer::AddOffset(const TopicPartition& name, Offset position, v1::CommitOffsetsRequest& request) const {
+  v1::OffsetCommit* offset = request.add_offsets();
+  offset->set_topic(name.topic);
+  offset->set_topic_id(held_.at(name).id.ToBytes());
+  offset->set_partition(name.partition.value());
+  offset->set_offset(position.value());
+  // The leader epoch of the current position, which is at or after the committed offset in the
+  // same log. Epoch 0 is not sent, because other clients use 0 for "unknown".
+  const LeaderEpoch epoch = consumer_.PositionEpoch(name);
+  offset->set_leader_epoch(epoch > LeaderEpoch(0) ? epoch.value() : -1);
+}
+
+absl::StatusOr<v1::CommitOffsetsRequest> GroupConsumer::OffsetsForTransaction() {
+  if (!options_.transactional) return MakeError(v1::INVALID_CONFIG, "a consumer whose offsets go into transactions needs the option `transactional`");
+  if (state_ == State::kClosing || state_ == State::kClosed) return MakeError(v1::INVALID_REQUEST, "the consumer is closed");
+  if (absl::Status lost = uncommitted_.Check(); !lost.ok()) return lost;
+  v1::CommitOffsetsRequest request = NewCommit();
+  for (const auto& [name, held] : held_) {
+    std::optional<Offset> position = held.revoked ? held.last : consumer_.Position(name);
+    if (!position) position = held.returned;
+    if (position && position != held.committed) AddOffset(name, *position, request);
+  }
+  return request;
+}
+
+void GroupConsumer::TransactionCommitted(const v1::CommitOffsetsRequest& offsets) {
+  for (const v1::OffsetCommit& each : offsets.offsets()) {
+    const TopicPartition name{each.topic(), PartitionIndex(each.partition())};
+    const Offset offset(each.offset());
+    uncommitted_.Committed(name, offset);
+    const auto held = held_.find(name);
+    if (held == held_.end() || held->second.id.ToBytes() != each.topic_id()) continue;
+    held->second.committed = offset;
+    held->second.chosen.reset();
+    if (held->second.returned <= offset) held->second.outstanding = false;
+  }
+  Reconcile();
+}
+
+void GroupConsumer::Rewind() {
+  if (!options_.transactional) return;
+  uncommitted_ = UncommittedRecords();
+  if (state_ != State::kMember) return;
+  std::vector<TopicPartition> revoked;
+  for (auto& [name, held] : std::exchange(held_, {})) {
+    if (held.revoked) revoked.push_back(name);
+    if (held.chosen) rewound_[name] = std::move(held);
+  }
+  starting_.clear();
+  AssignConsumer();
+  if (revoked.empty()) return Reconcile();
+  membership_.ReportOwned(OwnedPartitionsNow());
+  Report({GroupEvent::Kind::kRevoked, std::move(revoked), target_reason_, absl::OkStatus()});
+  Reconcile();
 }
 
 void GroupConsumer::SendCommits() {
@@ -44,25 +112,12 @@ void GroupConsumer::SendCommits() {
     deadline = std::max(deadline, waiter.deadline);
     consumed = consumed || waiter.consumed;
   }
-  v1::CommitOffsetsRequest request;
-  request.set_group(options_.group);
-  // The coordinator refuses the commit if the member's epoch is outdated, because the partitions
-  // may belong to another member.
-  request.set_member_id(membership_.member_id());
-  request.set_member_epoch(membership_.member_epoch());
+  v1::CommitOffsetsRequest request = NewCommit();
   Sent sent;
   for (const auto& [name, held] : held_) {
     const std::optional<Offset> position = ToCommit(held, consumed);
     if (!position) continue;
-    v1::OffsetCommit* offset = request.add_offsets();
-    offset->set_topic(name.topic);
-    offset->set_topic_id(held.id.ToBytes());
-    offset->set_partition(name.partition.value());
-    offset->set_offset(position->value());
-    // The leader epoch of the current position, which is at or after the committed offset in the
-    // same log. Epoch 0 is not sent, because other clients use 0 for "unknown".
-    const LeaderEpoch epoch = consumer_.PositionEpoch(name);
-    offset->set_leader_epoch(epoch > LeaderEpoch(0) ? epoch.value() : -1);
+    AddOffset(name, *position, request);
     sent[name] = *position;
   }
   if (sent.empty()) {
@@ -126,7 +181,7 @@ absl::Status GroupConsumer::ApplyCommitResults(const v1::CommitOffsetsResponse& 
 
 void GroupConsumer::ArmAutoCommit() {
   executor_.Cancel(auto_commit_timer_);
-  if (!options_.auto_commit) return;
+  if (!options_.auto_commit || options_.transactional) return;
   auto_commit_timer_ = executor_.PostAfter(options_.auto_commit_interval, lifetime_.Guard([this] {
     ArmAutoCommit();
     if (committing_) return;

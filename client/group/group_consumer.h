@@ -83,6 +83,9 @@ struct GroupConsumerOptions {
   // policy could choose a later position for the partition's next owner, which would skip records.
   bool auto_commit = true;
   Duration auto_commit_interval = Duration::Seconds(5);
+  // If true, the member commits nothing itself, and `auto_commit` has no effect. Its offsets go into
+  // the transactions of a TransactionalProducer; see OffsetsForTransaction().
+  bool transactional = false;
   // How long the member retries a commit.
   Duration commit_timeout = Duration::Seconds(30);
   // Receives all events. Called on the executor. It may call every method except the destructor.
@@ -145,6 +148,16 @@ class GroupConsumer : private Membership::Owner {
   // Poll(). After Close() it fails with INVALID_REQUEST.
   using Done = absl::AnyInvocable<void(absl::Status)>;
   void Commit(Done done);
+
+  // Returns the offsets of all records that Poll() has returned, for
+  // TransactionalProducer::Commit(). Returns an error if the member has lost a partition whose
+  // records are not committed. The transaction must fail then. Needs the option `transactional`.
+  absl::StatusOr<v1::CommitOffsetsRequest> OffsetsForTransaction();
+  // Call this after the transaction with these offsets has committed.
+  void TransactionCommitted(const v1::CommitOffsetsRequest& offsets);
+  // Returns to the committed offsets of the group, and reports the partitions as assigned again.
+  // Call this after every transaction that has not committed for certain.
+  void Rewind();
 
   // Commits the consumed records if `auto_commit` is set, and leaves the group. Call Commit()
   // before to include the records of the last Poll(). A static member keeps its partitions until
@@ -249,6 +262,9 @@ class GroupConsumer : private Membership::Owner {
   void CommitChosenPositions();
   std::optional<Offset> ToCommit(const Held& held, bool consumed) const;
   void SendCommits();
+  // Returns a request without offsets, and adds the offset of one partition.
+  v1::CommitOffsetsRequest NewCommit() const;
+  void AddOffset(const TopicPartition& name, Offset position, v1::CommitOffsetsRequest& request) const;
   void HandleCommitResponse(uint64_t generation, const Sent& sent,
                             std::vector<CommitWaiter> waiters,
                             const absl::StatusOr<v1::CommitOffsetsResponse>& response);
@@ -274,6 +290,8 @@ class GroupConsumer : private Membership::Owner {
   std::string target_reason_;
   std::map<TopicPartition, Held> held_;
   std::map<TopicPartition, StartingPartition> starting_;
+  // The positions that the reset policy chose before Rewind(). It must not choose later ones.
+  std::map<TopicPartition, Held> rewound_;
   uint64_t last_token_ = 0;
   Backoff start_pause_{Duration::Milliseconds(50), Duration::Seconds(1)};
   bool revoking_ = false;

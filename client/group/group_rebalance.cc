@@ -62,7 +62,7 @@ void GroupConsumer::RevokePartitions() {
     revoke_timer_ = executor_.PostAt(*revoke_by_, lifetime_.Guard([this] { Reconcile(); }));
     return;
   }
-  if (!options_.auto_commit) {
+  if (!options_.auto_commit || options_.transactional) {
     // Commits of the user that are already running must finish first.
     if (committing_ || !commit_waiters_.empty()) return;
     return FinishRevocation(revoked, absl::OkStatus());
@@ -107,6 +107,7 @@ void GroupConsumer::StartPartitions() {
   const uint64_t token = last_token_ + 1;
   v1::FetchOffsetsRequest request;
   request.set_group(options_.group);
+  request.set_require_stable(true);
   for (const auto& [name, id] : target_) {
     if (held_.count(name) > 0 ||
         !starting_.try_emplace(name, StartingPartition{id, token}).second) {
@@ -148,6 +149,7 @@ void GroupConsumer::HandleCommittedOffsets(uint64_t token,
     }
     Held& held = held_[name];
     held.id = found->second.id;
+    if (const auto before = rewound_.extract(name); before && before.mapped().id == held.id && !answer.has_offset()) held.chosen = before.mapped().chosen;
     if (answer.has_offset()) {
       held.committed = held.consumed = Offset(answer.offset());
       // Other clients send 0 if they do not know the leader epoch.
@@ -178,6 +180,8 @@ void GroupConsumer::RetryStarting(uint64_t token, const absl::Status& why) {
     }
     Reconcile();
   }));
+  // The previous owner's transaction usually ends within milliseconds.
+  if (ErrorCodeOf(why) == v1::UNSTABLE_OFFSET_COMMIT) return;
   // Does not apply the reset policy: the group may have a committed offset that the member could
   // not fetch.
   Report({GroupEvent::Kind::kTrouble, std::move(names), "",
@@ -195,8 +199,8 @@ void GroupConsumer::AssignConsumer() {
   std::vector<Consumer::Assignment> assignment;
   for (const auto& [name, held] : held_) {
     if (held.revoked) continue;
-    assignment.push_back(
-        {name, held.committed ? StartAt::At(*held.committed, held.epoch) : StartAt::Policy()});
+    const std::optional<Offset> start = held.committed ? held.committed : held.chosen;
+    assignment.push_back({name, start ? StartAt::At(*start, held.epoch) : StartAt::Policy()});
   }
   consumer_.Assign(assignment);
 }

@@ -34,6 +34,8 @@ class IdentitySource {
   void Ensure();
   // Requests a new epoch if `failed` is still the current identity.
   void Replace(const ProducerIdentity& failed);
+  // Sets an identity that comes from a transaction coordinator.
+  void Set(const ProducerIdentity& identity) { current_ = identity; }
 
   // The error of the last request; OK if it succeeded.
   const absl::Status& last_failure() const { return last_failure_; }

@@ -366,6 +366,13 @@ bool PartitionQueue::NeedsNewIdentity(const ProducerIdentity& current) const {
   return needs_identity_ && in_flight_ == 0 && identity_ == current;
 }
 
+absl::Status PartitionQueue::WhyBlocked() const {
+  for (const auto& batch : window_) {
+    if (batch->state == State::kWaiting && batch->sent_as_first && !batch->last_error.ok()) return batch->last_error;
+  }
+  return MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, "earlier records for " + ToString(partition_) + " have failed");
+}
+
 std::optional<MonotonicTime> PartitionQueue::Deadline() const {
   for (const auto& batch : window_) {
     if (batch->state != State::kDone && !batch->abandoned) return batch->deadline();

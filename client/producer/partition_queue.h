@@ -92,6 +92,9 @@ class PartitionQueue {
   // Returns true if the queue can continue only with another identity than `current`.
   bool NeedsNewIdentity(const ProducerIdentity& current) const;
 
+  // Returns the error after which NeedsNewIdentity() has become true.
+  absl::Status WhyBlocked() const;
+
   // The time at which the queue may send again after a failure.
   MonotonicTime retry_at() const { return retry_at_; }
   // The time at which the next sent batch expires; nullopt if there is none.

@@ -9,6 +9,7 @@
 #include "common/error/status_macros.h"
 #include "common/record/batch_reader.h"
 #include "common/record/record_view.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::client {
 namespace {
@@ -61,6 +62,7 @@ absl::Status ProduceBatch::Number(const ProducerIdentity& identity, int32_t base
     encoded_ = Renumbered(encoded_, identity, sequence);
   } else {
     builder_.SetProducer(identity.id, identity.epoch, sequence);
+    if (IsTransactionalProducer(identity.id)) builder_.SetTransactional();
     ASSIGN_OR_RETURN(auto encoded, builder_.Finish());
     encoded_ = std::move(encoded);
   }

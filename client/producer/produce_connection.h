@@ -44,6 +44,8 @@ class ProduceConnection
     Duration request_timeout = Duration::Seconds(30);
     // The maximum number of requests without an answer.
     size_t max_in_flight = 5;
+    // Empty if the producer has no transactions.
+    std::string transactional_id = {};
   };
 
   // Receives the result of each item once. The methods may call Send() again.

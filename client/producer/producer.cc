@@ -71,6 +71,12 @@ void Producer::Close(Duration timeout, absl::AnyInvocable<void()> done) {
   core_->Close(timeout, std::move(done));
 }
 
+void Producer::UseTransactions(std::string transactional_id) { core_->UseTransactions(std::move(transactional_id)); }
+
+void Producer::SetEpoch(ProducerId id, ProducerEpoch epoch) { core_->SetIdentity({id, epoch}); }
+
+void Producer::Discard(const absl::Status& why) { core_->Discard(why); }
+
 size_t Producer::buffered_bytes() const { return core_->accumulator().used(); }
 
 }  // namespace conclave::client

@@ -16,6 +16,7 @@
 #include "common/transport/transport.h"
 #include "common/types/time.h"
 #include "conclave/v1/produce.pb.h"
+#include "common/types/ids.h"
 
 namespace conclave::client {
 
@@ -126,6 +127,14 @@ class Producer {
 
  private:
   class Core;
+  friend class TransactionalProducer;
+
+  // The following methods are for TransactionalProducer, which obtains the id and the epochs.
+  void UseTransactions(std::string transactional_id);
+  // No record may be incomplete.
+  void SetEpoch(ProducerId id, ProducerEpoch epoch);
+  // Fails all records that are not completed. Do not call this from a callback of a record.
+  void Discard(const absl::Status& why);
 
   const absl::Status options_error_;
   const std::shared_ptr<Core> core_;

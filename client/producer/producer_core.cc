@@ -288,7 +288,15 @@ bool Producer::Core::IsIdle(const Partition& partition) const {
 void Producer::Core::Park(Partition& partition, MonotonicTime now,
                           std::optional<MonotonicTime> ready_at) {
   PartitionQueue& queue = partition.queue;
-  if (queue.NeedsNewIdentity(identity_.current())) identity_.Replace(identity_.current());
+  if (queue.NeedsNewIdentity(identity_.current())) {
+    if (transactional_id_.empty()) {
+      identity_.Replace(identity_.current());
+    } else {
+      // The epoch cannot change within a transaction, so the transaction must fail.
+      queue.FailWaiting(MonotonicTime::Never(), queue.WhyBlocked());
+      CollectCompleted(partition);
+    }
+  }
   if (IsIdle(partition)) {
     active_.erase(partition.lane);
     return;
@@ -425,7 +433,7 @@ ProduceConnection& Producer::Core::ConnectionTo(const MetadataCache::Leader& lea
   if (connection == nullptr || (connection->endpoint() != leader.endpoint && connection->idle())) {
     connection = std::make_unique<ProduceConnection>(
         ProduceConnection::Options{leader.endpoint, options_.acks, options_.request_timeout,
-                                   options_.max_in_flight},
+                                   options_.max_in_flight, transactional_id_},
         transport_, executor_, random_.Fork(leader.endpoint),
         static_cast<ProduceConnection::Owner&>(*this));
   }
@@ -573,8 +581,13 @@ void Producer::Core::Abort() {
   } else if (!metadata_.last_failure().ok()) {
     absl::StrAppend(&message, "; the last failure: ", Describe(metadata_.last_failure()));
   }
-  const absl::Status why = MakeError(v1::NOT_READY, std::move(message));
+  Discard(MakeError(v1::NOT_READY, std::move(message)));
+  if (close_done_) std::exchange(close_done_, nullptr)();
+}
+
+void Producer::Core::Discard(const absl::Status& why) {
   connections_.clear();
+  CollectNews();
   for (const auto& [name, lanes] : topics_) FailWaiting(name, MonotonicTime::Never(), why);
   for (const auto& partition : partitions_) {
     partition->queue.Abort(why);
@@ -589,11 +602,6 @@ void Producer::Core::Abort() {
   ready_.clear();
   NotifyCompleted();
   CheckFlushes();
-  if (close_done_) {
-    auto done = std::move(close_done_);
-    close_done_ = nullptr;
-    done();
-  }
 }
 
 void Producer::Core::CloseConnections() {

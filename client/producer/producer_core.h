@@ -41,6 +41,10 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   void Flush(absl::AnyInvocable<void()> done);
   void Close(Duration timeout, absl::AnyInvocable<void()> done);
 
+  void UseTransactions(std::string transactional_id) { transactional_id_ = std::move(transactional_id); }
+  void SetIdentity(const ProducerIdentity& identity) { identity_.Set(identity); }
+  void Discard(const absl::Status& why);
+
  private:
   struct Partition {
     Partition(LaneId lane_id, TopicPartition name, const PartitionQueue::Options& options,
@@ -138,6 +142,8 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   RecordAccumulator accumulator_;
   MetadataCache metadata_;
   IdentitySource identity_;
+  // Empty if the producer has no transactions.
+  std::string transactional_id_;
   // The partitions of each topic to which records were sent, by index.
   std::map<std::string, std::vector<LaneId>> topics_;
   // Topics with records that wait for metadata.

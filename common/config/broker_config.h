@@ -75,6 +75,11 @@ struct BrokerConfig {
   uint64_t compaction_bytes_per_second = 0;
   // How long a group without members keeps its committed offsets.
   Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
+  Duration transaction_max_timeout = Duration::Seconds(15 * 60);
+  Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
+  int kafka_transaction_version = 2;
+  // No setting changes this. The simulation begins near the last epoch of transactional producers.
+  ProducerEpoch first_producer_epoch;
   // The settings from which the other fields were made, for clients that ask for them.
   std::optional<Settings> settings;
 };

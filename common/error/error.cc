@@ -126,6 +126,7 @@ absl::StatusCode CanonicalCode(v1::ErrorCode code) {
     case v1::OFFSET_METADATA_TOO_LARGE:
     case v1::DUPLICATE_RESOURCE:
     case v1::UNACCEPTABLE_CREDENTIAL:
+    case v1::INVALID_TRANSACTION_TIMEOUT:
       return absl::StatusCode::kInvalidArgument;
     case v1::TOPIC_ALREADY_EXISTS:
     case v1::DUPLICATE_BROKER_REGISTRATION:
@@ -136,12 +137,14 @@ absl::StatusCode CanonicalCode(v1::ErrorCode code) {
     case v1::BROKER_ID_NOT_REGISTERED:
     case v1::UNKNOWN_MEMBER_ID:
     case v1::RESOURCE_NOT_FOUND:
+    case v1::TRANSACTIONAL_ID_NOT_FOUND:
       return absl::StatusCode::kNotFound;
     case v1::AUTHENTICATION_FAILED:
     case v1::LOGIN_EXPIRED:
       return absl::StatusCode::kUnauthenticated;
     case v1::TOPIC_AUTHORIZATION_FAILED:
     case v1::GROUP_AUTHORIZATION_FAILED:
+    case v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
     case v1::CLUSTER_AUTHORIZATION_FAILED:
       return absl::StatusCode::kPermissionDenied;
     case v1::OFFSET_OUT_OF_RANGE:

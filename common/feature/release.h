@@ -14,6 +14,8 @@ using FeatureLevel = int32_t;
 
 // The level of version 0.1.0.
 inline constexpr FeatureLevel kFirstLevel = 1;
+// This level adds transactions.
+inline constexpr FeatureLevel kTransactionLevel = 2;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

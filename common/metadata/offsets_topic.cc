@@ -25,6 +25,13 @@ const Configs& RequiredTopicConfigs(std::string_view topic) {
                                                   {"retention.ms", "-1"},
                                                   {"retention.bytes", "-1"},
                                                   {kUncleanLeaderElectionEnable, "false"}};
+  // A decision that a power loss undoes could commit a transaction on only some of its partitions.
+  static const auto* const kTransactions = [] {
+    auto* configs = new Configs(*kOffsets);
+    configs->emplace(kFlushPolicy, "fsync");
+    return configs;
+  }();
+  if (topic == kTransactionStateTopic) return *kTransactions;
   return topic == kConsumerOffsetsTopic ? *kOffsets : *kNone;
 }
 
@@ -42,8 +49,7 @@ absl::Status CheckRequiredTopicConfigs(std::string_view topic, const Configs& be
     return MakeError(
         v1::INVALID_CONFIG,
         absl::StrCat("topic ", std::string(topic),
-                     " stores the committed offsets of all consumer groups and "
-                     "must keep ",
+                     " stores ", topic == kConsumerOffsetsTopic ? "the committed offsets of all consumer groups" : "the outcomes of all transactions", " and must keep ",
                      key, "=", value, "; with ", key, "=", *new_value,
                      after.contains(key) ? "" : ", the default,",
                      " the cluster could lose them or fill its disks. Nothing was changed"));

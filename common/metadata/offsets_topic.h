@@ -11,9 +11,12 @@ namespace conclave {
 
 // The topic that stores the committed offsets and the members of all consumer groups.
 inline constexpr char kConsumerOffsetsTopic[] = "__consumer_offsets";
+// The topic that stores the state of all transactional ids.
+inline constexpr char kTransactionStateTopic[] = "__transaction_state";
+inline constexpr const char* kInternalTopics[] = {kConsumerOffsetsTopic, kTransactionStateTopic};
 
-// Returns the settings that `topic` must have, with their values. The result is empty for every
-// topic except __consumer_offsets. Other values could make the cluster lose committed offsets:
+// Returns the settings that `topic` must have, with their values. The result is empty for all
+// topics except the internal ones. Other values could make the cluster lose committed offsets:
 // retention would delete old offsets that are still valid, and an unclean leader election could
 // lose new ones. Without compaction, the topic would grow with every commit.
 const std::map<std::string, std::string>& RequiredTopicConfigs(std::string_view topic);

@@ -15,8 +15,7 @@ inline constexpr size_t kMaxTopicNameLength = 249;
 // the names of internal topics.
 absl::Status CheckTopicName(std::string_view name);
 
-// Returns true if the cluster itself owns the topic with this name. Only "__consumer_offsets" is
-// such a topic.
+// Returns true if the cluster itself owns the topic with this name.
 bool IsInternalTopicName(std::string_view name);
 
 // Returns true if users must not create a topic with this name, because it collides with an

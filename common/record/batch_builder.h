@@ -37,6 +37,8 @@ class BatchBuilder {
   // Sets the fields for idempotent producers (KIP-98). May be called at any time before Finish(). A
   // producer that retries a batch must use the same values again.
   void SetProducer(ProducerId id, ProducerEpoch epoch, int32_t base_sequence);
+  // Marks the batch as a part of the producer's transaction.
+  void SetTransactional() { header_.attributes |= kTransactionalAttribute; }
 
   // Returns the batch. At least one record must have been added. The builder must not be used
   // afterwards.

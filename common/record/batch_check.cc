@@ -11,6 +11,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/record/record_check.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave {
 namespace {
@@ -21,7 +22,7 @@ constexpr int64_t kMinRecordBytes = 7;
 constexpr uint16_t kCodecAttributes = 0x07;
 constexpr uint16_t kLogAppendTimeAttribute = 0x08;
 // The attribute bits that the format defines: codec, timestamp type, transactional, control and
-// delete horizon. The broker stores only the codec as the producer has sent it.
+// delete horizon. The broker stores only the codec and the transactional bit as they were sent.
 constexpr uint16_t kProducerAttributes = 0x7F;
 
 constexpr char kCrcMismatch[] = "but the CRC of its bytes is";
@@ -61,8 +62,10 @@ absl::Status CheckKind(const BatchHeader& header) {
   if (header.is_control()) {
     return refuse("only brokers may write control batches, but this one came from a producer");
   }
-  if (header.is_transactional()) {
-    return refuse("transactions come in a later release; send without a transactional id");
+  if (header.is_transactional() != IsTransactionalProducer(header.producer_id)) {
+    return refuse(absl::StrCat("producer ", header.producer_id.value(),
+        header.is_transactional() ? " has no transactional id, but the batch is transactional"
+                                  : " has a transactional id, so its batches must be transactional"));
   }
   if ((header.attributes & ~kProducerAttributes) != 0) {
     return refuse(
@@ -131,7 +134,8 @@ absl::Status CheckTimestamps(const RecordSummary& records, const ProduceLimits& 
   return absl::OkStatus();
 }
 
-// Returns the batch with another header and a correct CRC. The records are not copied.
+}  // namespace
+
 ProducedBatch WithHeader(const Buffer& batch, BatchHeader header) {
   std::string front(kBatchHeaderBytes, '\0');
   WriteBatchHeader(header, front.data());
@@ -144,8 +148,6 @@ ProducedBatch WithHeader(const Buffer& batch, BatchHeader header) {
   corrected.bytes.Append(records);
   return corrected;
 }
-
-}  // namespace
 
 absl::Status CheckBatchHeader(const BatchHeader& header) {
   if (header.magic != kBatchMagic) {
@@ -231,7 +233,7 @@ absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLi
   ASSIGN_OR_RETURN(const auto records, CheckRecords(batch, header, kMaxUnpackedBytes));
   RETURN_IF_ERROR(CheckKeys(records, header, limits));
   BatchHeader stored = header;
-  stored.attributes &= kCodecAttributes;
+  stored.attributes &= kCodecAttributes | kTransactionalAttribute;
   if (limits.log_append_time) {
     stored.attributes |= kLogAppendTimeAttribute;
     stored.max_timestamp_ms = limits.now.unix_millis();

@@ -77,9 +77,9 @@ struct ProducedBatch {
 //   MESSAGE_TOO_LARGE             larger than max_batch_bytes
 //   CORRUPT_MESSAGE               see CheckBatch()
 //   UNSUPPORTED_COMPRESSION_TYPE  see CheckCodec()
-//   INVALID_RECORD                no records, or gaps between their offsets; a control or
-//                                 transactional batch; unknown attributes; an invalid producer
-//                                 id, or one without epoch or sequence number
+//   INVALID_RECORD                no records, or gaps between their offsets; a control batch;
+//                                 unknown attributes; a producer id that is invalid, has no epoch
+//                                 or sequence number, or contradicts the transactional bit
 //   INVALID_RECORD, MESSAGE_TOO_LARGE  malformed records, see CheckRecords()
 //   INVALID_RECORD                a record has no key although the topic requires keys
 //   INVALID_TIMESTAMP             a record's timestamp is below -1 or outside the limits of the
@@ -90,6 +90,9 @@ struct ProducedBatch {
 // corrects it and the CRC, as Kafka's brokers do. The topic decides the timestamp type, whatever
 // the producer has set. The mark for a delete horizon (KIP-534) is removed.
 absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLimits& limits);
+
+// Returns the batch with another header and a correct CRC. The records are not copied.
+ProducedBatch WithHeader(const Buffer& batch, BatchHeader header);
 
 // Returns UNSUPPORTED_COMPRESSION_TYPE for a number that does not belong to any codec.
 absl::Status CheckCodec(const BatchHeader& header);

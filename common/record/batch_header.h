@@ -39,6 +39,9 @@ inline constexpr int8_t kBatchMagic = 2;
 // The timestamp of a record whose producer has not set one.
 inline constexpr int64_t kNoTimestamp = -1;
 
+inline constexpr uint16_t kTransactionalAttribute = 0x10;
+inline constexpr uint16_t kControlAttribute = 0x20;
+
 enum class Compression : int8_t { kNone = 0, kGzip = 1, kSnappy = 2, kLz4 = 3, kZstd = 4 };
 
 // Returns "none", "gzip", "snappy", "lz4" or "zstd".
@@ -75,8 +78,8 @@ struct BatchHeader {
   // Returns nullopt if the number does not belong to any codec.
   std::optional<Compression> compression() const;
   bool is_log_append_time() const { return (attributes & 0x08) != 0; }
-  bool is_transactional() const { return (attributes & 0x10) != 0; }
-  bool is_control() const { return (attributes & 0x20) != 0; }
+  bool is_transactional() const { return (attributes & kTransactionalAttribute) != 0; }
+  bool is_control() const { return (attributes & kControlAttribute) != 0; }
   bool has_producer() const { return producer_id.value() >= 0; }
   // Returns the sequence number of the last record. Sequence numbers continue at 0 after INT32_MAX
   // (KIP-98).

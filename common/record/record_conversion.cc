@@ -99,7 +99,7 @@ AppendedRecords AppendRecordsWithin(const RecordLimits& limits, const Buffer& ba
       appended.next = reader->header().next_offset();
       return appended;
     }
-    if (view.offset < from) continue;
+    if (view.offset < from || reader->header().is_control()) continue;
     const size_t weight = WeightOf(view);
     const bool must = limits.at_least_one && appended.bytes == 0;
     if (!must && appended.bytes + weight > limits.max_bytes) return appended;

@@ -58,6 +58,7 @@ struct AppendedRecords {
 };
 
 // Appends records like AppendRecords(), but stops before the first record that exceeds the limits.
+// A transaction marker has no records for clients.
 AppendedRecords AppendRecordsWithin(const RecordLimits& limits, const Buffer& batch, Offset from,
                                     google::protobuf::RepeatedPtrField<v1::Record>& out);
 

@@ -89,7 +89,7 @@ std::optional<BatchReader> OpenIfRecordsMayDiffer(const Buffer& batch, const abs
   if (batch.size() > kMaxInspectedBytes || !CheckBatch(batch).ok()) return std::nullopt;
   auto reader = BatchReader::Open(batch, kMaxInspectedBytes);
   if (!reader.ok() || reader->header().count < 2) return std::nullopt;
-  if (reader->header().is_control() || reader->header().is_transactional()) return std::nullopt;
+  if (reader->header().is_control()) return std::nullopt;
   return *std::move(reader);
 }
 

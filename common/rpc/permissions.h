@@ -9,7 +9,7 @@
 namespace conclave {
 
 // Answers what the client of one request or stream may do. The answers follow changes of the ACLs.
-// A denial is TOPIC_, GROUP_ or CLUSTER_AUTHORIZATION_FAILED, and goes to the audit log. After the
+// A denial is an error such as TOPIC_AUTHORIZATION_FAILED, and goes to the audit log. After the
 // client's login has ended, everything is denied.
 //
 // This base class allows everything. Not thread-safe; use it on the executor of the operation.

@@ -15,10 +15,10 @@
 
 namespace conclave::controller {
 
-OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports,
-                                    Random& random, Now now) {
+namespace {
+
+OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now) {
   OffsetsTopicGrowth growth;
-  const Topic* topic = image.FindTopic(std::string_view(kConsumerOffsetsTopic));
   if (topic == nullptr) return growth;
   std::map<int32_t, v1::ReassignPartitionsRequest> by_replicas;
   for (int32_t index = 0; index < std::ssize(topic->partitions); ++index) {
@@ -42,6 +42,18 @@ OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaRep
     for (v1::MetadataBatch& batch : change->batches) growth.batches.push_back(std::move(batch));
   }
   return growth;
+}
+
+}  // namespace
+
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now) {
+  OffsetsTopicGrowth all;
+  for (const std::string_view name : kInternalTopics) {
+    OffsetsTopicGrowth one = Grow(image.FindTopic(name), image, reports, random, now);
+    for (v1::MetadataBatch& batch : one.batches) all.batches.push_back(std::move(batch));
+    all.is_complete = all.is_complete && one.is_complete;
+  }
+  return all;
 }
 
 }  // namespace conclave::controller

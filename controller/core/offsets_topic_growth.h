@@ -14,8 +14,8 @@ struct OffsetsTopicGrowth {
   bool is_complete = true;
 };
 
-// Starts reassignments that give each partition of __consumer_offsets kDefaultReplicationFactor
-// replicas, as far as there are active brokers. The topic has fewer if a group has used the cluster
+// Starts reassignments that give each partition of the internal topics kDefaultReplicationFactor
+// replicas, as far as there are active brokers. A topic has fewer if a client has needed it
 // before all brokers were registered.
 OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports,
                                     Random& random, Now now);

@@ -338,7 +338,8 @@ absl::Status ClassicGroup::Heartbeat(const v1::ClassicHeartbeatRequest& heartbea
 // join.
 absl::Status ClassicGroup::AdmitCommit(const v1::CommitOffsetsRequest& commit, MonotonicTime now) {
   RETURN_IF_ERROR(CheckGeneration(commit.member_id(), commit.instance_id(), commit.member_epoch()));
-  if (state_ == State::kAssigning) return Rebalancing();
+  // Kafka's producers do not expect this error for a transaction.
+  if (state_ == State::kAssigning && !commit.has_transaction()) return Rebalancing();
   ExtendSession(commit.member_id(), now);
   return absl::OkStatus();
 }

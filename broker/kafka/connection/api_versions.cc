@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "common/kafka/api.h"
 #include "common/kafka/messages/api_versions.h"
+#include "common/feature/release.h"
 
 namespace conclave::kafka {
 
@@ -30,9 +31,20 @@ bool IsValidApiVersions(int16_t version, Reader& body) {
                                               IsSoftwareName(request.client_software_version));
 }
 
+// Clients choose their transaction protocol by this feature (KIP-890).
+void AddFeatures(const Environment& environment, ApiVersionsResponse& response) {
+  constexpr char kName[] = "transaction.version";
+  const FeatureLevel level = environment.addresses.feature_level();
+  if (level < kTransactionLevel) return;
+  const auto version = static_cast<int16_t>(environment.transaction_version);
+  response.supported_features.push_back({kName, 1, 2});
+  response.finalized_features.push_back({kName, version, version});
+  response.finalized_features_epoch = level;
+}
+
 }  // namespace
 
-Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header, Reader& body) {
+Buffer AnswerApiVersions(const ApiTable& apis, const Environment& environment, const RequestHeader& header, Reader& body) {
   ApiVersionsResponse response;
   const bool is_known = FindApi(header.api_key)->HasVersion(header.api_version);
   if (!is_known) response.error_code = ErrorCode::kUnsupportedVersion;
@@ -40,6 +52,7 @@ Buffer AnswerApiVersions(const ApiTable& apis, const RequestHeader& header, Read
     response.error_code = ErrorCode::kInvalidRequest;
     return WriteResponse(header.api_version, header.correlation_id, response);
   }
+  AddFeatures(environment, response);
   for (const Api& api : Apis()) {
     if (api.key != ApiKey::kApiVersions && (!is_known || apis.Find(api.key) == nullptr)) continue;
     // librdkafka up to 2.11.0 does not compress unless Produce 0 is listed (KAFKA-18659).

@@ -10,11 +10,14 @@
 #include "absl/status/status.h"
 #include "common/config/endpoint.h"
 #include "common/types/ids.h"
+#include <cstdint>
 
 namespace conclave::kafka {
 
 // Kafka's name for the log of the controllers.
 inline constexpr char kMetadataTopic[] = "__cluster_metadata";
+// The isolation level of consumers that read only committed transactions.
+inline constexpr int8_t kReadCommitted = 1;
 
 // Returns a topic's name for a native request. The result is valid UTF-8 and is short, because
 // native requests repeat it for each partition. An invalid name stays invalid.

@@ -33,6 +33,8 @@ struct Environment {
   security::Authenticator* authenticator = nullptr;
   // See KafkaLimits.
   Duration max_login = Duration();
+  // The setting `kafka.transaction.version`.
+  int transaction_version = 2;
   // The number of connections that have fetched. They share the memory for responses.
   size_t fetching_connections = 0;
   // Logs a warning about a client. The number of such lines is limited.

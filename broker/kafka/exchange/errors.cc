@@ -15,6 +15,7 @@ constexpr std::pair<v1::ErrorCode, ErrorCode> kRenamedErrors[] = {
     {v1::LEADER_CHANGED_AFTER_APPEND, ErrorCode::kNotLeaderOrFollower},
     {v1::TOPIC_DELETED, ErrorCode::kUnknownTopicId},
     {v1::LOG_TRUNCATED, ErrorCode::kOffsetOutOfRange},
+    {v1::TRANSACTION_ABORTED, ErrorCode::kTransactionAbortable},
     // Clients repeat a request after REQUEST_TIMED_OUT, or report that its outcome is unknown.
     {v1::NETWORK_EXCEPTION, ErrorCode::kRequestTimedOut},
     {v1::OVERLOADED, ErrorCode::kRequestTimedOut},

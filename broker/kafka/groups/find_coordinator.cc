@@ -11,6 +11,7 @@
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
 #include "common/rpc/group_methods.h"
+#include "common/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 namespace {
@@ -28,18 +29,12 @@ Coordinator NoCoordinator(const std::string& key, ErrorCode code, std::string me
           .error_message = std::move(message)};
 }
 
-Coordinator RefuseKeyType(const std::string& key, int8_t key_type) {
-  if (key_type != kTransactionKeyType) {
-    return NoCoordinator(key, ErrorCode::kInvalidRequest,
-                         "Conclave has coordinators only for consumer groups");
-  }
-  return NoCoordinator(key, ErrorCode::kClusterAuthorizationFailed,
-                       "Conclave does not support transactions; remove transactional.id from the "
-                       "settings of the producer");
-}
-
 Coordinator CoordinatorOf(const std::string& key,
                           const absl::StatusOr<v1::FindCoordinatorResponse>& found) {
+  // The feature level is too low. Producers show the text of this error, and do not retry.
+  if (ErrorCodeOf(found.status()) == v1::UNSUPPORTED_VERSION) {
+    return NoCoordinator(key, ErrorCode::kClusterAuthorizationFailed, std::string(found.status().message()));
+  }
   if (!found.ok()) {
     return NoCoordinator(key,
                          IsRetriable(found.status()) ? ErrorCode::kCoordinatorNotAvailable
@@ -61,17 +56,20 @@ Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest req
     exchange.CloseConnection(std::move(size));
     co_return response;
   }
-  if (request.key_type != kGroupKeyType) {
-    for (const std::string& key : keys)
-      response.coordinators.push_back(RefuseKeyType(key, request.key_type));
-  } else {
+  std::vector<absl::StatusOr<v1::FindCoordinatorResponse>> results(keys.size(),
+      MakeError(v1::INVALID_REQUEST, "Conclave has coordinators only for consumer groups and transactions"));
+  if (request.key_type == kGroupKeyType) {
     std::vector<v1::FindCoordinatorRequest> finds;
     for (const std::string& key : keys) finds.emplace_back().set_group(NativeString(key));
     auto calls = CallEach(exchange, group_methods::kFindCoordinator, std::move(finds));
-    const auto results = co_await calls;
-    for (size_t i = 0; i < keys.size(); ++i)
-      response.coordinators.push_back(CoordinatorOf(keys[i], results[i]));
+    results = co_await calls;
+  } else if (request.key_type == kTransactionKeyType) {
+    std::vector<v1::FindTransactionCoordinatorRequest> finds;
+    for (const std::string& key : keys) finds.emplace_back().set_transactional_id(NativeString(key));
+    auto calls = CallEach(exchange, transaction_methods::kFindTransactionCoordinator, std::move(finds));
+    results = co_await calls;
   }
+  for (size_t i = 0; i < keys.size(); ++i) response.coordinators.push_back(CoordinatorOf(keys[i], results[i]));
   for (const Coordinator& coordinator : response.coordinators)
     exchange.Report(coordinator.error_code);
   if (exchange.version() >= 4) co_return response;

@@ -7,8 +7,7 @@
 
 namespace conclave::kafka {
 
-// Finds the coordinators of groups. A transactional id gets CLUSTER_AUTHORIZATION_FAILED, because
-// only this error makes both librdkafka and Java's producer stop at once and show the message.
+// Finds the coordinators of groups and of transactional ids.
 Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest request,
                                                       Exchange& exchange);
 

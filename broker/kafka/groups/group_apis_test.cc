@@ -7,6 +7,7 @@
 #include "common/kafka/messages/delete_groups.h"
 #include "common/kafka/messages/find_coordinator.h"
 #include "common/rpc/group_methods.h"
+#include "common/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 namespace {
@@ -33,8 +34,11 @@ TEST_F(GroupApisTest, FindCoordinatorAnswersEachKeyInEveryVersion) {
       Ask(4, FindCoordinatorRequest{.coordinator_keys = {"other", "g"}}).coordinators;
   EXPECT_EQ(found.at(0).error_code, ErrorCode::kCoordinatorNotAvailable);
   EXPECT_EQ(found.at(1).node_id, 3);
-  EXPECT_EQ(Ask(2, FindCoordinatorRequest{.key = "g", .key_type = 1}).error_code,
-            ErrorCode::kClusterAuthorizationFailed);
+  EXPECT_EQ(Ask(2, FindCoordinatorRequest{.key = "g", .key_type = 2}).error_code, ErrorCode::kInvalidRequest);
+  Provide(transaction_methods::kFindTransactionCoordinator, [](const auto&) { return MakeError(v1::UNSUPPORTED_VERSION, "upgrade"); });
+  const auto refused = Ask(2, FindCoordinatorRequest{.key = "t", .key_type = 1});
+  EXPECT_EQ(refused.error_code, ErrorCode::kClusterAuthorizationFailed);
+  EXPECT_EQ(refused.error_message, "upgrade");
 }
 
 TEST_F(GroupApisTest, ManyGroupsAreAnsweredInTheirOrder) {

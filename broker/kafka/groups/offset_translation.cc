@@ -46,6 +46,9 @@ std::vector<FetchedGroup> GroupsOf(const OffsetFetchRequest& request, int16_t ve
 }
 
 OffsetFetchResponse::Partition FetchedPartition(const v1::CommittedOffset& offset) {
+  if (offset.error().code() == v1::UNSTABLE_OFFSET_COMMIT) {
+    return {.partition_index = offset.partition(), .committed_offset = -1, .error_code = ErrorCode::kUnstableOffsetCommit};
+  }
   if (!offset.has_offset()) return {.partition_index = offset.partition(), .committed_offset = -1};
   return {offset.partition(), offset.offset(), offset.leader_epoch(), offset.metadata()};
 }
@@ -150,6 +153,7 @@ std::vector<v1::FetchOffsetsRequest> ToNative(const OffsetFetchRequest& request,
     fetch.set_group(NativeString(group.group_id));
     if (group.member_epoch >= 0) fetch.set_member_id(NativeString(group.member_id));
     fetch.set_member_epoch(group.member_epoch);
+    fetch.set_require_stable(request.require_stable);
     if (!group.topics) continue;
     // A native request without topics would ask for all of them.
     if (group.topics->empty()) fetch.add_topics();

@@ -18,7 +18,6 @@ constexpr int16_t kFirstFetchWithStorageError = 6;
 constexpr int16_t kFirstFetchWithSessions = 7;
 constexpr int16_t kFirstFetchWithTopicIds = 13;
 constexpr int16_t kFirstFetchWithLeaderHints = 16;
-constexpr int8_t kReadCommitted = 1;
 
 // Returns a partition without its number. `Topic` is a topic or a forgotten topic of a request.
 template <class Topic>
@@ -40,6 +39,7 @@ v1::FetchSessionRequest ToNativeFetch(const FetchRequest& request, int16_t versi
   fetch.set_min_bytes(request.min_bytes);
   fetch.set_max_wait_ms(request.min_bytes > 0 ? std::max(request.max_wait_ms, 1) : 1);
   fetch.set_max_bytes(request.max_bytes);
+  fetch.set_read_committed(request.isolation_level == kReadCommitted);
   for (const FetchRequest::Topic& topic : request.topics) {
     const v1::FetchPartition named = FetchPartitionOf(topic, version);
     for (const FetchRequest::Partition& asked : topic.partitions) {
@@ -78,6 +78,7 @@ void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8
   }
   FetchResponse::Partition& partition = topics.back().partitions.emplace_back();
   partition.partition_index = result.partition();
+  // The list stays empty, because the broker has removed the aborted records itself.
   if (isolation != kReadCommitted) partition.aborted_transactions = std::nullopt;
   if (result.error().code() != v1::NONE) {
     partition.error_code = exchange.Report(FetchError(result.error().code(), exchange.version()));
@@ -87,7 +88,8 @@ void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8
     }
     return;
   }
-  partition.high_watermark = partition.last_stable_offset = result.high_watermark();
+  partition.high_watermark = result.high_watermark();
+  partition.last_stable_offset = result.has_last_stable_offset() ? result.last_stable_offset() : result.high_watermark();
   partition.log_start_offset = result.log_start_offset();
   partition.records = std::move(batches);
 }

@@ -63,6 +63,7 @@ bool IsKnownTimestamp(int64_t timestamp, int16_t version) {
 
 v1::ListOffsetsRequest ToNativeListing(const ListOffsetsRequest& request) {
   v1::ListOffsetsRequest native;
+  native.set_read_committed(request.isolation_level == kReadCommitted);
   for (const ListOffsetsRequest::Topic& topic : request.topics) {
     for (const ListOffsetsRequest::Partition& asked : topic.partitions) {
       v1::ListOffsetsPartition& partition = *native.add_partitions();

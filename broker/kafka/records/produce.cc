@@ -5,13 +5,15 @@
 #include <vector>
 
 #include "broker/kafka/exchange/conversions.h"
-#include "broker/kafka/exchange/errors.h"
 #include "broker/kafka/records/leader_hints.h"
 #include "broker/kafka/records/new_partitions.h"
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 #include "common/rpc/produce_methods.h"
+#include "broker/kafka/transactions/producer_apis.h"
+#include "broker/kafka/transactions/transaction_errors.h"
+#include "common/bytes/utf8.h"
 
 namespace conclave::kafka {
 namespace {
@@ -39,6 +41,10 @@ produce_methods::ProduceRequest ToNativeProduce(ProduceRequest& request, const E
   produce_methods::ProduceRequest native;
   native.message.set_acks(NativeAcks(request.acks));
   native.message.set_timeout_ms(request.timeout_ms);
+  if (request.transactional_id) {
+    native.message.set_transactional_id(ToValidUtf8(*request.transactional_id));
+    native.message.set_partitions_are_added(!HasNewEpochs(ApiKey::kProduce, exchange.version()));
+  }
   for (ProduceRequest::Topic& topic : request.topic_data) {
     const bool has_id = exchange.version() >= kFirstProduceWithTopicIds;
     const std::string key = has_id ? topic.topic_id.ToBytes() : NativeTopicName(topic.name);
@@ -71,7 +77,7 @@ ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version
   if (native == v1::CORRUPT_MESSAGE && !IsCrcMismatch(result.error().message())) {
     return ErrorCode::kInvalidRecord;
   }
-  const ErrorCode code = ToKafkaAtLeader(native);
+  const ErrorCode code = TransactionErrorOf(native, ApiKey::kProduce, version);
   if (code == ErrorCode::kKafkaStorageError && version < kFirstProduceWithStorageError) {
     return ErrorCode::kNotLeaderOrFollower;
   }
@@ -171,14 +177,13 @@ Future<InitProducerIdResponse> HandleInitProducerId(InitProducerIdRequest reques
                                                     Exchange& exchange) {
   InitProducerIdResponse response;
   response.producer_epoch = -1;
-  if (request.transactional_id) {
-    response.error_code =
-        exchange.Report(request.transactional_id->empty() ? ErrorCode::kInvalidRequest
-                                                          : ErrorCode::kUnsupportedVersion);
-    co_return response;
-  }
   if ((request.producer_id < 0) != (request.producer_epoch < 0)) {
     response.error_code = exchange.Report(ErrorCode::kInvalidRequest);
+    co_return response;
+  }
+  if (request.transactional_id) {
+    auto transactional = HandleInitTransactions(std::move(request), exchange);
+    response = co_await transactional;
     co_return response;
   }
   // Like Kafka, the broker ignores the previous id of a producer without transactions.

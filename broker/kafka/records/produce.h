@@ -11,7 +11,7 @@ namespace conclave::kafka {
 // With acks=0, an error closes the connection, because the client has no other way to notice it.
 Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange);
 
-// Gives an idempotent producer a new id. Refuses transactional producers.
+// Gives an idempotent producer a new id, or passes the request to HandleInitTransactions().
 Future<InitProducerIdResponse> HandleInitProducerId(InitProducerIdRequest request,
                                                     Exchange& exchange);
 

@@ -106,14 +106,12 @@ TEST_F(KafkaProduceTest, NamesTheNewLeaderWithItsAddressForThisListener) {
   EXPECT_EQ(response.node_endpoints[0].port, 9094);
 }
 
-TEST_F(KafkaProduceTest, AProducerRetriesWhileThereAreNoIdsAndTransactionsAreRefused) {
+TEST_F(KafkaProduceTest, AProducerRetriesWhileThereAreNoIds) {
   Provide(produce_methods::kInitProducerId,
           [](const auto&) { return MakeError(v1::NOT_READY, "not yet"); });
   InitProducerIdRequest request;
   request.transactional_id = std::nullopt;
   EXPECT_EQ(Ask(4, request).error_code, ErrorCode::kCoordinatorLoadInProgress);
-  request.transactional_id = "tx";
-  EXPECT_EQ(Ask(4, request).error_code, ErrorCode::kUnsupportedVersion);
 }
 
 }  // namespace

@@ -37,8 +37,10 @@ nlohmann::json EpochsJson(const EpochCache& epochs, Offset through) {
 }
 
 // Returns the contents of the file `producers`, complete up to the offset `through`.
-nlohmann::json ProducersJson(const ProducerState& producers, Offset through) {
-  return {{"producers", ProducersToJson(producers.producers())}, {"through", through.value()}};
+nlohmann::json ProducersJson(const DerivedState& state, Offset through) {
+  nlohmann::json json = {{"producers", ProducersToJson(state.producers().producers())}, {"through", through.value()}};
+  if (!state.transactions().empty()) json["transactions"] = TransactionsToJson(state.transactions());
+  return json;
 }
 
 absl::Status WriteTemporary(FileSystem& fs, const std::string& path, nlohmann::json contents,
@@ -72,6 +74,7 @@ absl::Status DerivedState::LoadEpochs() {
 
 absl::Status DerivedState::LoadProducers() {
   producers_.Clear();
+  transactions_ = {};
   producers_through_ = Offset(0);
   const std::string path = JoinPath(directory_, kProducersFile);
   const auto json = ReadSealedJson(fs_, path, kDerivedStateVersion);
@@ -80,6 +83,7 @@ absl::Status DerivedState::LoadProducers() {
     for (auto& [id, producer] : ProducersFromJson(json->at("producers"))) {
       producers_.Restore(id, std::move(producer));
     }
+    if (json->contains("transactions")) transactions_ = TransactionsFromJson(json->at("transactions"));
     producers_through_ = Offset(json->at("through").get<int64_t>());
   } catch (const nlohmann::json::exception& e) {
     LOG(WARNING) << path << " is rebuilt from the log: " << e.what();
@@ -100,9 +104,14 @@ absl::Status DerivedState::StoreEpochs(Offset through) {
 absl::Status DerivedState::StoreProducers(Offset through) {
   producers_limit_ = std::max(producers_limit_, through);
   absl::Status status = WriteSealedJson(fs_, JoinPath(directory_, kProducersFile),
-                                        kDerivedStateVersion, ProducersJson(producers_, through));
+                                        kDerivedStateVersion, ProducersJson(*this, through));
   if (status.ok()) producers_through_ = producers_limit_ = through;
   return status;
+}
+
+bool DerivedState::TruncateProducers(Offset end) {
+  const bool has_lost_marker = transactions_.TruncateTo(end);
+  return producers_.TruncateTo(end) || has_lost_marker;
 }
 
 absl::Status DerivedState::Load(Offset log_start, Offset log_end) {
@@ -111,7 +120,7 @@ absl::Status DerivedState::Load(Offset log_start, Offset log_end) {
   const bool epochs_too_far = epochs_through_ > log_end;
   const bool producers_too_far = producers_through_ > log_end;
   if (epochs_.TruncateTo(std::min(epochs_through_, log_end))) epochs_changed_ = true;
-  if (producers_too_far && producers_.TruncateTo(log_end)) {
+  if (producers_too_far && TruncateProducers(log_end)) {
     // The producers that were stored no longer match the log, so rebuild them from its start.
     producers_through_ = Offset(0);
   }
@@ -136,11 +145,13 @@ void DerivedState::FinishLoad(Offset log_start) {
 
 void DerivedState::BeginReplay(Offset log_start) {
   producers_.BeginReplay(log_start);
+  transactions_ = {};
   producers_noted_ = log_start;
 }
 
 void DerivedState::TrimTo(Offset start) {
   if (epochs_.TrimTo(start)) epochs_changed_ = true;
+  transactions_.ForgetAborted(start);
 }
 
 Offset DerivedState::incomplete_from() const { return std::min(epochs_noted_, producers_noted_); }
@@ -152,13 +163,14 @@ void DerivedState::AddBatch(const BatchHeader& header) {
   }
   if (header.next_offset() > producers_noted_) {
     producers_.AddBatch(header);
+    transactions_.AddBatch(header);
     producers_noted_ = header.next_offset();
   }
 }
 
 absl::StatusOr<bool> DerivedState::TruncateTo(Offset end) {
   if (epochs_.TruncateTo(end)) epochs_changed_ = true;
-  const bool replay = producers_.TruncateTo(end);
+  const bool replay = TruncateProducers(end);
   epochs_noted_ = std::min(epochs_noted_, end);
   producers_noted_ = std::min(producers_noted_, end);
   if (std::max(epochs_through_, epochs_limit_) > end) {
@@ -175,6 +187,7 @@ absl::StatusOr<bool> DerivedState::TruncateTo(Offset end) {
 void DerivedState::Forget(Offset start, const ProducerState::Producers& producers) {
   epochs_.Clear();
   producers_.Clear();
+  transactions_ = {};
   for (const auto& [id, producer] : producers) producers_.Restore(id, producer);
   epochs_noted_ = producers_noted_ = start;
 }
@@ -211,7 +224,7 @@ absl::Status DerivedState::BeginStore(std::vector<std::shared_ptr<File>>& files)
   }
   if (AreProducersStored()) return absl::OkStatus();
   return WriteTemporary(fs_, JoinPath(directory_, kProducersFile),
-                        ProducersJson(producers_, producers_noted_), files);
+                        ProducersJson(*this, producers_noted_), files);
 }
 
 absl::Status DerivedState::FinishStore() {

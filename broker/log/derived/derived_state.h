@@ -12,14 +12,15 @@
 #include "common/fs/file_system.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
+#include "broker/log/derived/transaction_index.h"
 
 namespace conclave::log {
 
 inline constexpr char kLeaderEpochsFile[] = "leader-epochs";
 inline constexpr char kProducersFile[] = "producers";
 
-// The state that is derived from the batches of a log: leader epochs and producers. Both are stored
-// in files, and each file contains the offset up to which it is complete. Batches after that offset
+// The state that is derived from the batches of a log: leader epochs, producers and transactions.
+// It is stored in two files, and each file contains the offset up to which it is complete. Batches after that offset
 // are read from the log again. If a file is missing or damaged, the whole log is read. Not
 // thread-safe.
 class DerivedState {
@@ -71,12 +72,18 @@ class DerivedState {
 
   const EpochCache& epochs() const { return epochs_; }
   const ProducerState& producers() const { return producers_; }
+  const TransactionIndex& transactions() const { return transactions_; }
+  // See TransactionIndex.
+  void ForgetAborted(Offset offset) { transactions_.ForgetAborted(offset); }
+  void MarkCommitted(Offset offset) { transactions_.MarkCommitted(offset); }
 
  private:
   absl::Status LoadEpochs();
   absl::Status LoadProducers();
   absl::Status StoreEpochs(Offset through);
   absl::Status StoreProducers(Offset through);
+  // Returns true if the producers and the transactions must be rebuilt.
+  bool TruncateProducers(Offset end);
   bool AreEpochsStored() const { return !epochs_changed_ && epochs_through_ >= epochs_noted_; }
   bool AreProducersStored() const { return producers_through_ == producers_noted_; }
 
@@ -84,6 +91,8 @@ class DerivedState {
   const std::string directory_;
   EpochCache epochs_;
   ProducerState producers_;
+  // Everything that applies to `producers_` applies to this, too. They share their file.
+  TransactionIndex transactions_;
   // The offsets up to which the files are complete.
   Offset epochs_through_;
   Offset producers_through_;

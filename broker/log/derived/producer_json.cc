@@ -15,6 +15,9 @@ nlohmann::json ProducersToJson(const ProducerState::Producers& producers) {
     }
     entries.push_back(
         {{"id", id.value()}, {"forgot", producer.forgot}, {"batches", std::move(batches)}});
+    if (const auto& marker = producer.marker) {
+      entries.back()["marker"] = {marker->epoch.value(), marker->number, marker->offset.value()};
+    }
   }
   return entries;
 }
@@ -30,10 +33,42 @@ ProducerState::Producers ProducersFromJson(const nlohmann::json& array) {
                                   Offset(batch.at(3).get<int64_t>()),
                                   Offset(batch.at(4).get<int64_t>())});
     }
-    if (producer.batches.empty()) continue;
+    if (const auto marker = entry.find("marker"); marker != entry.end()) {
+      producer.marker = {ProducerEpoch(marker->at(0).get<int16_t>()), marker->at(1).get<int32_t>(), Offset(marker->at(2).get<int64_t>())};
+    }
+    if (producer.batches.empty() && !producer.marker) continue;
     producers[ProducerId(entry.at("id").get<int64_t>())] = std::move(producer);
   }
   return producers;
+}
+
+nlohmann::json TransactionsToJson(const TransactionIndex& index) {
+  nlohmann::json open = nlohmann::json::array();
+  for (const auto& [producer, each] : index.contents().open) {
+    open.push_back({producer.value(), each.first_offset.value(), each.epoch.value()});
+  }
+  nlohmann::json aborted = nlohmann::json::array();
+  for (const TransactionIndex::Aborted& each : index.contents().aborted) {
+    aborted.push_back({each.producer.value(), each.first_offset.value(), each.marker.value(), each.stable_after.value()});
+  }
+  nlohmann::json markers = nlohmann::json::array();
+  for (const TransactionIndex::Marker& each : index.contents().markers) {
+    markers.push_back({each.offset.value(), each.stable_before.value()});
+  }
+  return {{"open", std::move(open)}, {"aborted", std::move(aborted)}, {"markers", std::move(markers)}};
+}
+
+TransactionIndex TransactionsFromJson(const nlohmann::json& object) {
+  const auto offset = [](const nlohmann::json& entry, size_t at) { return Offset(entry.at(at).get<int64_t>()); };
+  TransactionIndex::Contents contents;
+  for (const auto& entry : object.at("open")) {
+    contents.open[ProducerId(entry.at(0).get<int64_t>())] = {offset(entry, 1), ProducerEpoch(entry.at(2).get<int16_t>())};
+  }
+  for (const auto& entry : object.at("aborted")) {
+    contents.aborted.push_back({ProducerId(entry.at(0).get<int64_t>()), offset(entry, 1), offset(entry, 2), offset(entry, 3)});
+  }
+  for (const auto& entry : object.at("markers")) contents.markers.push_back({offset(entry, 0), offset(entry, 1)});
+  return TransactionIndex(std::move(contents));
 }
 
 }  // namespace conclave::log

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "broker/log/derived/producer_state.h"
+#include "broker/log/derived/transaction_index.h"
 
 namespace conclave::log {
 
@@ -12,6 +13,10 @@ namespace conclave::log {
 nlohmann::json ProducersToJson(const ProducerState::Producers& producers);
 // Throws nlohmann::json::exception if `array` has another form.
 ProducerState::Producers ProducersFromJson(const nlohmann::json& array);
+
+// The same for the object `transactions` in the file `producers`.
+nlohmann::json TransactionsToJson(const TransactionIndex& index);
+TransactionIndex TransactionsFromJson(const nlohmann::json& object);
 
 }  // namespace conclave::log
 

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::log {
 namespace {
@@ -20,11 +21,38 @@ Classification Refuse(Classification::Kind kind, v1::ErrorCode code, const Batch
   return result;
 }
 
+// Removes the batches and the marker at `end` and later. Returns true if nothing is left.
+bool CutProducer(ProducerState::Producer& producer, Offset end) {
+  std::erase_if(producer.batches, [&](const RememberedBatch& batch) { return batch.last_offset >= end; });
+  if (producer.marker && producer.marker->offset >= end) producer.marker.reset();
+  return producer.batches.empty() && !producer.marker;
+}
+
 }  // namespace
+
+ProducerEpoch ProducerState::Producer::epoch() const {
+  if (batches.empty()) return marker->epoch;
+  return marker ? std::max(marker->epoch, batches.back().epoch) : batches.back().epoch;
+}
+
+const RememberedBatch* ProducerState::Producer::LastOfEpoch() const {
+  return !batches.empty() && batches.back().epoch == epoch() ? &batches.back() : nullptr;
+}
+
+Offset ProducerState::Producer::last_offset() const {
+  return std::max(marker ? marker->offset : Offset(), batches.empty() ? Offset() : batches.back().last_offset);
+}
+
+bool ProducerState::HasEnded(ProducerId id, ProducerEpoch epoch, int32_t number) const {
+  const auto found = producers_.find(id);
+  if (found == producers_.end()) return false;
+  const std::optional<RememberedMarker>& marker = found->second.marker;
+  return epoch < found->second.epoch() || (marker && marker->epoch == epoch && IsAtOrBefore(number, marker->number));
+}
 
 Classification ProducerState::Classify(const BatchHeader& header) const {
   using Kind = Classification::Kind;
-  if (!header.has_producer()) return {};
+  if (!header.has_producer() || header.is_control()) return {};
   const auto found = producers_.find(header.producer_id);
   if (found == producers_.end()) {
     if (header.base_sequence == 0) return {};
@@ -32,13 +60,18 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
     result.kind = Kind::kUnknownProducer;
     return result;
   }
-  const RememberedBatch& last = found->second.batches.back();
-  if (header.producer_epoch < last.epoch) {
+  const ProducerEpoch epoch = found->second.epoch();
+  if (header.producer_epoch < epoch && header.is_transactional()) {
     return Refuse(Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,
-                  absl::StrCat("a newer instance with epoch ", last.epoch.value(),
+                  "its transaction has ended. It has timed out, or a newer instance has replaced the producer");
+  }
+  if (header.producer_epoch < epoch) {
+    return Refuse(Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,
+                  absl::StrCat("a newer instance with epoch ", epoch.value(),
                                " has replaced it: stop this producer"));
   }
-  if (header.producer_epoch > last.epoch) {
+  const RememberedBatch* last = found->second.LastOfEpoch();
+  if (header.producer_epoch > epoch || last == nullptr) {
     if (header.base_sequence == 0) return {};
     return Refuse(Kind::kOutOfOrder, v1::OUT_OF_ORDER_SEQUENCE_NUMBER, header,
                   "the sequence numbers of a new epoch start at 0");
@@ -53,7 +86,7 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
       return result;
     }
   }
-  const int32_t expected = SequenceAfter(last.last_sequence, 1);
+  const int32_t expected = SequenceAfter(last->last_sequence, 1);
   if (header.base_sequence == expected) return {};
   return Refuse(
       Kind::kOutOfOrder, v1::OUT_OF_ORDER_SEQUENCE_NUMBER, header,
@@ -62,10 +95,15 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
 }
 
 void ProducerState::AddBatch(const BatchHeader& header) {
-  if (!header.has_producer() || header.is_control()) return;
+  const std::optional<TransactionMarker> marker = MarkerOf(header);
+  if (!header.has_producer() || (header.is_control() && !marker)) return;
   Producer& producer = producers_[header.producer_id];
-  producer.batches.push_back({header.producer_epoch, header.base_sequence, header.last_sequence(),
-                              header.base_offset, header.last_offset()});
+  if (marker) {
+    producer.marker = {marker->producer_epoch, marker->number, header.base_offset};
+  } else {
+    producer.batches.push_back({header.producer_epoch, header.base_sequence, header.last_sequence(),
+                                header.base_offset, header.last_offset()});
+  }
   if (producer.batches.size() > kRememberedBatches) {
     producer.batches.erase(producer.batches.begin());
     producer.forgot = true;
@@ -78,13 +116,15 @@ void ProducerState::AddBatch(const BatchHeader& header) {
 void ProducerState::RemoveOldest() {
   std::vector<Offset> ends;
   ends.reserve(producers_.size());
-  for (const auto& [id, producer] : producers_) ends.push_back(producer.batches.back().last_offset);
+  for (const auto& [id, producer] : producers_) ends.push_back(producer.last_offset());
   const auto cut = ends.begin() + static_cast<std::ptrdiff_t>(std::min(
                                       ends.size() - 1, ends.size() - max_producers_ * 9 / 10));
   std::nth_element(ends.begin(), cut, ends.end());
   const Offset oldest_kept = *cut;
   std::erase_if(producers_, [&](const auto& entry) {
-    return entry.second.batches.back().last_offset < oldest_kept;
+    const auto& [id, producer] = entry;
+    const bool has_ended = producer.marker && producer.marker->offset == producer.last_offset();
+    return producer.last_offset() < oldest_kept && (has_ended || !IsTransactionalProducer(id));
   });
 }
 
@@ -93,10 +133,10 @@ bool ProducerState::TruncateTo(Offset end) {
   for (auto it = producers_.begin(); it != producers_.end();) {
     Producer& producer = it->second;
     const size_t before = producer.batches.size();
-    std::erase_if(producer.batches,
-                  [&](const RememberedBatch& batch) { return batch.last_offset >= end; });
+    if (producer.marker && producer.marker->offset >= end) incomplete = true;
+    const bool is_empty = CutProducer(producer, end);
     if (producer.batches.size() != before && producer.forgot) incomplete = true;
-    it = producer.batches.empty() ? producers_.erase(it) : std::next(it);
+    it = is_empty ? producers_.erase(it) : std::next(it);
   }
   return incomplete;
 }
@@ -104,9 +144,7 @@ bool ProducerState::TruncateTo(Offset end) {
 ProducerState::Producers ProducerState::Below(Offset end) const {
   Producers below = producers_;
   for (auto it = below.begin(); it != below.end();) {
-    std::erase_if(it->second.batches,
-                  [&](const RememberedBatch& batch) { return batch.last_offset >= end; });
-    it = it->second.batches.empty() ? below.erase(it) : std::next(it);
+    it = CutProducer(it->second, end) ? below.erase(it) : std::next(it);
   }
   return below;
 }
@@ -124,6 +162,7 @@ void ProducerState::EndReplay() {
     now.forgot = now.forgot || old.forgot || all.size() > kRememberedBatches;
     if (all.size() > kRememberedBatches) all.erase(all.begin(), all.end() - kRememberedBatches);
     now.batches = std::move(all);
+    if (!now.marker) now.marker = old.marker;
   }
   before_replay_.clear();
 }

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
+#include <optional>
 
 namespace conclave::log {
 
@@ -21,6 +22,15 @@ struct RememberedBatch {
   Offset last_offset;
 
   friend bool operator==(const RememberedBatch&, const RememberedBatch&) = default;
+};
+
+// The last transaction marker of a producer that is in the log.
+struct RememberedMarker {
+  ProducerEpoch epoch;
+  int32_t number = 0;
+  Offset offset;
+
+  friend bool operator==(const RememberedMarker&, const RememberedMarker&) = default;
 };
 
 struct Classification {
@@ -43,12 +53,17 @@ class ProducerState {
  public:
   static constexpr size_t kRememberedBatches = 5;
 
-  // If there are more producers than this, the ones with the oldest last batch are removed.
+  // If there are more producers than this, the ones with the oldest last batch are removed, unless
+  // they have an open transaction.
   explicit ProducerState(size_t max_producers = 100'000) : max_producers_(max_producers) {}
 
   // Returns what the batch is: new, a duplicate, or invalid. A batch without a producer id is
   // always new.
   Classification Classify(const BatchHeader& header) const;
+
+  // Returns true if a marker has ended this transaction of the producer, or if the producer has a
+  // greater epoch by now. Its markers and its verifications are then late, and must be ignored.
+  bool HasEnded(ProducerId id, ProducerEpoch epoch, int32_t number) const;
 
   // Adds a batch that was appended at the offset in its header. This checks nothing, because the
   // batch is already in the log.
@@ -68,10 +83,17 @@ class ProducerState {
   void Clear() { producers_.clear(); }
 
   struct Producer {
-    // The last batches of the producer, the oldest first; at least one.
+    // The last batches of the producer, the oldest first. Empty only if it has a marker.
     std::vector<RememberedBatch> batches;
     // True if the producer has sent older batches that are no longer in the list.
     bool forgot = false;
+    std::optional<RememberedMarker> marker = std::nullopt;
+
+    ProducerEpoch epoch() const;
+    // Returns the last batch if it has the present epoch; otherwise nullptr.
+    const RememberedBatch* LastOfEpoch() const;
+    // The last offset of its last batch or marker.
+    Offset last_offset() const;
 
     friend bool operator==(const Producer&, const Producer&) = default;
   };

@@ -159,11 +159,14 @@ void Compactor::Plan(Job& job, Replica& replica) {
   if (log.synced_offset() < log.newest_segment()) replica.RequestSegmentSync();
   const Offset committed = replica.high_watermark();
   replication::LeaderReplica* leader = replica.leader();
-  auto plan =
-      compaction::PlanCompaction(log.ClosedSegments(committed, now), log.compaction(),
-                                 ConfigFor(space_, *replica.config().compaction),
-                                 leader != nullptr ? leader->TombstoneLimit() : committed, now);
-  if (!plan) return;
+  const Offset stable = replica.last_stable_offset();
+  Offset tombstone_limit = leader != nullptr ? leader->TombstoneLimit() : committed;
+  // After a restart, a stored open transaction would never meet its removed marker.
+  if (!log.transactions().empty()) tombstone_limit = std::min(tombstone_limit, log.producers_stored_through());
+  auto plan = compaction::PlanCompaction(log.ClosedSegments(stable, now), log.compaction(),
+                                 ConfigFor(space_, *replica.config().compaction), tombstone_limit, now);
+  // After a restart, the last stable offset may be lower than at the previous pass.
+  if (!plan || plan->end > std::max(stable, log.log_start())) return;
   if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;
   if (leader != nullptr) leader->TombstonesRemoved(plan->tombstones_end);
   job.started_at = Now();

@@ -11,6 +11,11 @@ v1::RememberedProducers ProducersToProto(const log::ProducerState::Producers& pr
     v1::RememberedProducer* one = proto.add_producers();
     one->set_id(id.value());
     one->set_forgot(producer.forgot);
+    if (producer.marker) {
+      one->mutable_marker()->set_epoch(producer.marker->epoch.value());
+      one->mutable_marker()->set_transaction_number(producer.marker->number);
+      one->mutable_marker()->set_offset(producer.marker->offset.value());
+    }
     for (const log::RememberedBatch& batch : producer.batches) {
       v1::RememberedBatch* remembered = one->add_batches();
       remembered->set_epoch(batch.epoch.value());
@@ -33,7 +38,10 @@ log::ProducerState::Producers ProducersFromProto(const v1::RememberedProducers& 
                                   batch.first_sequence(), batch.last_sequence(),
                                   Offset(batch.first_offset()), Offset(batch.last_offset())});
     }
-    if (!producer.batches.empty()) producers[ProducerId(one.id())] = std::move(producer);
+    if (one.has_marker()) {
+      producer.marker = {ProducerEpoch(static_cast<int16_t>(one.marker().epoch())), one.marker().transaction_number(), Offset(one.marker().offset())};
+    }
+    if (!producer.batches.empty() || producer.marker) producers[ProducerId(one.id())] = std::move(producer);
   }
   return producers;
 }

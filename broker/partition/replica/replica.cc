@@ -43,6 +43,11 @@ Offset Replica::high_watermark() const {
   return high_watermark_;
 }
 
+Offset Replica::last_stable_offset() const {
+  const Offset committed = high_watermark();
+  return std::min(committed, std::max(log_->transactions().LastStableOffset(committed), log_->log_start()));
+}
+
 Offset Replica::tombstones_removed_below() const {
   return std::min(log_->tombstones_removed_below(), log_->log_end());
 }
@@ -196,13 +201,13 @@ void Replica::FailWaitingAppends(const absl::Status& why) {
 absl::StatusOr<log::AppendResult> Replica::Append(const Buffer& batch, const BatchHeader& header) {
   CHECK(leader_ != nullptr);
   options_.space->AboutToWrite(batch.size());
-  if (const absl::Status& space = options_.space->Check(); !space.ok()) return space;
+  if (const absl::Status& space = options_.space->Check(); !space.ok() && !header.is_control()) return space;
   auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), TakeAppendTime());
   if (!appended.ok() || !appended->duplicate) AfterAppend(appended.status());
   if (appended.ok() && !appended->duplicate) {
     leader_->Appended(log_->log_end(), clock_.Now());
     options_.traffic->received_bytes += batch.size();
-    options_.traffic->received_records += static_cast<uint64_t>(header.count);
+    if (!header.is_control()) options_.traffic->received_records += static_cast<uint64_t>(header.count);
   }
   return appended;
 }
@@ -244,7 +249,7 @@ RemovalId Replica::RemoveRecords(Offset before, Callback done) {
 
 void Replica::ApplyRetention() {
   CHECK(leader_ != nullptr);
-  RemoveBefore(log_->RetentionStart(clock_.WallNow(), high_watermark()));
+  RemoveBefore(log_->RetentionStart(clock_.WallNow(), last_stable_offset()));
 }
 
 void Replica::CompleteCommits() {
@@ -277,6 +282,7 @@ void Replica::ProcessPending() {
   callbacks_.RunCompleted();
   if (high_watermark() != notified_high_watermark_) {
     notified_high_watermark_ = high_watermark();
+    log_->MarkCommitted(notified_high_watermark_);
     has_changed_ = true;
   }
   if (std::exchange(has_changed_, false)) watchers_.Notify(id());
@@ -475,8 +481,9 @@ absl::Status Replica::Append(const Buffer& batches) {
   options_.space->AboutToWrite(batches.size());
   const absl::Status& space =
       is_being_added_ ? options_.space->CheckForNewReplica() : options_.space->Check();
-  if (!space.ok()) return space;
   ASSIGN_OR_RETURN(const auto checked, CheckBatchRun(batches));
+  const auto is_marker = [](const PlacedBatch& batch) { return batch.header.is_control(); };
+  if (!space.ok() && !std::ranges::all_of(checked, is_marker)) return space;
   absl::Status appended = log_->AppendAsFollower(batches, checked, TakeAppendTime());
   AfterAppend(appended);
   return appended;

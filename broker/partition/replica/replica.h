@@ -77,6 +77,10 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   log::PartitionLog& log() { return *log_; }
   const log::PartitionLog& log() const { return *log_; }
   Offset high_watermark() const;
+  // All transactions below this offset have a committed marker (KIP-98).
+  Offset last_stable_offset() const;
+  // The offset at which a consumer's read ends.
+  Offset ReadLimit(bool read_committed) const { return read_committed ? last_stable_offset() : high_watermark(); }
   Offset tombstones_removed_below() const override;
   // True if a reassignment is adding this replica and it has not joined the ISR yet.
   bool is_being_added() const { return is_being_added_; }
@@ -153,7 +157,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void AppendLater(const BatchHeader& header, size_t bytes, Callback append);
   size_t waiting_bytes() const { return waiting_appends_.bytes(); }
   // Appends a batch. It must have passed CheckProduced(), which returned `header`. Returns
-  // OUT_OF_RESOURCES if the disk has too little free space.
+  // OUT_OF_RESOURCES if the disk has too little free space, except for a transaction marker.
   absl::StatusOr<log::AppendResult> Append(const Buffer& batch, const BatchHeader& header);
 
   // Calls `done` when the high watermark has reached `end`. Calls it with an error if the
@@ -167,7 +171,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // an error if the leadership cannot be verified.
   void ConfirmLeadership(Callback done);
 
-  // Deletes the records below `before` (KIP-107). `before` must not exceed the high watermark. The
+  // Deletes the records below `before` (KIP-107). `before` must not exceed the last stable offset. The
   // log start moves as soon as these records are durable; consumers cannot read them after that.
   // Calls `done` when every replica in the ISR has deleted them, and the ISR has its minimum size.
   // Calls it with an error if the deletion fails, or if the leadership ends earlier; the records

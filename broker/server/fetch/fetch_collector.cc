@@ -24,7 +24,7 @@ size_t Remaining(size_t limit, size_t used) { return limit - std::min(limit, use
 FetchCollector::FetchCollector(const FetchContext& context, v1::FetchRequest request,
                                std::string client, size_t first, std::function<void()> on_work)
     : context_(context),
-      decode_(request.decode()),
+      mode_{request.decode(), request.read_committed()},
       client_{std::move(client)},
       max_bytes_(FetchLimit(request.max_bytes(), kDefaultFetchBytes)),
       on_work_(std::move(on_work)) {
@@ -288,7 +288,7 @@ size_t FetchCollector::Add(v1::FetchPartition asked) {
   unused_.pop_back();
   FetchCursor::Owner& owner = *this;
   cursors_[index] =
-      std::make_unique<FetchCursor>(context_, owner, std::move(asked), index, decode_);
+      std::make_unique<FetchCursor>(context_, owner, std::move(asked), index, mode_);
   flags_[index].reported = Flags().reported;
   MarkChanged(index);
   return index;

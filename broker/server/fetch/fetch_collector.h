@@ -121,7 +121,7 @@ class FetchCollector : private FetchCursor::Owner {
   size_t RoomForFiles() const;
 
   const FetchContext& context_;
-  const bool decode_;
+  const FetchMode mode_;
   const ReadClient client_;
   size_t max_bytes_;
   const std::function<void()> on_work_;

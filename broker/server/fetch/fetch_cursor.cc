@@ -13,6 +13,7 @@ namespace conclave::broker {
 namespace {
 
 constexpr int32_t kDefaultPartitionBytes = 1 << 20;
+constexpr size_t kMaxAbortedPerRead = 1'000;
 
 absl::Status CheckRange(const Replica& replica, Offset position) {
   const Offset start = replica.log().log_start();
@@ -27,12 +28,12 @@ absl::Status CheckRange(const Replica& replica, Offset position) {
 }  // namespace
 
 FetchCursor::FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPartition asked,
-                         size_t index, bool decode)
+                         size_t index, FetchMode mode)
     : context_(context),
       owner_(owner),
       asked_(std::move(asked)),
       index_(index),
-      decode_(decode),
+      mode_(mode),
       position_(asked_.offset()) {
   collected_.next_offset = position_;
 }
@@ -93,7 +94,12 @@ const Replica* FetchCursor::CheckPartition() {
 }
 
 bool FetchCursor::ShouldRead(const Replica& replica) const {
-  return file_read_ == nullptr && room() > 0 && collected_.next_offset < replica.high_watermark();
+  return file_read_ == nullptr && room() > 0 && collected_.next_offset < replica.ReadLimit(mode_.read_committed);
+}
+
+log::AbortedTransactions FetchCursor::AbortedIn(const Replica& replica, Offset& limit) const {
+  if (!mode_.read_committed) return {};
+  return replica.log().transactions().AbortedIn(collected_.next_offset, limit, kMaxAbortedPerRead);
 }
 
 bool FetchCursor::ReadFromMemory(size_t max_bytes) {
@@ -101,14 +107,17 @@ bool FetchCursor::ReadFromMemory(size_t max_bytes) {
   if (replica == nullptr || !ShouldRead(*replica) || max_bytes == 0) return true;
   max_bytes = std::min(max_bytes, room());
   const Offset from = collected_.next_offset;
-  const Offset limit = replica->high_watermark();
-  auto found = replica->log().ReadFromMemory(from, max_bytes, limit);
+  const Offset limit = replica->ReadLimit(mode_.read_committed);
+  Offset end = limit;
+  const log::AbortedTransactions aborted = AbortedIn(*replica, end);
+  auto found = replica->log().ReadFromMemory(from, max_bytes, end);
   if (!found.ok()) {
     Add(found.status(), limit);
     return true;
   }
-  if (!*found || (decode_ && !IsQuickToDecode((*found)->batches))) return false;
-  Add(decode_ ? DecodeBatches(replica->name(), (*found)->batches, from, max_bytes)
+  if (!*found || (mode_.decode && !IsQuickToDecode((*found)->batches))) return false;
+  (*found)->batches = aborted.Hide(std::move((*found)->batches));
+  Add(mode_.decode ? DecodeBatches(replica->name(), (*found)->batches, from, max_bytes)
               : KeepBatches(**std::move(found)),
       limit);
   return true;
@@ -119,14 +128,17 @@ void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
   if (replica == nullptr || !ShouldRead(*replica)) return;
   max_bytes = std::min(max_bytes, room());
   file_read_bytes_ = max_bytes;
-  file_read_limit_ = replica->high_watermark();
-  auto reader = replica->log().BeginRead(collected_.next_offset, max_bytes, file_read_limit_);
+  file_read_limit_ = replica->ReadLimit(mode_.read_committed);
+  Offset end = file_read_limit_;
+  log::AbortedTransactions aborted = AbortedIn(*replica, end);
+  auto reader = replica->log().BeginRead(collected_.next_offset, max_bytes, end);
   if (!reader.ok()) return Add(reader.status(), file_read_limit_);
   file_read_ = std::make_unique<FileRead<PartitionRead>>(
       context_.reads, client, *replica, *std::move(reader),
-      [max_bytes, decode = decode_,
+      [max_bytes, decode = mode_.decode, aborted = std::move(aborted),
        name = replica->name()](log::LogReader& files) -> absl::StatusOr<PartitionRead> {
         ASSIGN_OR_RETURN(log::LogRead read, files.Read(max_bytes));
+        read.batches = aborted.Hide(std::move(read.batches));
         if (decode) return DecodeBatches(name, read.batches, files.from(), max_bytes);
         return KeepBatches(std::move(read));
       },
@@ -170,6 +182,7 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
   }
   if (replica != nullptr) {
     result.set_high_watermark(replica->high_watermark().value());
+    if (const Offset stable = replica->last_stable_offset(); stable < replica->high_watermark()) result.set_last_stable_offset(stable.value());
     result.set_log_start_offset(replica->log().log_start().value());
   }
   PartitionRead read = std::exchange(collected_, {});

@@ -15,8 +15,15 @@
 #include "broker/server/fetch/partition_read.h"
 #include "common/rpc/fetch_methods.h"
 #include "conclave/v1/fetch.pb.h"
+#include "broker/log/derived/aborted_transactions.h"
 
 namespace conclave::broker {
+
+// The fields of a v1::FetchRequest that say which records the client gets, and in which form.
+struct FetchMode {
+  bool decode = false;
+  bool read_committed = false;
+};
 
 // One partition of a fetch: its position, and the committed records that were read for the next
 // response. Each read continues after the collected records. A read is repeated only if its result
@@ -37,7 +44,7 @@ class FetchCursor : private ReplicaWatcher {
 
   // The references must outlive this object. `index` is the place of `asked` in the request.
   FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPartition asked, size_t index,
-              bool decode);
+              FetchMode mode);
   ~FetchCursor() override;
   FetchCursor(const FetchCursor&) = delete;
   FetchCursor& operator=(const FetchCursor&) = delete;
@@ -88,6 +95,8 @@ class FetchCursor : private ReplicaWatcher {
   void Unwatch();
   // Returns true if there are committed records after the collected ones, and room for them.
   bool ShouldRead(const Replica& replica) const;
+  // Returns the transactions to hide in the next read. May lower its `limit`.
+  log::AbortedTransactions AbortedIn(const Replica& replica, Offset& limit) const;
   void Add(absl::StatusOr<PartitionRead> read, Offset limit);
   void DiscardCollected();
 
@@ -95,7 +104,7 @@ class FetchCursor : private ReplicaWatcher {
   Owner& owner_;
   v1::FetchPartition asked_;
   const size_t index_;
-  const bool decode_;
+  const FetchMode mode_;
 
   // The offset at which the next response begins.
   Offset position_;

@@ -65,6 +65,10 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   result.set_log_start_offset(replica.log().log_start().value());
   result.set_high_watermark(leader.high_watermark().value());
   result.set_log_end_offset(replica.log().log_end().value());
+  if (const Offset stable = replica.last_stable_offset(); stable < leader.high_watermark()) result.set_last_stable_offset(stable.value());
+  if (request_.with_markers()) {
+    for (const Offset marker : replica.log().transactions().RecentMarkers(leader.high_watermark())) result.add_markers(marker.value());
+  }
   if (asked.spec() == v1::OFFSET_SPEC_EARLIEST) {
     const Offset start = replica.log().log_start();
     result.set_offset(start.value());
@@ -79,8 +83,10 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
                                   "know yet what is committed; try again"));
   }
   if (asked.spec() == v1::OFFSET_SPEC_LATEST) {
-    result.set_offset(leader.high_watermark().value());
-    result.set_offset_leader_epoch(leader.leader_epoch().value());
+    const Offset latest = replica.ReadLimit(request_.read_committed());
+    result.set_offset(latest.value());
+    const auto epoch = latest < leader.high_watermark() ? replica.log().epochs().EpochOf(latest) : std::nullopt;
+    result.set_offset_leader_epoch(epoch.value_or(leader.leader_epoch()).value());
     return absl::OkStatus();
   }
   if (!v1::OffsetSpec_IsValid(asked.spec())) {
@@ -104,6 +110,7 @@ absl::Status OffsetListing::SearchFiles(const Replica& replica,
   } else {
     // The client may continue at the high watermark. Records after this one were not searched.
     result.set_high_watermark(searched_until_.value());
+    if (Offset(result.last_stable_offset()) >= searched_until_) result.clear_last_stable_offset();
   }
   return absl::OkStatus();
 }
@@ -115,7 +122,7 @@ absl::Status OffsetListing::StartSearch(const Replica& replica,
                      absl::StrCat(replica.name(), ": the time limit has passed before the search"));
   }
   const log::PartitionLog& log = replica.log();
-  searched_until_ = replica.high_watermark();
+  searched_until_ = replica.ReadLimit(request_.read_committed());
   const bool is_batch = asked.spec() == v1::OFFSET_SPEC_BATCH;
   const Offset from = std::max(Offset(asked.offset()), log.log_start());
   if (is_batch && from >= searched_until_) return absl::OkStatus();

@@ -9,9 +9,9 @@
 namespace conclave::broker {
 
 GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Random& random,
-                     Outputs outputs, ReplicaSet& replicas, Executor& executor)
-    : CoordinatorHost(group::kGroups, id, replicas, executor),
-      outputs_(std::move(outputs)),
+                     Outputs outputs, ReplicaSet& replicas, PeerCaller& peers)
+    : CoordinatorHost(group::kGroups, id, replicas, peers.executor()),
+      outputs_(std::move(outputs)), peers_(peers),
       coordinator_(config, random) {
   coordinator_.SetClassicMembership(classic_);
   std::vector<group::GroupCoordinator::TopicChange> topics;
@@ -23,12 +23,20 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
   coordinator_.TopicsChanged(topics, {deleted.begin(), deleted.end()}, Now());
 }
 
+void GroupHost::Verify(group::VerifyTransaction action) {
+  peers_.Verify(std::move(action.verify), [this, weak = weak_from_this(), request = action.request](const auto& result) {
+    if (const auto self = weak.lock()) Coordinator()->TransactionVerified(request, result, Now());
+  });
+}
+
 bool GroupHost::ExecuteActions() {
   return ExecuteAll(adapter_.TakeActions(), [this](group::Action& action) {
     if (const auto* send = std::get_if<group::Send>(&action)) {
       outputs_.send(send->stream, send->message);
     } else if (const auto* end = std::get_if<group::EndStream>(&action)) {
       outputs_.end(end->stream, end->status);
+    } else if (auto* verify = std::get_if<group::VerifyTransaction>(&action)) {
+      Verify(std::move(*verify));
     } else {
       outputs_.reply(std::get<group::Reply>(std::move(action)));
     }

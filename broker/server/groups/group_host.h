@@ -11,8 +11,8 @@
 #include "broker/group/heartbeat_adapter.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/coordinator_host.h"
-#include "common/executor/executor.h"
 #include "common/random/random.h"
+#include "broker/server/coordinators/peer_caller.h"
 
 namespace conclave::broker {
 
@@ -28,7 +28,7 @@ class GroupHost final : public CoordinatorHost {
 
   // This broker must be the leader of `id`.
   GroupHost(PartitionId id, group::CoordinatorConfig config, const Random& random, Outputs outputs,
-            ReplicaSet& replicas, Executor& executor);
+            ReplicaSet& replicas, PeerCaller& peers);
 
   // The committed state of the groups.
   const group::GroupImage& groups() const { return coordinator_.committed(); }
@@ -41,11 +41,13 @@ class GroupHost final : public CoordinatorHost {
  private:
   coordinator::Coordinator& state_machine() override { return coordinator_; }
   bool ExecuteActions() override;
+  void Verify(group::VerifyTransaction action);
   absl::Status Admit(group::GroupRecord& record, FeatureLevel level) const override {
     return group::AdmitRecord(record, level);
   }
 
   const Outputs outputs_;
+  PeerCaller& peers_;
   group::GroupCoordinator coordinator_;
   group::ClassicCoordinator classic_{coordinator_};
   group::HeartbeatAdapter adapter_{coordinator_};

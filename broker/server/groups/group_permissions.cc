@@ -49,6 +49,9 @@ void GroupPermissions::HideIn(
 
 auto GroupPermissions::Screen(v1::CommitOffsetsRequest& request) const
     -> absl::StatusOr<Screened<v1::CommitOffsetsResponse>> {
+  if (request.has_transaction()) {
+    RETURN_IF_ERROR(permissions_->Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, request.transaction().transactional_id()));
+  }
   const DeniedItems<v1::OffsetCommitResult> denied(
       *request.mutable_offsets(),
       [this](const v1::OffsetCommit& commit, int) -> std::optional<v1::OffsetCommitResult> {

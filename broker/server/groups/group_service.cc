@@ -12,6 +12,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/rpc/group_methods.h"
+#include "common/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 namespace {
@@ -138,17 +139,10 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   bool ended_ = false;
 };
 
-GroupService::GroupService(ClusterId cluster_id, BrokerId self, Duration offsets_retention,
-                           const Random& random, ReplicaSet& replicas, FailoverCaller& controllers,
-                           Executor& executor)
-    : cluster_id_(cluster_id),
-      self_(self),
-      offsets_retention_(offsets_retention),
-      random_(random),
-      replicas_(replicas),
-      executor_(executor),
+GroupService::GroupService(Duration offsets_retention, const Random& random, ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers)
+    : offsets_retention_(offsets_retention), random_(random), replicas_(replicas), peers_(peers), executor_(peers.executor()),
       coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
-                    controllers, executor) {}
+                    controllers, executor_) {}
 
 GroupService::~GroupService() = default;
 
@@ -191,11 +185,11 @@ void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
 
 std::shared_ptr<GroupHost> GroupService::MakeHost(const PartitionId& id) {
   group::CoordinatorConfig config;
-  config.self = self_;
+  config.self = replicas_.self();
   config.offsets_retention = offsets_retention_;
   return std::make_shared<GroupHost>(id, config,
                                      random_.Fork(absl::StrCat("group host ", ++last_host_)),
-                                     HostOutputs(), replicas_, executor_);
+                                     HostOutputs(), replicas_, peers_);
 }
 
 GroupHost::Outputs GroupService::HostOutputs() {
@@ -224,6 +218,16 @@ absl::StatusOr<GroupHost*> GroupService::HostOf(const std::string& group) {
   return coordinators_.HostOf(group);
 }
 
+void GroupService::AbortTransaction(const std::string& group, ProducerId producer, int32_t number) {
+  const auto host = HostOf(group);
+  if (!host.ok()) return;
+  v1::EndGroupTransactionRequest abort;
+  abort.set_group(group);
+  abort.set_producer_id(producer.value());
+  abort.set_transaction_number(number);
+  (*host)->Coordinator()->EndTransaction(NewRequest([](group::Reply) {}), abort, (*host)->Now());
+}
+
 // --- Calls
 
 group::RequestId GroupService::NewRequest(ReplyHandler handler) {
@@ -241,6 +245,9 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
         if constexpr (requires { request.client_host(); }) {
           request.set_client_id(ClientIdOf(context));
           request.set_client_host(ClientHostOf(context));
+        }
+        if constexpr (requires { request.cluster_id(); }) {
+          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok()) return respond(ours);
         }
         auto screened =
             Screen<Response>(GroupPermissions(replicas_.image(), context.guard), request);
@@ -355,12 +362,7 @@ void GroupService::AddMethods(MethodTable& table) {
       group_methods::kFindCoordinator, executor_,
       [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,
              Responder<v1::FindCoordinatorResponse> respond) {
-        if (!request.cluster_id().empty() && request.cluster_id() != cluster_id_.ToBytes()) {
-          return respond(MakeError(
-              v1::INCONSISTENT_CLUSTER_ID,
-              absl::StrCat("broker ", self_.value(), " belongs to cluster ", cluster_id_.ToString(),
-                           ", but the request is for another cluster")));
-        }
+        if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok()) return respond(ours);
         if (absl::Status named = CheckNamed(request.group()); !named.ok()) return respond(named);
         respond(coordinators_.topic().Find(request.group(), caller.listener));
       });
@@ -381,6 +383,7 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
   AddCall(table, group_methods::kDeleteGroup, &group::GroupCoordinator::DeleteGroup);
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
+  AddCall(table, transaction_methods::kEndGroupTransaction, &group::GroupCoordinator::EndTransaction);
   table.Unary<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse>(
       group_methods::kDescribeGroups, executor_,
       [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,

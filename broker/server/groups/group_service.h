@@ -32,10 +32,10 @@ namespace conclave::broker {
 // All references must outlive it.
 class GroupService {
  public:
-  // `controllers` must call back on `executor`.
-  GroupService(ClusterId cluster_id, BrokerId self, Duration offsets_retention,
+  // `controllers` must call back on the executor of `peers`.
+  GroupService(Duration offsets_retention,
                const Random& random, ReplicaSet& replicas, FailoverCaller& controllers,
-               Executor& executor);
+               PeerCaller& peers);
   ~GroupService();
 
   void AddMethods(MethodTable& table);
@@ -47,6 +47,10 @@ class GroupService {
   // Returns the committed state of all groups that this broker coordinates. The pointers are valid
   // until the next change.
   std::vector<const group::GroupImage*> Images() const;
+
+  // Deletes the pending offsets of a transaction that will never get a marker. If that fails, they
+  // stay in Images().
+  void AbortTransaction(const std::string& group, ProducerId producer, int32_t number);
 
  private:
   class MemberStream;
@@ -67,11 +71,10 @@ class GroupService {
                   Responder<v1::ListGroupsResponse> respond);
   group::RequestId NewRequest(ReplyHandler handler);
 
-  const ClusterId cluster_id_;
-  const BrokerId self_;
   const Duration offsets_retention_;
   Random random_;
   ReplicaSet& replicas_;
+  PeerCaller& peers_;
   Executor& executor_;
   CoordinatorSet<GroupHost, group::GroupImage> coordinators_;
   uint64_t last_host_ = 0;

@@ -73,6 +73,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   struct Range {
     Offset start;
     Offset end;
+    std::vector<Offset> markers;
   };
   struct Commit {
     // The index of the group in `groups_`.
@@ -128,6 +129,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     const Partition* partition = image.FindPartition(id);
     const Broker* leader = partition == nullptr ? nullptr : image.FindBroker(partition->leader);
     if (leader == nullptr) return;
+    requests[leader->endpoint].set_with_markers(spec == v1::OFFSET_SPEC_LATEST);
     v1::ListOffsetsPartition& asked = *requests[leader->endpoint].add_partitions();
     asked.set_topic_id(id.topic.ToBytes());
     asked.set_partition(id.index.value());
@@ -141,7 +143,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     if (!is_new) return;
     const Replica* replica = replicas_.Find(commit.id);
     if (replica != nullptr && replica->leader() != nullptr) {
-      range->second = Range{replica->log().log_start(), replica->high_watermark()};
+      range->second = Range{replica->log().log_start(), replica->high_watermark(), replica->log().transactions().RecentMarkers(replica->high_watermark())};
     } else {
       AddQuery(commit.id, v1::OFFSET_SPEC_LATEST, Offset(), range_queries_);
     }
@@ -195,7 +197,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
       if (!topic || result.error().code() != v1::NONE) continue;
       const PartitionId id{*topic, PartitionIndex(asked.partition())};
       if (asked.spec() == v1::OFFSET_SPEC_LATEST) {
-        ranges_[id] = Range{Offset(result.log_start_offset()), Offset(result.high_watermark())};
+        ranges_[id] = Range{Offset(result.log_start_offset()), Offset(result.high_watermark()), {}};
+ for (const int64_t marker : result.markers()) ranges_[id]->markers.emplace_back(marker);
       } else if (result.timestamp_ms() >= 0) {
         timestamps_[{id, Offset(asked.offset())}] = WallTime::FromUnixMillis(result.timestamp_ms());
       }
@@ -212,7 +215,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     TopicLag& lag = commit.group < max_series_ ? lags_[{groups_[commit.group], topic->name}]
                                                : lags_[{kOther, kOther}];
     const Range& range = *ranges_.at(commit.id);
-    lag.Add(commit.id, commit.offset, range.start, range.end);
+    lag.Add(commit.id, commit.offset, range.start, range.end, range.markers);
   }
 
   void AddLags() {

@@ -9,6 +9,7 @@
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/partition_metrics.h"
 #include "broker/server/shards/shard_survey.h"
+#include "broker/server/metrics/transaction_metrics.h"
 
 namespace conclave::broker {
 namespace {
@@ -38,6 +39,7 @@ void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
         sums->log_bytes[directory] += values.log_bytes;
       topics_of_shards_[number] = std::move(part->topics);
     };
+    AddTransactionMetrics(shard, part->samples);
     AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport_, shard.executor(),
                     shards_.shards().size(), part->samples, [&shard, part, report, add] {
                       AddShardMetrics(shard.replicas(), shard.executor(), *part,

@@ -5,12 +5,13 @@
 namespace conclave::broker {
 
 void TopicLag::Add(const PartitionId& id, Offset committed, Offset log_start,
-                   Offset high_watermark) {
+                   Offset high_watermark, std::span<const Offset> markers) {
   const Offset next = std::max(committed, log_start);
   deleted_records_ += next - committed;
-  if (next >= high_watermark) return;
-  records_ += high_watermark - next;
-  unread_.emplace_back(high_watermark - next, Position(id, next));
+  const int64_t unread = high_watermark - next - (markers.end() - std::ranges::lower_bound(markers, next));
+  if (unread <= 0) return;
+  records_ += unread;
+  unread_.emplace_back(unread, Position(id, next));
 }
 
 std::set<TopicLag::Position> TopicLag::SelectPositions(size_t limit) {

@@ -11,6 +11,7 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
+#include <span>
 
 namespace conclave::broker {
 
@@ -21,7 +22,8 @@ class TopicLag {
   using Position = std::pair<PartitionId, Offset>;
   using Timestamps = std::map<Position, WallTime>;
 
-  void Add(const PartitionId& id, Offset committed, Offset log_start, Offset high_watermark);
+  // `markers` are the offsets of transaction markers, in ascending order. They are no records.
+  void Add(const PartitionId& id, Offset committed, Offset log_start, Offset high_watermark, std::span<const Offset> markers = {});
 
   // Returns the number of unread records that still exist.
   int64_t records() const { return records_; }

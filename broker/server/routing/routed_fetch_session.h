@@ -37,6 +37,7 @@ class RoutedFetchSession
   bool has_begun_ = false;
   // The first request decides this for the whole session.
   bool decodes_ = false;
+  bool reads_committed_ = false;
   // These describe the request in progress.
   size_t unanswered_ = 0;
   bool is_incremental_ = false;

@@ -12,6 +12,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/joint_wait.h"
+#include "common/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 
@@ -22,6 +23,17 @@ auto PassTo(const Responder<Response>& responder) {
   return [respond = responder](absl::StatusOr<Response> response) mutable {
     respond(std::move(response));
   };
+}
+
+template <class Request>
+int ShardOfCoordinator(const ShardFinder& finder, const Request& request) {
+  if constexpr (requires { request.group(); }) {
+    return finder.ShardOf(request.group());
+  } else if constexpr (requires { request.transactional_id(); }) {
+    return finder.ShardOfTransaction(request.transactional_id());
+  } else {
+    return finder.ShardOfTransaction(ProducerId(request.producer_id()));
+  }
 }
 
 }  // namespace
@@ -61,23 +73,23 @@ void Router::Fetch(v1::FetchRequest request, RequestContext caller,
 }
 
 // An incomplete list would look like a complete one, so the error of one shard fails the request.
-// The groups of a stuck shard are moving to other brokers.
-void Router::ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
-                        Responder<v1::ListGroupsResponse> respond) {
-  using Result = absl::StatusOr<v1::ListGroupsResponse>;
-  const auto joined = std::make_shared<Result>(v1::ListGroupsResponse());
+// The coordinators of a stuck shard are moving to other brokers.
+template <class Request, class Response>
+void Router::AddList(MethodTable& table, const Method<Request, Response>& method) {
+  table.Unary<Request, Response>(method, executor(), [this, method](const Request& request, const RequestContext& caller, Responder<Response> respond) {
+  const auto joined = std::make_shared<absl::StatusOr<Response>>(Response());
   const auto unanswered = std::make_shared<int>(0);
   for (int shard = 0; shard < shards_.count(); ++shard) {
     if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
     ++*unanswered;
-    shards_.Call<v1::ListGroupsRequest, v1::ListGroupsResponse>(
-        shard, group_methods::kListGroups, request, caller,
-        [joined, unanswered, respond](const Result& part) mutable {
+    shards_.Call<Request, Response>(shard, method, request, caller,
+        [joined, unanswered, respond](const absl::StatusOr<Response>& part) mutable {
           if (!part.ok()) *joined = part;
           if (joined->ok()) (*joined)->MergeFrom(*part);
           if (--*unanswered == 0) respond(std::move(*joined));
         });
   }
+  });
 }
 
 template <class Request, class Response>
@@ -96,11 +108,11 @@ void Router::AddSplit(MethodTable& table, const Method<Request, Response>& metho
 }
 
 template <class Request, class Response>
-void Router::AddForGroup(MethodTable& table, const Method<Request, Response>& method) {
+void Router::AddForCoordinator(MethodTable& table, const Method<Request, Response>& method) {
   table.Unary<Request, Response>(
       method, executor(),
       [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
-        const int shard = finder_.ShardOf(request.group());
+        const int shard = ShardOfCoordinator(finder_, request);
         shards_.Call<Request, Response>(shard, method, std::move(request), caller, PassTo(respond));
       });
 }
@@ -127,19 +139,32 @@ void Router::AddMethods(MethodTable& table) {
   AddSplit(table, fetch_methods::kOffsetsForLeaderEpoch);
   AddSplit(table, admin_methods::kDeleteRecords);
   AddSplit(table, group_methods::kDescribeGroups);
-  table.Unary<v1::ListGroupsRequest, v1::ListGroupsResponse>(
-      group_methods::kListGroups, executor(), std::bind_front(&Router::ListGroups, this));
+  AddList(table, group_methods::kListGroups);
   AddStream<RoutedMember>(table, group_methods::kMember);
-  AddForGroup(table, group_methods::kFindCoordinator);
-  AddForGroup(table, group_methods::kConsumerHeartbeat);
-  AddForGroup(table, group_methods::kJoinGroup);
-  AddForGroup(table, group_methods::kSyncGroup);
-  AddForGroup(table, group_methods::kClassicHeartbeat);
-  AddForGroup(table, group_methods::kLeaveGroup);
-  AddForGroup(table, group_methods::kCommitOffsets);
-  AddForGroup(table, group_methods::kFetchOffsets);
-  AddForGroup(table, group_methods::kDeleteGroup);
-  AddForGroup(table, group_methods::kDeleteOffsets);
+  AddForCoordinator(table, group_methods::kFindCoordinator);
+  AddForCoordinator(table, group_methods::kConsumerHeartbeat);
+  AddForCoordinator(table, group_methods::kJoinGroup);
+  AddForCoordinator(table, group_methods::kSyncGroup);
+  AddForCoordinator(table, group_methods::kClassicHeartbeat);
+  AddForCoordinator(table, group_methods::kLeaveGroup);
+  AddForCoordinator(table, group_methods::kCommitOffsets);
+  AddForCoordinator(table, group_methods::kFetchOffsets);
+  AddForCoordinator(table, group_methods::kDeleteGroup);
+  AddForCoordinator(table, group_methods::kDeleteOffsets);
+  AddForCoordinator(table, transaction_methods::kFindTransactionCoordinator);
+  AddForCoordinator(table, transaction_methods::kInitTransactions);
+  AddForCoordinator(table, transaction_methods::kAddToTransaction);
+  AddForCoordinator(table, transaction_methods::kEndTransaction);
+  AddForCoordinator(table, transaction_methods::kAbortTransaction);
+  AddForCoordinator(table, transaction_methods::kAbortProducerTransaction);
+  AddForCoordinator(table, transaction_methods::kDescribeTransaction);
+  AddForCoordinator(table, transaction_methods::kVerifyTransaction);
+  AddForCoordinator(table, transaction_methods::kFindTransaction);
+  AddForCoordinator(table, transaction_methods::kAbortAtCoordinator);
+  AddForCoordinator(table, transaction_methods::kEndGroupTransaction);
+  AddList(table, transaction_methods::kListTransactions);
+  AddSplit(table, transaction_methods::kWriteMarkers);
+  AddSplit(table, transaction_methods::kDescribeProducers);
 }
 
 }  // namespace conclave::broker

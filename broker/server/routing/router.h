@@ -37,15 +37,15 @@ class Router {
                  ProduceCall::Answer answer);
   void Fetch(v1::FetchRequest request, RequestContext caller,
              Responder<fetch_methods::FetchResponse> respond);
-  void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
-                  Responder<v1::ListGroupsResponse> respond);
 
-  // These functions add a method whose items are split by shard, a method for a single group, and a
-  // stream.
+  // These functions add a method whose items are split by shard, a method for one coordinator, a
+  // method that joins the lists of all shards, and a stream.
   template <class Request, class Response>
   void AddSplit(MethodTable& table, const Method<Request, Response>& method);
   template <class Request, class Response>
-  void AddForGroup(MethodTable& table, const Method<Request, Response>& method);
+  void AddForCoordinator(MethodTable& table, const Method<Request, Response>& method);
+  template <class Request, class Response>
+  void AddList(MethodTable& table, const Method<Request, Response>& method);
   template <class Routed, class In, class Out>
   void AddStream(MethodTable& table, const Method<In, Out>& method);
 

@@ -4,6 +4,7 @@
 #include "common/metadata/offsets_topic.h"
 #include "common/metadata/shard_scope.h"
 #include "common/metadata/topic_name.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::broker {
 
@@ -16,12 +17,22 @@ int ShardFinder::ShardOf(const PartitionId& id) const {
   return shard && *shard < shards_.count() && !shards_.IsStuck(*shard) ? *shard : AnyShard();
 }
 
-int ShardFinder::ShardOf(const std::string& group) const {
-  const Topic* topic = image_.FindTopic(std::string_view(kConsumerOffsetsTopic));
+int ShardFinder::ShardOf(const std::string& group) const { return ShardOfKey(kConsumerOffsetsTopic, group); }
+
+int ShardFinder::ShardOfTransaction(const std::string& transactional_id) const { return ShardOfKey(kTransactionStateTopic, transactional_id); }
+
+int ShardFinder::ShardOfTransaction(ProducerId producer) const {
+  const Topic* topic = image_.FindTopic(std::string_view(kTransactionStateTopic));
+  if (topic == nullptr || !IsTransactionalProducer(producer)) return AnyShard();
+  return ShardOf(PartitionId{topic->id, PartitionIndex(CoordinatorPartitionOf(producer))});
+}
+
+int ShardFinder::ShardOfKey(const char* topic_name, const std::string& key) const {
+  const Topic* topic = image_.FindTopic(std::string_view(topic_name));
   if (topic == nullptr) return AnyShard();
   const auto partitions = static_cast<int32_t>(topic->partitions.size());
   return ShardOf(
-      PartitionId{topic->id, PartitionIndex(coordinator::PartitionOfKey(group, partitions))});
+      PartitionId{topic->id, PartitionIndex(coordinator::PartitionOfKey(key, partitions))});
 }
 
 int ShardFinder::AnyShard() const {

@@ -9,7 +9,7 @@
 
 namespace conclave::broker {
 
-// Finds the shard of a partition or a group. If no working shard of this broker has it, the finder
+// Finds the shard of a partition or a coordinator. If no working shard of this broker has it, the finder
 // returns another shard, which answers with the right error. It checks no permissions.
 //
 // Not thread-safe. `shards` must outlive this object.
@@ -26,10 +26,14 @@ class ShardFinder {
     return id.ok() ? ShardOf(*id) : AnyShard();
   }
   int ShardOf(const std::string& group) const;
+  int ShardOfTransaction(const std::string& transactional_id) const;
+  int ShardOfTransaction(ProducerId producer) const;
   int ShardOf(const PartitionId& id) const;
   int AnyShard() const;
 
  private:
+  int ShardOfKey(const char* topic_name, const std::string& key) const;
+
   const BrokerId self_;
   const ShardCaller& shards_;
   MetadataImage image_;

@@ -47,17 +47,24 @@ absl::Status CheckTopic(const MetadataImage& image, const Replica& replica) {
 }
 
 // Returns the offset below which the records are deleted. `asked` is that offset, or -1 for the
-// high watermark.
+// last stable offset. The records of an open transaction must stay, because it may still commit.
 absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
   const Offset high_watermark = replica.high_watermark();
+  const Offset stable = replica.last_stable_offset();
   if (asked == kHighWatermark) {
-    if (replica.leader()->IsHighWatermarkCurrent()) return high_watermark;
+    if (replica.leader()->IsHighWatermarkCurrent()) return stable;
     return MakeError(v1::OFFSET_NOT_AVAILABLE,
                      absl::StrCat(replica.name(),
                                   ": the leader has just been elected and does not know the high "
                                   "watermark yet; try again"));
   }
-  if (asked >= 0 && Offset(asked) <= high_watermark) return Offset(asked);
+  if (asked >= 0 && Offset(asked) <= stable) return Offset(asked);
+  if (asked >= 0 && Offset(asked) <= high_watermark) {
+    return MakeError(v1::OFFSET_OUT_OF_RANGE,
+                     absl::StrCat(replica.name(), ": records before offset ", asked,
+                                  " cannot be deleted, because a transaction is open at offset ", stable.value(),
+                                  ". Wait for its end; 'conclave transaction list' shows it"));
+  }
   return MakeError(v1::OFFSET_OUT_OF_RANGE,
                    absl::StrCat(replica.name(), ": records before offset ", asked,
                                 " cannot be deleted. The log start offset is ",

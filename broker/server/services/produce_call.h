@@ -19,6 +19,7 @@
 #include "common/rpc/permissions.h"
 #include "common/rpc/produce_methods.h"
 #include "conclave/v1/produce.pb.h"
+#include "broker/server/services/verification_queue.h"
 
 namespace conclave::broker {
 
@@ -34,6 +35,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     std::function<absl::StatusOr<ReplicaHandle>(const PartitionName&, Permissions&)> find_leader;
     std::function<ReplicaHandle(const PartitionId&)> find_replica;
     Executor& executor;
+    // Only tests without transactions leave this out.
+    VerificationQueue* verifications = nullptr;
   };
   using Answer = std::function<void(v1::ProduceResponse)>;
 
@@ -52,6 +55,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     Offset base_offset;
     // The batches that wait until the log can take them, in their order.
     std::vector<ProducedBatch> unappended;
+    // The transaction that the coordinator has verified for this partition.
+    std::optional<int32_t> transaction_number;
   };
 
   void Run(Permissions& permissions);
@@ -62,6 +67,11 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // Calls CheckProduced(), unless the checks of this request have taken too long already.
   absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;
+  // Stores a transactional batch, if necessary after its verification.
+  absl::Status StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index, Permissions& permissions);
+  void Verified(int index, const VerificationQueue::Result& result);
+  // Returns OK if a marker is certain to follow the batch, if it is appended now.
+  absl::Status CheckTransaction(const Replica& replica, const BatchHeader& header, int index) const;
   absl::Status Store(Replica& replica, const ProducedBatch& batch, int index);
   void StoreLate(Replica& replica, int index, absl::Status status);
   absl::Status StoreNow(Replica& replica, const ProducedBatch& batch, int index);

@@ -28,7 +28,7 @@ class ProduceService {
   ProduceService(Produce produce, Executor& executor)
       : produce_(std::move(produce)), executor_(executor) {}
   // Appends to the logs of `replicas`.
-  ProduceService(ReplicaSet& replicas, Executor& executor);
+  ProduceService(ReplicaSet& replicas, VerificationQueue& verifications, Executor& executor);
 
   void AddMethods(MethodTable& table);
 

@@ -47,6 +47,15 @@ ReplicaSet::Environment ReplicaEnvironmentOf(const Shard::Context& context, int 
           .on_unconfirmed = events.on_unconfirmed};
 }
 
+transaction::TransactionConfig TransactionConfigOf(const BrokerConfig& broker) {
+  transaction::TransactionConfig config;
+  config.self = broker.broker_id;
+  config.max_timeout = broker.transaction_max_timeout;
+  config.id_expiration = broker.transactional_id_expiration;
+  config.first_epoch = broker.first_producer_epoch;
+  return config;
+}
+
 }  // namespace
 
 Shard::Shard(const Context& context, int number, const ShardScope& scope,
@@ -59,13 +68,17 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
       replicas_(ReplicaOptionsOf(context, number, scope),
                 ReplicaEnvironmentOf(context, number, setup, scope.index, *controllers_, events),
                 directory),
-      produce_(replicas_, executor_),
+      peers_(context.cluster_id, replicas_.image(), context.transport, executor_),
+ verifications_(std::bind_front(&PeerCaller::Verify, &peers_), executor_),
+      produce_(replicas_, verifications_, executor_),
       fetch_(replicas_, executor_, static_cast<size_t>(context.shards)),
       delete_records_(replicas_, executor_),
-      groups_(context.cluster_id, scope.broker, context.config.offsets_retention,
-              context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_,
-              executor_) {
-  replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta); });
+      groups_(context.config.offsets_retention,
+              context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_, peers_),
+      transactions_(TransactionConfigOf(context.config), replicas_, *controllers_, peers_),
+      markers_(replicas_, peers_), orphans_(replicas_, groups_, peers_) {
+  replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta);
+ transactions_.OnMetadata(); });
 }
 
 void Shard::AddMethods(MethodTable& table) {
@@ -73,10 +86,13 @@ void Shard::AddMethods(MethodTable& table) {
   fetch_.AddMethods(table);
   delete_records_.AddMethods(table);
   groups_.AddMethods(table);
+  transactions_.AddMethods(table);
+  markers_.AddMethods(table);
 }
 
 void Shard::Start(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
   replicas_.Recover(std::move(done), std::move(on_journal_read));
+  orphans_.Start();
   ReportCondition();
 }
 

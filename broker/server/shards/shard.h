@@ -15,6 +15,11 @@
 #include "common/config/broker_config.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/server.h"
+#include "broker/server/coordinators/peer_caller.h"
+#include "broker/server/services/verification_queue.h"
+#include "broker/server/transactions/marker_service.h"
+#include "broker/server/transactions/orphan_finder.h"
+#include "broker/server/transactions/transaction_service.h"
 
 namespace conclave::broker {
 
@@ -71,6 +76,8 @@ class Shard {
 
   ReplicaSet& replicas() { return replicas_; }
   const GroupService& groups() const { return groups_; }
+  const TransactionService& transactions() const { return transactions_; }
+  const OrphanFinder& orphans() const { return orphans_; }
   Condition CurrentCondition() const;
 
  private:
@@ -81,10 +88,15 @@ class Shard {
   const std::function<void(const Condition&)> on_condition_;
   const std::unique_ptr<FailoverCaller> controllers_;
   ReplicaSet replicas_;
+  PeerCaller peers_;
+  VerificationQueue verifications_;
   ProduceService produce_;
   FetchService fetch_;
   DeleteRecordsService delete_records_;
   GroupService groups_;
+  TransactionService transactions_;
+  MarkerService markers_;
+  OrphanFinder orphans_;
 };
 
 }  // namespace conclave::broker

@@ -8,3 +8,6 @@ target_link_libraries(greet Conclave::conclave)
 
 add_executable(worker worker.cc)
 target_link_libraries(worker Conclave::conclave)
+
+add_executable(upper upper.cc)
+target_link_libraries(upper Conclave::conclave)

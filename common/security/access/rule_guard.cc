@@ -36,6 +36,7 @@ std::string UserOf(const Login& login) {
 
 v1::ErrorCode DenialCodeOf(v1::ResourceType type) {
   if (type == v1::RESOURCE_TYPE_TOPIC) return v1::TOPIC_AUTHORIZATION_FAILED;
+  if (type == v1::RESOURCE_TYPE_TRANSACTIONAL_ID) return v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
   return type == v1::RESOURCE_TYPE_GROUP ? v1::GROUP_AUTHORIZATION_FAILED
                                          : v1::CLUSTER_AUTHORIZATION_FAILED;
 }
@@ -139,11 +140,14 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   const std::optional<v1::Acl> acl = security_->acls->Decide(request);
   const std::string operation = OperationName(request.operation);
   const std::string resource = DescribeResource(request.type, request.name);
-  // A client that looks for a coordinator usually wants to join the group, so the hint names the
-  // permission for that.
+  // A client that looks for a coordinator usually wants to join the group or to write, so the hint
+  // names the permission for that.
+  std::string wanted = operation;
+  if (!acl && rule_.name() == "FindCoordinator") wanted = "read";
+  if (!acl && rule_.name() == "FindTransactionCoordinator") wanted = "write";
   const std::string arguments =
       absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ",
-                   !acl && rule_.name() == "FindCoordinator" ? "read" : operation, " --",
+                   wanted, " --",
                    ResourceTypeName(request.type),
                    request.type == v1::RESOURCE_TYPE_CLUSTER ? "" : " " + AsArgument(request.name));
   const std::string advice =

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
+#include "common/metadata/topic_name.h"
 
 namespace conclave::tools {
 
@@ -25,7 +25,7 @@ absl::StatusOr<TopicPattern> TopicPattern::Parse(const std::string& text) {
 }
 
 bool TopicPattern::Matches(const std::string& topic) const {
-  return topic != kConsumerOffsetsTopic && re2::RE2::FullMatch(topic, *expression_);
+  return !IsInternalTopicName(topic) && re2::RE2::FullMatch(topic, *expression_);
 }
 
 }  // namespace conclave::tools

@@ -1,0 +1,34 @@
+#ifndef CONCLAVE_BROKER_LOG_DERIVED_ABORTED_TRANSACTIONS_H_
+#define CONCLAVE_BROKER_LOG_DERIVED_ABORTED_TRANSACTIONS_H_
+
+#include <map>
+#include <utility>
+
+#include "common/buffer/buffer.h"
+#include "common/record/batch_header.h"
+#include "common/types/ids.h"
+
+namespace conclave::log {
+
+// Some aborted transactions of a log, for one read or one pass of compaction. It is a copy, so any
+// thread can use it.
+class AbortedTransactions {
+ public:
+  void Add(ProducerId producer, Offset first_offset, Offset marker) { markers_[{producer, first_offset}] = marker; }
+
+  // Returns true if the batch has records of one of these transactions.
+  bool Contains(const BatchHeader& header) const;
+  // Replaces these batches by empty ones with the same offsets. `batches` must be whole batches.
+  Buffer Hide(Buffer batches) const;
+
+ private:
+  // The offset of each marker, by the producer and the first offset of the transaction.
+  std::map<std::pair<ProducerId, Offset>, Offset> markers_;
+};
+
+// Returns an empty batch with the offsets of `header`, which belongs to no producer.
+Buffer AnonymousEmptyBatch(BatchHeader header);
+
+}  // namespace conclave::log
+
+#endif  // CONCLAVE_BROKER_LOG_DERIVED_ABORTED_TRANSACTIONS_H_

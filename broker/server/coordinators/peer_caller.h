@@ -1,0 +1,69 @@
+#ifndef CONCLAVE_BROKER_SERVER_COORDINATORS_PEER_CALLER_H_
+#define CONCLAVE_BROKER_SERVER_COORDINATORS_PEER_CALLER_H_
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/metadata/image.h"
+#include "common/rpc/client.h"
+#include "common/transport/transport.h"
+#include "common/types/ids.h"
+#include "conclave/v1/transaction.pb.h"
+#include <type_traits>
+
+namespace conclave::broker {
+
+// Calls the broker that leads a partition or coordinates a key, which may be this broker. It does
+// not repeat a call.
+//
+// Not thread-safe; use it on `executor`, and destroy it after that has stopped. All references must
+// outlive it.
+class PeerCaller {
+ public:
+  template <class Response>
+  using Done = std::function<void(const absl::StatusOr<Response>&)>;
+
+  // `image` is the present metadata of the shard.
+  PeerCaller(ClusterId cluster_id, const MetadataImage& image, Transport& transport, Executor& executor)
+      : cluster_id_(cluster_id), image_(image), transport_(transport), executor_(executor) {}
+
+  const MetadataImage& image() const { return image_; }
+  Executor& executor() const { return executor_; }
+
+  // Return the address of the leader; COORDINATOR_NOT_AVAILABLE if there is none.
+  absl::StatusOr<std::string> LeaderOf(const PartitionId& id) const;
+  absl::StatusOr<std::string> CoordinatorOf(const char* topic, const std::string& key) const;
+  absl::StatusOr<std::string> CoordinatorOf(ProducerId producer) const;
+
+  // Calls `done` in a later task, also if `endpoint` is an error.
+  template <class Request, class Response>
+  void Call(const absl::StatusOr<std::string>& endpoint, const Method<Request, Response>& method, Request request, std::type_identity_t<Done<Response>> done) {
+    if (!endpoint.ok()) return executor_.Post([done, why = endpoint.status()] { done(why); });
+    request.set_cluster_id(cluster_id_.ToBytes());
+    CallMethod<Request, Response>(transport_, *endpoint, method, request, {.deadline = executor_.clock().Now() + kTimeout}, executor_, std::move(done));
+  }
+
+  // Asks the transaction coordinator. Every temporary error becomes COORDINATOR_NOT_AVAILABLE.
+  void Verify(v1::VerifyTransactionRequest request, const Done<v1::VerifyTransactionResponse>& done);
+
+  // Returns INCONSISTENT_CLUSTER_ID if a request names another cluster.
+  absl::Status CheckCluster(const std::string& cluster_id) const;
+
+ private:
+  // A coordinator holds a request for three seconds at most while it writes markers.
+  static constexpr Duration kTimeout = Duration::Seconds(5);
+
+  const ClusterId cluster_id_;
+  const MetadataImage& image_;
+  Transport& transport_;
+  Executor& executor_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_COORDINATORS_PEER_CALLER_H_

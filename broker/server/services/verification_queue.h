@@ -1,0 +1,68 @@
+#ifndef CONCLAVE_BROKER_SERVER_SERVICES_VERIFICATION_QUEUE_H_
+#define CONCLAVE_BROKER_SERVER_SERVICES_VERIFICATION_QUEUE_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "common/executor/executor.h"
+#include "common/metadata/partition.h"
+#include "common/record/batch_header.h"
+#include "conclave/v1/transaction.pb.h"
+
+namespace conclave::broker {
+
+// The transactional batches that wait for their coordinator. The first batch of a transaction may
+// be appended only if the coordinator will write a marker after it (KIP-890). The batches of a
+// producer keep their order, and share their requests.
+//
+// Not thread-safe; use it on `executor`, and destroy it after that has stopped.
+class VerificationQueue {
+ public:
+  using Result = absl::StatusOr<v1::VerifyTransactionResponse>;
+  using Done = std::function<void(const Result&)>;
+  // Asks the coordinator, and calls `done` once, in a later task.
+  using Verify = std::function<void(v1::VerifyTransactionRequest, Done done)>;
+
+  struct Batch {
+    PartitionId partition;
+    BatchHeader header;
+    // See VerifyTransactionRequest.adds.
+    bool adds = false;
+    Done done;
+  };
+
+  VerificationQueue(Verify verify, Executor& executor) : verify_(std::move(verify)), executor_(executor) {}
+
+  // Returns true if a batch of the producer waits for this partition. Later ones must wait, too.
+  bool Has(const std::string& transactional_id, ProducerId producer, const PartitionId& partition) const;
+  // Calls `batch.done` in a later task. Returns OVERLOADED instead if too many bytes wait.
+  absl::Status Add(const std::string& transactional_id, Batch batch);
+
+ private:
+  using Key = std::pair<std::string, ProducerId>;
+  struct Producer {
+    std::deque<Batch> batches;
+    std::multiset<PartitionId> partitions;
+  };
+
+  void Ask(const Key& key);
+  // Passes the result to the `asked` oldest batches, and to later ones that it also verifies.
+  void Finish(const Key& key, size_t asked, const Result& result);
+
+  const Verify verify_;
+  Executor& executor_;
+  // Each of these producers has one request that runs or is about to start.
+  std::map<Key, Producer> producers_;
+  int64_t bytes_ = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SERVICES_VERIFICATION_QUEUE_H_

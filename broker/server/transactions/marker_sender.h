@@ -1,0 +1,56 @@
+#ifndef CONCLAVE_BROKER_SERVER_TRANSACTIONS_MARKER_SENDER_H_
+#define CONCLAVE_BROKER_SERVER_TRANSACTIONS_MARKER_SENDER_H_
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/server/coordinators/peer_caller.h"
+#include "broker/transaction/runtime_types.h"
+#include "common/types/ids.h"
+#include "common/types/time.h"
+
+namespace conclave::broker {
+
+// Writes the marker of one transaction to its partitions and groups. It sends one request to each
+// leader, and repeats it after every error (KAFKA-9749). Destroy it to stop that.
+//
+// Not thread-safe; use it on the executor of `peers`, and own it with a std::shared_ptr. `peers`
+// must outlive it.
+class MarkerSender : public std::enable_shared_from_this<MarkerSender> {
+ public:
+  // `done` is called once, in a later task, and may destroy this object.
+  MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch, PeerCaller& peers, std::function<void()> done);
+
+  void Start();
+
+  MonotonicTime started_at() const { return started_at_; }
+  // Describes the latest error; empty if there was none.
+  const std::string& last_error() const { return last_error_; }
+
+ private:
+  void SendToPartitions(const std::vector<PartitionId>& partitions);
+  void SendToLeader(const absl::StatusOr<std::string>& leader, const std::vector<PartitionId>& partitions);
+  void SendToGroup(const std::string& group);
+  bool IsDeleted(const PartitionId& id) const;
+  std::string NameOf(const PartitionId& id) const;
+  // Runs `task` later, unless this object has been destroyed by then.
+  void Retry(std::function<void()> task);
+  void FinishIfDone();
+
+  // The partitions and groups are removed when they have their marker.
+  transaction::WriteMarkers markers_;
+  const LeaderEpoch coordinator_epoch_;
+  PeerCaller& peers_;
+  std::function<void()> done_;
+  const MonotonicTime started_at_;
+  std::string last_error_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_TRANSACTIONS_MARKER_SENDER_H_

@@ -1,0 +1,61 @@
+#ifndef CONCLAVE_BROKER_SERVER_TRANSACTIONS_ORPHAN_FINDER_H_
+#define CONCLAVE_BROKER_SERVER_TRANSACTIONS_ORPHAN_FINDER_H_
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/partition/replica_set.h"
+#include "broker/server/coordinators/peer_caller.h"
+#include "broker/server/groups/group_service.h"
+#include "conclave/v1/transaction.pb.h"
+
+namespace conclave::broker {
+
+// Aborts *orphans*: transactions that are open in a partition or a group of this shard, although
+// their coordinator has finished them. That happens only if a log has lost a committed marker, for
+// example in an unclean election. Without this class, such a transaction would hang for ever.
+//
+// It asks the coordinator about every transaction that is open at two successive checks.
+//
+// Not thread-safe; use it on the shard's executor, and destroy it after that has stopped. All
+// references must outlive it.
+class OrphanFinder {
+ public:
+  static constexpr Duration kCheckInterval = Duration::Seconds(5);
+
+  OrphanFinder(ReplicaSet& replicas, GroupService& groups, PeerCaller& peers) : replicas_(replicas), groups_(groups), peers_(peers) {}
+
+  // Starts the regular checks.
+  void Start();
+  // The number of orphans that this object has tried to abort.
+  uint64_t found() const { return found_; }
+
+ private:
+  // Where one producer has an open transaction.
+  struct Places {
+    // The first offset of the transaction, by partition.
+    std::set<std::pair<PartitionId, Offset>> partitions;
+    // The number of the transaction, by group.
+    std::set<std::pair<std::string, int32_t>> groups;
+  };
+
+  std::map<ProducerId, Places> FindOpen() const;
+  void Check();
+  void Ask(ProducerId producer, const Places& places);
+  // Aborts the transaction, unless the producer has written to the partition after `last_offset`.
+  void AbortInPartition(ProducerId producer, const PartitionId& id, Offset last_offset);
+
+  ReplicaSet& replicas_;
+  GroupService& groups_;
+  PeerCaller& peers_;
+  std::map<ProducerId, Places> at_last_check_;
+  uint64_t found_ = 0;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_TRANSACTIONS_ORPHAN_FINDER_H_

@@ -1,0 +1,73 @@
+#ifndef CONCLAVE_BROKER_SERVER_TRANSACTIONS_TRANSACTION_SERVICE_H_
+#define CONCLAVE_BROKER_SERVER_TRANSACTIONS_TRANSACTION_SERVICE_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/partition/replica_set.h"
+#include "broker/server/coordinators/coordinator_set.h"
+#include "broker/server/coordinators/peer_caller.h"
+#include "broker/server/transactions/transaction_host.h"
+#include "common/rpc/failover_caller.h"
+#include "common/rpc/server.h"
+#include "conclave/v1/health.pb.h"
+#include "conclave/v1/transaction.pb.h"
+
+namespace conclave::broker {
+
+// Serves the requests for transaction coordinators (transaction.proto). It coordinates the
+// transactional ids whose partition of __transaction_state this shard leads.
+//
+// Not thread-safe; use it on the shard's executor, and destroy it after that has stopped. All
+// references must outlive it.
+class TransactionService {
+ public:
+  // `controllers` must call back on the executor of `peers`.
+  TransactionService(const transaction::TransactionConfig& config, ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers);
+
+  void AddMethods(MethodTable& table);
+  // Must be called after the replicas or their roles have changed.
+  void OnMetadata() { coordinators_.Update(); }
+
+  const transaction::TransactionCoordinator::Counters& counters() const { return counters_; }
+  // Returns all unfinished transactions, the oldest first.
+  std::vector<v1::OpenTransaction> OpenTransactions() const;
+
+ private:
+  template <class Response>
+  using Done = std::function<void(absl::StatusOr<Response>)>;
+
+  absl::Status CheckId(const std::string& transactional_id) const;
+  absl::StatusOr<TransactionHost*> HostOf(const std::string& transactional_id);
+  absl::StatusOr<TransactionHost*> HostOf(ProducerId producer) const;
+  // Passes a request to the coordinator of `host`.
+  template <class Response, class Request>
+  void Call(const absl::StatusOr<TransactionHost*>& host, const Request& request, Done<Response> done);
+  // Adds a method that needs nothing but its coordinator.
+  template <class Request, class Response>
+  void AddCall(MethodTable& table, const Method<Request, Response>& method);
+  void OnReply(transaction::Reply reply);
+
+  absl::StatusOr<v1::FindCoordinatorResponse> Find(const v1::FindTransactionCoordinatorRequest& request, const RequestContext& caller);
+  void Add(const v1::AddToTransactionRequest& request, const RequestContext& caller, Responder<v1::AddToTransactionResponse> respond);
+  void AbortProducer(const v1::AbortProducerTransactionRequest& request, const RequestContext& caller, Responder<v1::AbortTransactionResponse> respond);
+  void Describe(const v1::DescribeTransactionRequest& request, const RequestContext& caller, Responder<v1::TransactionDescription> respond);
+  void List(const v1::ListTransactionsRequest& request, const RequestContext& caller, Responder<v1::ListTransactionsResponse> respond);
+
+  ReplicaSet& replicas_;
+  PeerCaller& peers_;
+  CoordinatorTopic offsets_topic_;
+  transaction::TransactionCoordinator::Counters counters_;
+  CoordinatorSet<TransactionHost, transaction::TransactionImage> coordinators_;
+  coordinator::RequestId last_request_;
+  std::map<coordinator::RequestId, TransactionHost::OnReply> requests_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_TRANSACTIONS_TRANSACTION_SERVICE_H_

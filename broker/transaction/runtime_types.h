@@ -1,0 +1,64 @@
+#ifndef CONCLAVE_BROKER_TRANSACTION_RUNTIME_TYPES_H_
+#define CONCLAVE_BROKER_TRANSACTION_RUNTIME_TYPES_H_
+
+#include <set>
+#include <string>
+#include <variant>
+
+#include "absl/status/status.h"
+#include "broker/coordinator/actions.h"
+#include "broker/coordinator/coordinator_errors.h"
+#include "broker/coordinator/types.h"
+#include "broker/transaction/image.h"
+#include "common/metadata/offsets_topic.h"
+#include "common/metadata/partition.h"
+#include "common/record/transaction_marker.h"
+#include "conclave/v1/transaction.pb.h"
+
+namespace conclave::transaction {
+
+inline constexpr coordinator::Kind kTransactions{kTransactionStateTopic, "transactional id"};
+
+// Answer a call. If the status is OK, the response has the type that belongs to the request.
+struct Reply {
+  using Response = std::variant<std::monostate, v1::TransactionalProducer, v1::VerifyTransactionResponse,
+                                v1::AbortTransactionResponse, v1::TransactionDescription>;
+  coordinator::RequestId request;
+  absl::Status status;
+  Response response;
+};
+
+// Write the marker to all these partitions and groups, and then call MarkersWritten(). Retry every
+// error. Skip a partition only if metadata at `metadata_index` or later lacks its topic.
+struct WriteMarkers {
+  std::string transactional_id;
+  TransactionMarker marker;
+  std::set<PartitionId> partitions;
+  std::set<std::string> groups;
+  LogIndex metadata_index;
+};
+
+// The types with which TransactionCoordinator uses CoordinatorRuntime.
+struct RuntimeTypes {
+  // A reply that a former coordinator must not send, because a newer one may know better.
+  struct ConfirmedReply {
+    transaction::Reply reply;
+  };
+  // Starts the markers of a decision that has been committed.
+  struct Decided {
+    std::string transactional_id;
+  };
+
+  using Image = TransactionImage;
+  using Reply = transaction::Reply;
+  using Action = std::variant<coordinator::Append, coordinator::ConfirmLeadership, coordinator::LogLine, Reply, WriteMarkers>;
+  using Deferred = std::variant<Reply, ConfirmedReply, Decided>;
+  struct Read {
+    coordinator::RequestId request;
+    Reply reply;
+  };
+};
+
+}  // namespace conclave::transaction
+
+#endif  // CONCLAVE_BROKER_TRANSACTION_RUNTIME_TYPES_H_

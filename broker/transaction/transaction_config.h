@@ -1,0 +1,33 @@
+#ifndef CONCLAVE_BROKER_TRANSACTION_TRANSACTION_CONFIG_H_
+#define CONCLAVE_BROKER_TRANSACTION_TRANSACTION_CONFIG_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "common/types/ids.h"
+#include "common/types/time.h"
+
+namespace conclave::transaction {
+
+struct TransactionConfig {
+  BrokerId self = kNoBroker;
+  // The partition of __transaction_state, and the leader epoch. They make producer ids unique.
+  int32_t partition = 0;
+  LeaderEpoch leader_epoch;
+  Duration max_timeout = Duration::Seconds(15 * 60);
+  // An id without an unfinished transaction is removed this long after its last change.
+  Duration id_expiration = Duration::Seconds(7 * 24 * 3600);
+  // The epoch of a new producer id. Tests begin near the last epoch.
+  ProducerEpoch first_epoch;
+  // How long a request waits for the markers of the previous transaction.
+  Duration max_marker_wait = Duration::Seconds(3);
+  Duration request_timeout = Duration::Seconds(10);
+  size_t max_waiting_requests = 10'000;
+  // The limits for one transaction. They keep its record small.
+  size_t max_partitions = 20'000;
+  size_t max_groups = 100;
+};
+
+}  // namespace conclave::transaction
+
+#endif  // CONCLAVE_BROKER_TRANSACTION_TRANSACTION_CONFIG_H_

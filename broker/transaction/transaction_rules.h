@@ -1,0 +1,60 @@
+#ifndef CONCLAVE_BROKER_TRANSACTION_TRANSACTION_RULES_H_
+#define CONCLAVE_BROKER_TRANSACTION_TRANSACTION_RULES_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/transaction/transaction.h"
+#include "broker/transaction/transaction_config.h"
+#include "common/types/time.h"
+#include "conclave/v1/transaction.pb.h"
+
+namespace conclave::transaction {
+
+// Producers never get a greater epoch. The next one is kept for their last marker.
+inline constexpr ProducerEpoch kLastEpoch{32'766};
+
+// Returns INVALID_REQUEST unless the id has 1 to 255 bytes of UTF-8.
+absl::Status CheckTransactionalId(const std::string& id);
+
+// What a request does to its transactional id. Without any field, it succeeds without a change.
+struct Step {
+  std::optional<Transaction> next = std::nullopt;
+  // The request must be applied again when the markers of the present transaction are written.
+  bool must_wait = false;
+};
+
+// Decides what each request does to the state of its transactional id (KIP-98, KIP-360, KIP-890).
+// `current` is that state, or nullptr if the id is unknown. An error changes nothing.
+//
+// Not thread-safe. Use one object in each leader epoch, because it draws the producer ids.
+class TransactionRules {
+ public:
+  explicit TransactionRules(const TransactionConfig& config) : config_(config) {}
+
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::InitTransactionsRequest& request, WallTime now);
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::VerifyTransactionRequest& request, WallTime now) const;
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::EndTransactionRequest& request, WallTime now);
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::AbortTransactionRequest& request, WallTime now);
+
+  // Aborts an ongoing transaction, and raises the epoch, so that its producer cannot add to it.
+  Transaction Abort(Transaction ongoing, v1::EpochCause cause);
+  // Returns the state after all markers have been written.
+  static Transaction Complete(Transaction ending);
+
+ private:
+  Producer NewProducer();
+  void RaiseEpoch(Transaction& transaction, v1::EpochCause cause);
+  Transaction Decide(Transaction ongoing, bool commit, std::optional<v1::EpochCause> raise_for);
+  absl::Status CheckLimits(const Transaction& next, const std::string& id) const;
+
+  const TransactionConfig config_;
+  uint32_t producers_ = 0;
+};
+
+}  // namespace conclave::transaction
+
+#endif  // CONCLAVE_BROKER_TRANSACTION_TRANSACTION_RULES_H_
