@@ -2,22 +2,24 @@
 
 #include <utility>
 
+#include "common/error/status_macros.h"
 #include "common/record/batch_builder.h"
+#include "common/record/batch_check.h"
 #include "common/record/batch_filter.h"
 #include "common/record/batch_header.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
 
 namespace conclave::compaction {
 
 CompactionFilter::CompactionFilter(const Options& options,
                                    const log::ProducerState::Producers& producers)
     : tombstones_end_(options.tombstones_end),
-      aborted_(options.aborted), keys_(options.key_bytes),
+      aborted_(options.aborted),
+      keys_(options.key_bytes),
       keys_end_(options.dirty_start) {
   for (const auto& [id, producer] : producers) {
     Producer& needs = producers_[id];
-    if (producer.marker && producer.marker->offset < options.high_watermark) needs.markers_from = producer.marker->offset;
+    if (producer.marker && producer.marker->offset < options.high_watermark)
+      needs.markers_from = producer.marker->offset;
     if (producer.batches.empty()) continue;
     const log::RememberedBatch& oldest = producer.batches.front();
     needs.may_be_truncated = oldest.last_offset >= options.high_watermark;
@@ -28,7 +30,8 @@ CompactionFilter::CompactionFilter(const Options& options,
 absl::StatusOr<bool> CompactionFilter::AddKeys(const StoredBatch& batch) {
   if (batch.header.next_offset() <= keys_end_) return true;
   const auto producer = producers_.find(batch.header.producer_id);
-  if (producer != producers_.end() && producer->second.may_be_truncated && !batch.header.is_control()) {
+  if (producer != producers_.end() && producer->second.may_be_truncated &&
+      !batch.header.is_control()) {
     producer->second.needed_from = batch.header.base_offset;
   }
   if (batch.header.is_control() || aborted_.Contains(batch.header)) {
@@ -65,7 +68,8 @@ bool CompactionFilter::NeedsSequences(const BatchHeader& header) const {
 
 std::optional<Buffer> CompactionFilter::FilterMarker(const BatchHeader& header) const {
   const auto producer = producers_.find(header.producer_id);
-  const bool is_last = producer != producers_.end() && header.base_offset >= producer->second.markers_from;
+  const bool is_last =
+      producer != producers_.end() && header.base_offset >= producer->second.markers_from;
   if (is_last || header.base_offset >= tombstones_end_) return std::nullopt;
   return log::AnonymousEmptyBatch(header);
 }
@@ -76,19 +80,21 @@ absl::StatusOr<std::optional<Buffer>> CompactionFilter::FilterRecords(const Stor
     changed = EmptyBatch(batch.header);
   } else {
     ASSIGN_OR_RETURN(changed, FilterBatch(batch.bytes, [this](const RecordView& record) {
-      decoded_bytes_ += BatchBuilder::RecordBytesAtMost(record);
-      return Keeps(record);
-    }));
+                       decoded_bytes_ += BatchBuilder::RecordBytesAtMost(record);
+                       return Keeps(record);
+                     }));
   }
   BatchHeader header = changed ? *ParseBatchHeader(*changed, 0) : batch.header;
-  if (header.count == 0 && header.has_producer() && !NeedsSequences(header)) return log::AnonymousEmptyBatch(header);
+  if (header.count == 0 && header.has_producer() && !NeedsSequences(header))
+    return log::AnonymousEmptyBatch(header);
   if (!header.is_transactional()) return changed;
   header.attributes &= static_cast<uint16_t>(~kTransactionalAttribute);
   return WithHeader(changed.value_or(batch.bytes), header).bytes;
 }
 
 absl::StatusOr<bool> CompactionFilter::Apply(StoredBatch& batch) {
-  ASSIGN_OR_RETURN(std::optional<Buffer> changed, batch.header.is_control() ? FilterMarker(batch.header) : FilterRecords(batch));
+  ASSIGN_OR_RETURN(std::optional<Buffer> changed,
+                   batch.header.is_control() ? FilterMarker(batch.header) : FilterRecords(batch));
   if (!changed) return false;
   batch.header = *ParseBatchHeader(*changed, 0);
   batch.bytes = *std::move(changed);

@@ -9,10 +9,10 @@
 #include "absl/status/statusor.h"
 #include "broker/compaction/latest_offsets.h"
 #include "broker/compaction/segment_reader.h"
+#include "broker/log/derived/aborted_transactions.h"
 #include "broker/log/derived/producer_state.h"
 #include "common/record/record_view.h"
 #include "common/types/ids.h"
-#include "broker/log/derived/aborted_transactions.h"
 
 namespace conclave::compaction {
 

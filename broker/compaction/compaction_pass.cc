@@ -19,7 +19,8 @@ CompactionPass::CompactionPass(const log::PartitionLog& log, const CompactionPla
                                Offset high_watermark, size_t key_bytes)
     : plan_(plan),
       resets_(log.resets()),
-      filter_({log.compaction().clean_end, plan.tombstones_end, high_watermark, key_bytes, AbortedBelow(log, plan.end)},
+      filter_({log.compaction().clean_end, plan.tombstones_end, high_watermark, key_bytes,
+               AbortedBelow(log, plan.end)},
               log.producers().producers()) {}
 
 // --- On any thread

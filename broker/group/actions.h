@@ -39,7 +39,8 @@ struct Reply {
       std::variant<std::monostate, v1::CommitOffsetsResponse, v1::FetchOffsetsResponse,
                    v1::DescribeGroupsResponse, v1::ListGroupsResponse, v1::DeleteGroupResponse,
                    v1::DeleteOffsetsResponse, v1::ConsumerHeartbeatResponse, v1::JoinGroupResponse,
-                   v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse, v1::EndGroupTransactionResponse>;
+                   v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse,
+                   v1::EndGroupTransactionResponse>;
   RequestId request;
   absl::Status status;
   Response response;
@@ -51,7 +52,8 @@ struct VerifyTransaction {
   v1::VerifyTransactionRequest verify;
 };
 
-using Action = std::variant<Append, Send, EndStream, Reply, VerifyTransaction, ConfirmLeadership, LogLine>;
+using Action =
+    std::variant<Append, Send, EndStream, Reply, VerifyTransaction, ConfirmLeadership, LogLine>;
 
 }  // namespace conclave::group
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "common/error/error.h"
-#include "broker/group/pending_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -83,7 +83,8 @@ void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
     if (deleted_topics_.Contains(partition.topic)) gone.push_back(partition);
   }
   for (const PartitionId& partition : gone) writer.Put(OffsetTombstone(group, partition));
-  DropPendingOffsets(writer, group, [this](const PartitionId& id) { return deleted_topics_.Contains(id.topic); });
+  DropPendingOffsets(writer, group,
+                     [this](const PartitionId& id) { return deleted_topics_.Contains(id.topic); });
   if (!gone.empty()) {
     AddAction(LogLine{absl::StrCat("group ", group, ": dropped ", gone.size(),
                                    " committed offsets of deleted topics")});
@@ -133,7 +134,8 @@ std::optional<AppendTicket> GroupCoordinator::Write(RecordWriter& writer,
 
 void GroupCoordinator::Execute(Deferred deferred, Now) {
   if (auto* reply = std::get_if<Reply>(&deferred)) return Answer(std::move(*reply));
-  if (const auto* unconfirmed = std::get_if<ConfirmedReply>(&deferred)) return StartRead({unconfirmed->reply.request, unconfirmed->reply});
+  if (const auto* unconfirmed = std::get_if<ConfirmedReply>(&deferred))
+    return StartRead({unconfirmed->reply.request, unconfirmed->reply});
   if (const auto* update = std::get_if<MemberUpdate>(&deferred))
     return SendAssignment(update->member);
   if (const auto* welcome = std::get_if<MemberWelcome>(&deferred)) {
@@ -150,7 +152,8 @@ void GroupCoordinator::Execute(Deferred deferred, Now) {
 
 void GroupCoordinator::Fail(Deferred deferred, const absl::Status& why, Now now) {
   if (const auto* reply = std::get_if<Reply>(&deferred)) return Refuse(reply->request, why);
-  if (const auto* unconfirmed = std::get_if<ConfirmedReply>(&deferred)) return Refuse(unconfirmed->reply.request, why);
+  if (const auto* unconfirmed = std::get_if<ConfirmedReply>(&deferred))
+    return Refuse(unconfirmed->reply.request, why);
   if (const auto* welcome = std::get_if<MemberWelcome>(&deferred)) {
     const auto bound = streams_.find(welcome->stream);
     if (bound == streams_.end()) return;

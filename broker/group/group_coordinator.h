@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "broker/coordinator/coordinator_runtime.h"
 #include "broker/group/actions.h"
 #include "broker/group/classic_membership.h"
@@ -28,7 +29,6 @@
 #include "common/types/ids.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/group.pb.h"
-#include "absl/status/statusor.h"
 
 namespace conclave::group {
 
@@ -86,7 +86,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void EndTransaction(RequestId request, const v1::EndGroupTransactionRequest& end, Now now);
 
   // Reports the result of a VerifyTransaction action.
-  void TransactionVerified(RequestId request, const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now);
+  void TransactionVerified(RequestId request,
+                           const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now);
 
   // --- GroupRuntime ---
 
@@ -194,7 +195,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
 
   // --- group_requests.cc ---
   // Without a transaction number, the offsets are committed at once.
-  void StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit, std::optional<int32_t> transaction_number, Now now);
+  void StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit,
+                    std::optional<int32_t> transaction_number, Now now);
   // Keeps the offsets of a group without members for longer.
   void RenewEmptyGroup(RecordWriter& writer, const std::string& name) const;
   void MarkUnstable(const v1::FetchOffsetsRequest& fetch, v1::FetchOffsetsResponse& response) const;

@@ -3,11 +3,11 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_coordinator.h"
 #include "broker/group/names.h"
+#include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
-#include "broker/group/pending_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -59,26 +59,32 @@ void GroupCoordinator::CommitOffsets(RequestId request, const v1::CommitOffsetsR
   AddAction(VerifyTransaction{request, std::move(verify)});
 }
 
-void GroupCoordinator::TransactionVerified(RequestId request, const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now) {
+void GroupCoordinator::TransactionVerified(
+    RequestId request, const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now) {
   const auto entry = unverified_.extract(request);
   if (!IsWaiting(request)) return;
   if (!result.ok()) return Refuse(request, result.status());
   const auto& [commit, ended] = entry.mapped();
   if (ended.contains(result->transaction_number())) {
-    return Refuse(request, MakeError(v1::COORDINATOR_NOT_AVAILABLE, "a transaction of the producer has ended while these offsets were waiting. Send them again"));
+    return Refuse(request, MakeError(v1::COORDINATOR_NOT_AVAILABLE,
+                                     "a transaction of the producer has ended while these offsets "
+                                     "were waiting. Send them again"));
   }
   // The member may have lost its partitions meanwhile.
   if (absl::Status may = AdmitCommit(commit, now); !may.ok()) return Refuse(request, may);
   StoreOffsets(request, commit, result->transaction_number(), now);
 }
 
-void GroupCoordinator::EndTransaction(RequestId request, const v1::EndGroupTransactionRequest& end, Now now) {
+void GroupCoordinator::EndTransaction(RequestId request, const v1::EndGroupTransactionRequest& end,
+                                      Now now) {
   if (!AcceptRequest(request, now)) return;
   for (auto& [waiting, unverified] : unverified_) {
-    if (unverified.commit.transaction().producer_id() == end.producer_id()) unverified.ended.insert(end.transaction_number());
+    if (unverified.commit.transaction().producer_id() == end.producer_id())
+      unverified.ended.insert(end.transaction_number());
   }
   RecordWriter writer = NewWriter(now);
-  EndPendingOffsets(writer, end.group(), ProducerId(end.producer_id()), end.transaction_number(), end.commit());
+  EndPendingOffsets(writer, end.group(), ProducerId(end.producer_id()), end.transaction_number(),
+                    end.commit());
   const Reply reply{request, absl::OkStatus(), v1::EndGroupTransactionResponse()};
   if (writer.empty()) return Defer(ConfirmedReply{reply}, now);
   RenewEmptyGroup(writer, end.group());
@@ -89,10 +95,12 @@ void GroupCoordinator::RenewEmptyGroup(RecordWriter& writer, const std::string& 
   const Group* group = speculative().Find(name);
   if (writer.empty() || group == nullptr || MemberCount(name) > 0) return;
   const std::optional<WallTime> since = group->empty_since;
-  if (!since || writer.wall().unix_millis() - since->unix_millis() >= kEmptySinceStepMs) writer.SetEmptySince(name, writer.wall());
+  if (!since || writer.wall().unix_millis() - since->unix_millis() >= kEmptySinceStepMs)
+    writer.SetEmptySince(name, writer.wall());
 }
 
-void GroupCoordinator::StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit, std::optional<int32_t> transaction_number, Now now) {
+void GroupCoordinator::StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit,
+                                    std::optional<int32_t> transaction_number, Now now) {
   RecordWriter writer = NewWriter(now);
   v1::CommitOffsetsResponse response;
   PartitionSet replaced;
@@ -109,10 +117,13 @@ void GroupCoordinator::StoreOffsets(RequestId request, const v1::CommitOffsetsRe
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
-    const StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()), offset.metadata(), topic, now.wall};
+    const StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
+                              offset.metadata(), topic, now.wall};
     const Group* group = speculative().Find(commit.group());
     if (transaction_number) {
-      AddPendingOffset(writer, commit.group(), {partition, ProducerId(commit.transaction().producer_id())}, stored, *transaction_number);
+      AddPendingOffset(writer, commit.group(),
+                       {partition, ProducerId(commit.transaction().producer_id())}, stored,
+                       *transaction_number);
       continue;
     }
     if (group != nullptr && HasPendingOffset(*group, partition)) replaced.insert(partition);
@@ -123,7 +134,9 @@ void GroupCoordinator::StoreOffsets(RequestId request, const v1::CommitOffsetsRe
       writer.Put(OffsetTombstone(commit.group(), partition));
     }
   }
-  if (!replaced.empty()) DropPendingOffsets(writer, commit.group(), [&](const PartitionId& id) { return replaced.contains(id); });
+  if (!replaced.empty())
+    DropPendingOffsets(writer, commit.group(),
+                       [&](const PartitionId& id) { return replaced.contains(id); });
   RenewEmptyGroup(writer, commit.group());
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
@@ -141,7 +154,8 @@ absl::Status GroupCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& commi
   const size_t members = MemberCount(commit.group());
   if (commit.kafka_rules()) {
     if (members == 0 && commit.member_epoch() < 0) return absl::OkStatus();
-    const bool names_no_member = commit.member_id().empty() && commit.instance_id().empty() && commit.member_epoch() < 0;
+    const bool names_no_member =
+        commit.member_id().empty() && commit.instance_id().empty() && commit.member_epoch() < 0;
     if (commit.has_transaction() && names_no_member) return absl::OkStatus();
     if (members == 0 && speculative().Find(commit.group()) == nullptr)
       return UnknownGroup(commit.group());
@@ -363,12 +377,14 @@ v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsReque
   return response;
 }
 
-void GroupCoordinator::MarkUnstable(const v1::FetchOffsetsRequest& fetch, v1::FetchOffsetsResponse& response) const {
+void GroupCoordinator::MarkUnstable(const v1::FetchOffsetsRequest& fetch,
+                                    v1::FetchOffsetsResponse& response) const {
   const Group* group = committed().Find(fetch.group());
   if (group == nullptr || group->pending.empty()) return;
   PartitionSet only_pending;
   for (const auto& [key, pending] : group->pending) {
-    if (fetch.topics().empty() && !group->offsets.contains(key.first) && only_pending.insert(key.first).second)
+    if (fetch.topics().empty() && !group->offsets.contains(key.first) &&
+        only_pending.insert(key.first).second)
       *response.add_offsets() = OffsetToProto(key.first, &pending.offset);
   }
   for (v1::CommittedOffset& offset : *response.mutable_offsets()) {
@@ -377,7 +393,9 @@ void GroupCoordinator::MarkUnstable(const v1::FetchOffsetsRequest& fetch, v1::Fe
     offset.clear_offset();
     offset.clear_metadata();
     offset.set_leader_epoch(-1);
-    *offset.mutable_error() = ErrorFromStatus(MakeError(v1::UNSTABLE_OFFSET_COMMIT, "a transaction that has not ended yet may change this offset; try again"));
+    *offset.mutable_error() = ErrorFromStatus(
+        MakeError(v1::UNSTABLE_OFFSET_COMMIT,
+                  "a transaction that has not ended yet may change this offset; try again"));
   }
 }
 

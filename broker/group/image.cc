@@ -43,7 +43,8 @@ bool Group::IsStable() const {
   return true;
 }
 
-absl::Status GroupImage::ApplyOffset(const RecordName& name, std::optional<std::string_view> value) {
+absl::Status GroupImage::ApplyOffset(const RecordName& name,
+                                     std::optional<std::string_view> value) {
   const PendingKey key(name.partition, name.producer);
   if (name.kind == RecordKind::kOffset && value) {
     ASSIGN_OR_RETURN(auto offset, ParseOffsetValue(*value));
@@ -62,7 +63,8 @@ absl::Status GroupImage::ApplyOffset(const RecordName& name, std::optional<std::
 
 absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_view> value) {
   ASSIGN_OR_RETURN(const auto name, ParseRecordKey(key));
-  if (name.kind == RecordKind::kOffset || name.kind == RecordKind::kPending) return ApplyOffset(name, value);
+  if (name.kind == RecordKind::kOffset || name.kind == RecordKind::kPending)
+    return ApplyOffset(name, value);
   absl::Status parsed;
   Group& group = groups_[name.group];
   if (name.kind == RecordKind::kGroup) {

@@ -10,10 +10,12 @@ namespace {
 using PendingOffsets = std::map<PendingKey, PendingOffset>;
 
 // Returns a copy, because each new record changes the image.
-PendingOffsets PendingOf(const RecordWriter& writer, const std::string& name, const PartitionId& partition) {
+PendingOffsets PendingOf(const RecordWriter& writer, const std::string& name,
+                         const PartitionId& partition) {
   const Group* group = writer.image().Find(name);
   if (group == nullptr) return {};
-  return {group->pending.lower_bound({partition, ProducerId(INT64_MIN)}), group->pending.upper_bound({partition, ProducerId(INT64_MAX)})};
+  return {group->pending.lower_bound({partition, ProducerId(INT64_MIN)}),
+          group->pending.upper_bound({partition, ProducerId(INT64_MAX)})};
 }
 
 PendingOffsets AllPendingOf(const RecordWriter& writer, const std::string& name) {
@@ -28,25 +30,31 @@ bool HasPendingOffset(const Group& group, const PartitionId& partition) {
   return first != group.pending.end() && first->first.first == partition;
 }
 
-void AddPendingOffset(RecordWriter& writer, const std::string& group, const PendingKey& key, const StoredOffset& offset, int32_t transaction_number) {
+void AddPendingOffset(RecordWriter& writer, const std::string& group, const PendingKey& key,
+                      const StoredOffset& offset, int32_t transaction_number) {
   int64_t order = 0;
-  for (const auto& [other, pending] : PendingOf(writer, group, key.first)) order = std::max(order, pending.order + 1);
+  for (const auto& [other, pending] : PendingOf(writer, group, key.first))
+    order = std::max(order, pending.order + 1);
   writer.Put(RecordOfPending(group, key, {offset, transaction_number, order}));
 }
 
-void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerId producer, int32_t transaction_number, bool commit) {
+void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerId producer,
+                       int32_t transaction_number, bool commit) {
   for (auto& [key, ended] : AllPendingOf(writer, group)) {
     if (key.second != producer || ended.transaction_number != transaction_number) continue;
     for (const auto& [other, pending] : PendingOf(writer, group, key.first)) {
-      if (other == key || (commit && pending.order < ended.order)) writer.Put(PendingTombstone(group, other));
+      if (other == key || (commit && pending.order < ended.order))
+        writer.Put(PendingTombstone(group, other));
     }
     if (!commit) continue;
     ended.offset.committed_at = writer.wall();
-    writer.Put(ended.offset.offset < Offset(0) ? OffsetTombstone(group, key.first) : RecordOfOffset(group, key.first, ended.offset));
+    writer.Put(ended.offset.offset < Offset(0) ? OffsetTombstone(group, key.first)
+                                               : RecordOfOffset(group, key.first, ended.offset));
   }
 }
 
-void DropPendingOffsets(RecordWriter& writer, const std::string& group, const std::function<bool(const PartitionId&)>& selects) {
+void DropPendingOffsets(RecordWriter& writer, const std::string& group,
+                        const std::function<bool(const PartitionId&)>& selects) {
   for (const auto& [key, pending] : AllPendingOf(writer, group)) {
     if (selects(key.first)) writer.Put(PendingTombstone(group, key));
   }

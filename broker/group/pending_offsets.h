@@ -19,13 +19,16 @@ namespace conclave::group {
 
 bool HasPendingOffset(const Group& group, const PartitionId& partition);
 
-void AddPendingOffset(RecordWriter& writer, const std::string& group, const PendingKey& key, const StoredOffset& offset, int32_t transaction_number);
+void AddPendingOffset(RecordWriter& writer, const std::string& group, const PendingKey& key,
+                      const StoredOffset& offset, int32_t transaction_number);
 
 // Deletes the pending offsets of one transaction. With `commit`, they become committed offsets.
-void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerId producer, int32_t transaction_number, bool commit);
+void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerId producer,
+                       int32_t transaction_number, bool commit);
 
 // Deletes the pending offsets of the partitions that `selects` chooses.
-void DropPendingOffsets(RecordWriter& writer, const std::string& group, const std::function<bool(const PartitionId&)>& selects);
+void DropPendingOffsets(RecordWriter& writer, const std::string& group,
+                        const std::function<bool(const PartitionId&)>& selects);
 
 }  // namespace conclave::group
 

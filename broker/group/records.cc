@@ -123,9 +123,11 @@ absl::StatusOr<RecordName> NameOfMember(RecordKind kind, const v1::GroupMemberKe
   return RecordName{kind, key.group(), key.member_id(), {}};
 }
 
-absl::StatusOr<RecordName> NameOfOffset(RecordKind kind, const v1::GroupOffsetKey& key, ProducerId producer = {}) {
+absl::StatusOr<RecordName> NameOfOffset(RecordKind kind, const v1::GroupOffsetKey& key,
+                                        ProducerId producer = {}) {
   ASSIGN_OR_RETURN(const auto topic, ParseTopicId(key.topic_id()));
-  if (key.group().empty() || key.partition() < 0) return Corrupt("an offset has no group id or no partition");
+  if (key.group().empty() || key.partition() < 0)
+    return Corrupt("an offset has no group id or no partition");
   return RecordName{kind, key.group(), {}, {topic, PartitionIndex(key.partition())}, producer};
 }
 
@@ -203,7 +205,8 @@ GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partitio
   return MakeRecord(OffsetKeyBytes(group, partition), std::move(value));
 }
 
-GroupRecord RecordOfPending(const std::string& group, const PendingKey& key, const PendingOffset& pending) {
+GroupRecord RecordOfPending(const std::string& group, const PendingKey& key,
+                            const PendingOffset& pending) {
   v1::GroupRecordValue value;
   StoreOffset(pending.offset, *value.mutable_pending()->mutable_offset());
   value.mutable_pending()->set_transaction_number(pending.transaction_number);
@@ -293,7 +296,8 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
     case v1::GroupRecordKey::kOffset:
       return NameOfOffset(RecordKind::kOffset, key.offset());
     case v1::GroupRecordKey::kPending:
-      return NameOfOffset(RecordKind::kPending, key.pending().offset(), ProducerId(key.pending().producer_id()));
+      return NameOfOffset(RecordKind::kPending, key.pending().offset(),
+                          ProducerId(key.pending().producer_id()));
     case v1::GroupRecordKey::KEY_NOT_SET:
       break;
   }

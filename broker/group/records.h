@@ -1,10 +1,12 @@
 #ifndef CONCLAVE_BROKER_GROUP_RECORDS_H_
 #define CONCLAVE_BROKER_GROUP_RECORDS_H_
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 
 #include "absl/status/statusor.h"
@@ -15,8 +17,6 @@
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
-#include <cstdint>
-#include <utility>
 
 // Creates and parses the records of __consumer_offsets, which are defined in
 // proto/conclave/v1/group_records.proto.
@@ -86,7 +86,8 @@ GroupRecord RecordOfHolding(const std::string& group, const std::string& member,
 GroupRecord RecordOfOffset(const std::string& group, const PartitionId& partition,
                            const StoredOffset& offset);
 GroupRecord RecordOfGeneration(const std::string& group, const ClassicGeneration& generation);
-GroupRecord RecordOfPending(const std::string& group, const PendingKey& key, const PendingOffset& pending);
+GroupRecord RecordOfPending(const std::string& group, const PendingKey& key,
+                            const PendingOffset& pending);
 
 GroupRecord GenerationTombstone(const std::string& group);
 GroupRecord GroupTombstone(const std::string& group);

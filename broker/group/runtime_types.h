@@ -52,7 +52,8 @@ struct RuntimeTypes {
   using Image = GroupImage;
   using Reply = group::Reply;
   using Action = group::Action;
-  using Deferred = std::variant<Reply, MemberUpdate, MemberWelcome, MemberDismissal, ConfirmedReply>;
+  using Deferred =
+      std::variant<Reply, MemberUpdate, MemberWelcome, MemberDismissal, ConfirmedReply>;
   struct Read {
     RequestId request;
     std::variant<v1::FetchOffsetsRequest, v1::DescribeGroupsRequest, Reply> what;

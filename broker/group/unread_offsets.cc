@@ -9,9 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_coordinator.h"
+#include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "common/error/error.h"
-#include "broker/group/pending_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -148,7 +148,8 @@ void GroupCoordinator::DeleteOffsets(RequestId request, const v1::DeleteOffsetsR
   for (const PartitionId& partition : *partitions) {
     writer.Put(OffsetTombstone(asked.group(), partition));
   }
-  DropPendingOffsets(writer, asked.group(), [&](const PartitionId& id) { return partitions->contains(id); });
+  DropPendingOffsets(writer, asked.group(),
+                     [&](const PartitionId& id) { return partitions->contains(id); });
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
   Finish(writer, std::move(then), now);

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_LISTENER_ADVERTISED_ADDRESSES_H_
 #define CONCLAVE_BROKER_LISTENER_ADVERTISED_ADDRESSES_H_
 
+#include <atomic>
 #include <map>
 #include <optional>
 #include <string>
@@ -8,12 +9,11 @@
 
 #include "absl/base/thread_annotations.h"
 #include "common/executor/mutex.h"
+#include "common/feature/release.h"
 #include "common/metadata/broker.h"
 #include "common/metadata/image.h"
 #include "common/types/ids.h"
 #include "conclave/v1/errors.pb.h"
-#include <atomic>
-#include "common/feature/release.h"
 
 namespace conclave::broker {
 

@@ -28,6 +28,7 @@
 #include "broker/log/derived/derived_state.h"
 #include "broker/log/derived/epoch_cache.h"
 #include "broker/log/derived/producer_state.h"
+#include "broker/log/derived/transaction_index.h"
 #include "broker/log/log_reader.h"
 #include "broker/log/log_tail.h"
 #include "broker/log/segments/closed_segment.h"
@@ -41,7 +42,6 @@
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
-#include "broker/log/derived/transaction_index.h"
 
 namespace conclave::log {
 

@@ -23,7 +23,8 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory, bool with_
   v1::DescribeBrokerResponse response;
   for (const v1::OpenTransaction& open : shard.transactions().OpenTransactions()) {
     const int listed = response.transactions_size();
-    if (listed == 0 || (listed < kMaxTransactionsOfShard && !open.delay().empty())) *response.add_transactions() = open;
+    if (listed == 0 || (listed < kMaxTransactionsOfShard && !open.delay().empty()))
+      *response.add_transactions() = open;
   }
   for (const auto& [leader, why] : replicas.UnreachableLeaders()) {
     v1::UnreachableLeader& unreachable = *response.add_unreachable_leaders();

@@ -5,7 +5,9 @@
 
 namespace conclave::transaction {
 
-v1::TransactionDescription Summarize(const std::string& transactional_id, const Transaction& transaction, BrokerId coordinator, WallTime now) {
+v1::TransactionDescription Summarize(const std::string& transactional_id,
+                                     const Transaction& transaction, BrokerId coordinator,
+                                     WallTime now) {
   v1::TransactionDescription description;
   description.set_transactional_id(transactional_id);
   description.set_state(transaction.state);
@@ -16,7 +18,8 @@ v1::TransactionDescription Summarize(const std::string& transactional_id, const 
   description.set_coordinator(coordinator.value());
   if (!transaction.IsUnfinished()) return description;
   description.set_started_unix_ms(transaction.started_at.unix_millis());
-  description.set_age_ms(std::max<int64_t>(0, now.unix_millis() - transaction.started_at.unix_millis()));
+  description.set_age_ms(
+      std::max<int64_t>(0, now.unix_millis() - transaction.started_at.unix_millis()));
   return description;
 }
 

@@ -11,7 +11,9 @@
 namespace conclave::transaction {
 
 // Describes a transactional id for clients, without its partitions and groups.
-v1::TransactionDescription Summarize(const std::string& transactional_id, const Transaction& transaction, BrokerId coordinator, WallTime now);
+v1::TransactionDescription Summarize(const std::string& transactional_id,
+                                     const Transaction& transaction, BrokerId coordinator,
+                                     WallTime now);
 // Adds the groups, and the partitions by the ids of their topics.
 void AddParticipants(const Transaction& transaction, v1::TransactionDescription& description);
 

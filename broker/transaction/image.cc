@@ -14,7 +14,8 @@ absl::Status TransactionImage::Apply(std::string_view key, std::optional<std::st
   if (value) {
     ASSIGN_OR_RETURN(next, ParseValue(*value));
   }
-  if (const auto old = all_.extract(id); old && old.mapped().IsUnfinished()) unfinished_.erase(old.mapped().IdOfBatches());
+  if (const auto old = all_.extract(id); old && old.mapped().IsUnfinished())
+    unfinished_.erase(old.mapped().IdOfBatches());
   if (!next) return absl::OkStatus();
   if (next->IsUnfinished()) unfinished_[next->IdOfBatches()] = id;
   all_.emplace(id, *std::move(next));

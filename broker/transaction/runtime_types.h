@@ -21,8 +21,9 @@ inline constexpr coordinator::Kind kTransactions{kTransactionStateTopic, "transa
 
 // Answer a call. If the status is OK, the response has the type that belongs to the request.
 struct Reply {
-  using Response = std::variant<std::monostate, v1::TransactionalProducer, v1::VerifyTransactionResponse,
-                                v1::AbortTransactionResponse, v1::TransactionDescription>;
+  using Response =
+      std::variant<std::monostate, v1::TransactionalProducer, v1::VerifyTransactionResponse,
+                   v1::AbortTransactionResponse, v1::TransactionDescription>;
   coordinator::RequestId request;
   absl::Status status;
   Response response;
@@ -51,7 +52,8 @@ struct RuntimeTypes {
 
   using Image = TransactionImage;
   using Reply = transaction::Reply;
-  using Action = std::variant<coordinator::Append, coordinator::ConfirmLeadership, coordinator::LogLine, Reply, WriteMarkers>;
+  using Action = std::variant<coordinator::Append, coordinator::ConfirmLeadership,
+                              coordinator::LogLine, Reply, WriteMarkers>;
   using Deferred = std::variant<Reply, ConfirmedReply, Decided>;
   struct Read {
     coordinator::RequestId request;

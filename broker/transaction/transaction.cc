@@ -1,16 +1,19 @@
 #include "broker/transaction/transaction.h"
 
+#include <utility>
+
+#include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/feature/level_gate.h"
 #include "common/record/transaction_marker.h"
-#include <utility>
-#include "absl/strings/str_cat.h"
 
 namespace conclave::transaction {
 namespace {
 
-absl::Status Damaged() { return MakeError(v1::CORRUPT_MESSAGE, "a record in __transaction_state is damaged"); }
+absl::Status Damaged() {
+  return MakeError(v1::CORRUPT_MESSAGE, "a record in __transaction_state is damaged");
+}
 
 template <class Message>
 absl::StatusOr<Message> Parse(std::string_view bytes, FeatureLevel level = kTestLevel) {
@@ -33,7 +36,8 @@ Producer Restore(const v1::StoredProducer& stored) {
 
 std::optional<bool> Transaction::Outcome() const {
   if (state == v1::TRANSACTION_STATE_EMPTY || IsOngoing()) return std::nullopt;
-  return state == v1::TRANSACTION_STATE_PREPARE_COMMIT || state == v1::TRANSACTION_STATE_COMPLETE_COMMIT;
+  return state == v1::TRANSACTION_STATE_PREPARE_COMMIT ||
+         state == v1::TRANSACTION_STATE_COMPLETE_COMMIT;
 }
 
 coordinator::Record TombstoneOf(const std::string& transactional_id) {
@@ -53,7 +57,8 @@ coordinator::Record RecordOf(const std::string& transactional_id, const Transact
   if (transaction.marker) Store(*transaction.marker, *value.mutable_marker());
   std::optional<TopicId> topic;
   for (const PartitionId& partition : transaction.partitions) {
-    if (std::exchange(topic, partition.topic) != partition.topic) value.add_topics()->set_topic_id(partition.topic.ToBytes());
+    if (std::exchange(topic, partition.topic) != partition.topic)
+      value.add_topics()->set_topic_id(partition.topic.ToBytes());
     value.mutable_topics()->rbegin()->add_partitions(partition.index.value());
   }
   for (const std::string& group : transaction.groups) value.add_groups(group);
@@ -71,8 +76,11 @@ absl::StatusOr<std::string> ParseKey(std::string_view bytes) {
 
 absl::StatusOr<Transaction> ParseValue(std::string_view bytes) {
   ASSIGN_OR_RETURN(const auto value, Parse<v1::TransactionRecordValue>(bytes));
-  const bool is_ending = value.state() == v1::TRANSACTION_STATE_PREPARE_COMMIT || value.state() == v1::TRANSACTION_STATE_PREPARE_ABORT;
-  if (is_ending != value.has_marker() || value.number() < 0 || value.number() >= kTransactionNumbers) return Damaged();
+  const bool is_ending = value.state() == v1::TRANSACTION_STATE_PREPARE_COMMIT ||
+                         value.state() == v1::TRANSACTION_STATE_PREPARE_ABORT;
+  if (is_ending != value.has_marker() || value.number() < 0 ||
+      value.number() >= kTransactionNumbers)
+    return Damaged();
   Transaction transaction;
   transaction.producer = Restore(value.producer());
   if (value.has_previous()) transaction.previous = Restore(value.previous());
@@ -84,7 +92,8 @@ absl::StatusOr<Transaction> ParseValue(std::string_view bytes) {
   for (const v1::StoredTransactionTopic& topic : value.topics()) {
     const auto id = TopicId::FromBytes(topic.topic_id());
     if (!id) return Damaged();
-    for (const int32_t index : topic.partitions()) transaction.partitions.insert({*id, PartitionIndex(index)});
+    for (const int32_t index : topic.partitions())
+      transaction.partitions.insert({*id, PartitionIndex(index)});
   }
   transaction.groups = {value.groups().begin(), value.groups().end()};
   transaction.metadata_index = LogIndex(static_cast<uint64_t>(value.metadata_index()));
@@ -95,9 +104,11 @@ absl::StatusOr<Transaction> ParseValue(std::string_view bytes) {
 
 absl::Status CheckLevelForTransactions(FeatureLevel level) {
   if (level >= kTransactionLevel) return absl::OkStatus();
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("transactions need feature level ", kTransactionLevel, ", but the cluster has level ", level,
-                                ". Install the new version on all nodes, and run 'conclave cluster upgrade'"));
+  return MakeError(
+      v1::UNSUPPORTED_VERSION,
+      absl::StrCat("transactions need feature level ", kTransactionLevel,
+                   ", but the cluster has level ", level,
+                   ". Install the new version on all nodes, and run 'conclave cluster upgrade'"));
 }
 
 absl::Status AdmitRecord(const coordinator::Record& record, FeatureLevel level) {

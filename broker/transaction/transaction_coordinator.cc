@@ -15,7 +15,8 @@ constexpr Duration kLongestExpiryInterval = Duration::Seconds(60);
 constexpr size_t kMaxTombstonesInBatch = 1'000;
 
 // Returns the response to a change that has led to the state `after`.
-Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const Transaction& after, bool has_changed) {
+Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const Transaction& after,
+                           bool has_changed) {
   if (std::holds_alternative<v1::VerifyTransactionRequest>(change)) {
     v1::VerifyTransactionResponse response;
     response.set_transaction_number(after.number);
@@ -36,26 +37,34 @@ Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const T
 // A partition recognizes an outdated verification by its number, but a group cannot.
 bool NeedsConfirmation(const TransactionCoordinator::Change& change) {
   const auto* verify = std::get_if<v1::VerifyTransactionRequest>(&change);
-  return std::holds_alternative<v1::AbortTransactionRequest>(change) || (verify != nullptr && !verify->groups().empty());
+  return std::holds_alternative<v1::AbortTransactionRequest>(change) ||
+         (verify != nullptr && !verify->groups().empty());
 }
 
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(const TransactionConfig& config, Counters& counters)
-    : CoordinatorRuntime({kTransactions, config.self, config.request_timeout, config.max_waiting_requests}),
-      config_(config), counters_(counters), rules_(config) {}
+    : CoordinatorRuntime(
+          {kTransactions, config.self, config.request_timeout, config.max_waiting_requests}),
+      config_(config),
+      counters_(counters),
+      rules_(config) {}
 
 // --- Changes
 
 void TransactionCoordinator::Handle(RequestId request, Change change, Now now) {
-  if (AcceptRequest(request, now)) Apply({request, std::move(change), now.mono + config_.max_marker_wait}, now);
+  if (AcceptRequest(request, now))
+    Apply({request, std::move(change), now.mono + config_.max_marker_wait}, now);
 }
 
-void TransactionCoordinator::Handle(RequestId request, const v1::AbortProducerTransactionRequest& abort, Now now) {
+void TransactionCoordinator::Handle(RequestId request,
+                                    const v1::AbortProducerTransactionRequest& abort, Now now) {
   if (!AcceptRequest(request, now)) return;
   const auto found = speculative().unfinished().find(ProducerId(abort.producer_id()));
-  const Transaction* open = found == speculative().unfinished().end() ? nullptr : speculative().Find(found->second);
-  if (open == nullptr || (open->IsOngoing() && open->producer.epoch.value() != abort.producer_epoch())) {
+  const Transaction* open =
+      found == speculative().unfinished().end() ? nullptr : speculative().Find(found->second);
+  if (open == nullptr ||
+      (open->IsOngoing() && open->producer.epoch.value() != abort.producer_epoch())) {
     return AnswerConfirmed({request, absl::OkStatus(), v1::AbortTransactionResponse()}, now);
   }
   v1::AbortTransactionRequest by_id;
@@ -64,8 +73,11 @@ void TransactionCoordinator::Handle(RequestId request, const v1::AbortProducerTr
 }
 
 void TransactionCoordinator::Apply(Waiting call, Now now) {
-  const std::string id = std::visit([](const auto& each) { return each.transactional_id(); }, call.change);
-  auto step = std::visit([&](const auto& each) { return rules_.Apply(speculative().Find(id), each, now.wall); }, call.change);
+  const std::string id =
+      std::visit([](const auto& each) { return each.transactional_id(); }, call.change);
+  auto step = std::visit(
+      [&](const auto& each) { return rules_.Apply(speculative().Find(id), each, now.wall); },
+      call.change);
   if (!step.ok()) return AnswerConfirmed({call.request, step.status(), {}}, now);
   const bool has_changed = step->next.has_value();
   if (has_changed) Store(id, *std::move(step->next), now);
@@ -73,7 +85,8 @@ void TransactionCoordinator::Apply(Waiting call, Now now) {
     ScheduleTick(call.deadline);
     return waiting_[id].push_back(std::move(call));
   }
-  Reply reply{call.request, absl::OkStatus(), ResponseTo(call.change, *speculative().Find(id), has_changed)};
+  Reply reply{call.request, absl::OkStatus(),
+              ResponseTo(call.change, *speculative().Find(id), has_changed)};
   if (!has_changed && NeedsConfirmation(call.change)) return AnswerConfirmed(std::move(reply), now);
   Defer(std::move(reply), now);
 }
@@ -97,20 +110,25 @@ void TransactionCoordinator::Execute(Deferred deferred, Now now) {
   const std::string& id = std::get<RuntimeTypes::Decided>(deferred).transactional_id;
   const Transaction& decided = *committed().Find(id);
   const bool has_timed_out = decided.previous && decided.epoch_cause == v1::EPOCH_CAUSE_TIMEOUT;
-  ++(*decided.Outcome() ? counters_.committed : has_timed_out ? counters_.timed_out : counters_.aborted);
+  ++(*decided.Outcome() ? counters_.committed
+     : has_timed_out    ? counters_.timed_out
+                        : counters_.aborted);
   if (has_timed_out) {
-    AddAction(coordinator::LogLine{absl::StrCat("aborts the transaction of the transactional id ", id,
-                                                " after its timeout of ", decided.timeout.milliseconds(), " ms")});
+    AddAction(coordinator::LogLine{absl::StrCat("aborts the transaction of the transactional id ",
+                                                id, " after its timeout of ",
+                                                decided.timeout.milliseconds(), " ms")});
   }
   Advance(id, now);
 }
 
 void TransactionCoordinator::Fail(Deferred deferred, const absl::Status& why, Now) {
   if (const auto* reply = std::get_if<Reply>(&deferred)) Refuse(reply->request, why);
-  if (const auto* unconfirmed = std::get_if<RuntimeTypes::ConfirmedReply>(&deferred)) Refuse(unconfirmed->reply.request, why);
+  if (const auto* unconfirmed = std::get_if<RuntimeTypes::ConfirmedReply>(&deferred))
+    Refuse(unconfirmed->reply.request, why);
 }
 
-void TransactionCoordinator::OnUndone(coordinator::AppendTicket, std::vector<Deferred> undone, const absl::Status& why, Now now) {
+void TransactionCoordinator::OnUndone(coordinator::AppendTicket, std::vector<Deferred> undone,
+                                      const absl::Status& why, Now now) {
   for (Deferred& deferred : undone) Fail(std::move(deferred), why, now);
   // An abort after a timeout, or a completion, may be among the undone records.
   ScheduleTick(now.mono + kRetryAfterUndo);
@@ -123,13 +141,18 @@ void TransactionCoordinator::OnResigned(const absl::Status&) {
 
 // --- Timeouts and markers
 
-auto TransactionCoordinator::ProgressOf(const std::string& id, const Transaction& transaction, Now now) -> Progress& {
+auto TransactionCoordinator::ProgressOf(const std::string& id, const Transaction& transaction,
+                                        Now now) -> Progress& {
   Progress& progress = progress_[id];
-  if (progress.number == transaction.number && progress.started_at == transaction.started_at) return progress;
-  // The clock of an earlier coordinator may differ, so the stored time can only shorten the timeout.
+  if (progress.number == transaction.number && progress.started_at == transaction.started_at)
+    return progress;
+  // The clock of an earlier coordinator may differ, so the stored time can only shorten the
+  // timeout.
   const int64_t timeout_ms = transaction.timeout.milliseconds();
-  const int64_t age_ms = std::clamp<int64_t>(now.wall.unix_millis() - transaction.started_at.unix_millis(), 0, timeout_ms);
-  return progress = {transaction.number, transaction.started_at, now.mono + Duration::Milliseconds(timeout_ms - age_ms)};
+  const int64_t age_ms = std::clamp<int64_t>(
+      now.wall.unix_millis() - transaction.started_at.unix_millis(), 0, timeout_ms);
+  return progress = {transaction.number, transaction.started_at,
+                     now.mono + Duration::Milliseconds(timeout_ms - age_ms)};
 }
 
 void TransactionCoordinator::Advance(const std::string& id, Now now) {
@@ -149,13 +172,20 @@ void TransactionCoordinator::Advance(const std::string& id, Now now) {
     return;
   }
   const Transaction* stored = committed().Find(id);
-  if (progress.markers == Progress::Markers::kStarted || stored == nullptr || *stored != *transaction) return;
+  if (progress.markers == Progress::Markers::kStarted || stored == nullptr ||
+      *stored != *transaction)
+    return;
   progress.markers = Progress::Markers::kStarted;
-  AddAction(WriteMarkers{id, {stored->marker->id, stored->marker->epoch, stored->number, *stored->Outcome()},
-                         stored->partitions, stored->groups, stored->metadata_index});
+  AddAction(
+      WriteMarkers{id,
+                   {stored->marker->id, stored->marker->epoch, stored->number, *stored->Outcome()},
+                   stored->partitions,
+                   stored->groups,
+                   stored->metadata_index});
 }
 
-void TransactionCoordinator::MarkersWritten(const std::string& transactional_id, int32_t number, Now now) {
+void TransactionCoordinator::MarkersWritten(const std::string& transactional_id, int32_t number,
+                                            Now now) {
   const auto progress = progress_.find(transactional_id);
   if (progress == progress_.end() || progress->second.number != number) return;
   progress->second.markers = Progress::Markers::kWritten;
@@ -179,7 +209,8 @@ void TransactionCoordinator::EndWaits(Now now) {
       Refuse(calls.front().request,
              MakeError(v1::CONCURRENT_TRANSACTIONS,
                        absl::StrCat("the previous transaction of the transactional id \"", id,
-                                    "\" has not ended on all its partitions yet. Try again; 'conclave transaction describe' shows why")));
+                                    "\" has not ended on all its partitions yet. Try again; "
+                                    "'conclave transaction describe' shows why")));
     }
     if (!calls.empty()) ScheduleTick(calls.front().deadline);
   }
@@ -195,18 +226,22 @@ void TransactionCoordinator::ExpireIds(Now now) {
     if (tombstones.size() == kMaxTombstonesInBatch) break;
   }
   const bool has_more = tombstones.size() == kMaxTombstonesInBatch;
-  next_expiry_ = now.mono + (has_more ? kRetryAfterUndo : std::clamp(config_.id_expiration, kRetryAfterUndo, kLongestExpiryInterval));
+  next_expiry_ = now.mono + (has_more ? kRetryAfterUndo
+                                      : std::clamp(config_.id_expiration, kRetryAfterUndo,
+                                                   kLongestExpiryInterval));
   for (const coordinator::Record& tombstone : tombstones) mutable_speculative().Apply(tombstone);
   Commit(std::move(tombstones), {}, now);
 }
 
 // --- Reads
 
-void TransactionCoordinator::Handle(RequestId request, const v1::DescribeTransactionRequest& describe, Now now) {
+void TransactionCoordinator::Handle(RequestId request,
+                                    const v1::DescribeTransactionRequest& describe, Now now) {
   if (AcceptRequest(request, now)) Describe(request, &describe.transactional_id(), now);
 }
 
-void TransactionCoordinator::Handle(RequestId request, const v1::FindTransactionRequest& find, Now now) {
+void TransactionCoordinator::Handle(RequestId request, const v1::FindTransactionRequest& find,
+                                    Now now) {
   if (!AcceptRequest(request, now)) return;
   const auto found = speculative().unfinished().find(ProducerId(find.producer_id()));
   Describe(request, found == speculative().unfinished().end() ? nullptr : &found->second, now);
@@ -215,8 +250,10 @@ void TransactionCoordinator::Handle(RequestId request, const v1::FindTransaction
 void TransactionCoordinator::Describe(RequestId request, const std::string* id, Now now) {
   const Transaction* transaction = id == nullptr ? nullptr : speculative().Find(*id);
   if (transaction == nullptr) {
-    const std::string text = id == nullptr ? "the producer has no open transaction"
-        : absl::StrCat("there is no transactional id \"", *id, "\"; 'conclave transaction list --all' shows all");
+    const std::string text = id == nullptr
+                                 ? "the producer has no open transaction"
+                                 : absl::StrCat("there is no transactional id \"", *id,
+                                                "\"; 'conclave transaction list --all' shows all");
     return AnswerConfirmed({request, MakeError(v1::TRANSACTIONAL_ID_NOT_FOUND, text), {}}, now);
   }
   v1::TransactionDescription description = Summarize(*id, *transaction, config_.self, now.wall);

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -14,7 +15,6 @@
 #include "broker/transaction/transaction_config.h"
 #include "broker/transaction/transaction_rules.h"
 #include "conclave/v1/transaction.pb.h"
-#include <utility>
 
 namespace conclave::transaction {
 
@@ -42,7 +42,8 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
 
   // --- Calls: each one gets exactly one Reply ---
 
-  using Change = std::variant<v1::InitTransactionsRequest, v1::VerifyTransactionRequest, v1::EndTransactionRequest, v1::AbortTransactionRequest>;
+  using Change = std::variant<v1::InitTransactionsRequest, v1::VerifyTransactionRequest,
+                              v1::EndTransactionRequest, v1::AbortTransactionRequest>;
   // The transactional id must have passed CheckTransactionalId().
   void Handle(RequestId request, Change change, Now now);
   void Handle(RequestId request, const v1::AbortProducerTransactionRequest& abort, Now now);
@@ -70,7 +71,8 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   void OnActivated(Now now) override { OnTick(now); }
   void Execute(Deferred deferred, Now now) override;
   void Fail(Deferred deferred, const absl::Status& why, Now now) override;
-  void OnUndone(coordinator::AppendTicket ticket, std::vector<Deferred> undone, const absl::Status& why, Now now) override;
+  void OnUndone(coordinator::AppendTicket ticket, std::vector<Deferred> undone,
+                const absl::Status& why, Now now) override;
   void OnRead(const Read& read) override { Answer(read.reply); }
   void OnTick(Now now) override;
   void OnResigned(const absl::Status& why) override;
@@ -78,7 +80,9 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   void Apply(Waiting call, Now now);
   void Store(const std::string& id, Transaction next, Now now);
   // Sends the reply when the state on which it is based is committed, and the leadership confirmed.
-  void AnswerConfirmed(Reply reply, Now now) { Defer(RuntimeTypes::ConfirmedReply{std::move(reply)}, now); }
+  void AnswerConfirmed(Reply reply, Now now) {
+    Defer(RuntimeTypes::ConfirmedReply{std::move(reply)}, now);
+  }
   void Describe(RequestId request, const std::string* id, Now now);
   // Takes the next step for an unfinished transaction: its timeout, its markers, or its completion.
   void Advance(const std::string& id, Now now);

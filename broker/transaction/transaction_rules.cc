@@ -18,28 +18,35 @@ std::string Named(const std::string& id) { return absl::StrCat("transactional id
 
 template <class Request>
 bool IsFrom(const std::optional<Producer>& producer, const Request& request) {
-  return producer && producer->id.value() == request.producer_id() && producer->epoch.value() == request.producer_epoch();
+  return producer && producer->id.value() == request.producer_id() &&
+         producer->epoch.value() == request.producer_epoch();
 }
 
 absl::Status UnknownId(const std::string& id, v1::ErrorCode code) {
-  return MakeError(code, absl::StrCat("the coordinator does not know the ", Named(id),
-                                      ". It was never used, or it has expired (transactional.id.expiration.ms)"));
+  return MakeError(
+      code,
+      absl::StrCat("the coordinator does not know the ", Named(id),
+                   ". It was never used, or it has expired (transactional.id.expiration.ms)"));
 }
 
 absl::Status Fenced(const std::string& id) {
-  return MakeError(v1::PRODUCER_FENCED, absl::StrCat("a newer instance of the producer uses the ", Named(id),
+  return MakeError(v1::PRODUCER_FENCED,
+                   absl::StrCat("a newer instance of the producer uses the ", Named(id),
                                 ". Stop this one, and give each running producer its own id"));
 }
 
 // Returns the error for a producer whose transaction the coordinator has aborted; otherwise OK.
 absl::Status CheckNotAborted(const Transaction& current, const std::string& id) {
   if (current.epoch_cause == v1::EPOCH_CAUSE_OPERATOR) {
-    return MakeError(v1::TRANSACTION_ABORTED, absl::StrCat("an operator has aborted the transaction of the ", Named(id)));
+    return MakeError(v1::TRANSACTION_ABORTED,
+                     absl::StrCat("an operator has aborted the transaction of the ", Named(id)));
   }
   if (current.epoch_cause != v1::EPOCH_CAUSE_TIMEOUT) return absl::OkStatus();
-  return MakeError(v1::TRANSACTION_ABORTED,
-                   absl::StrCat("the transaction of the ", Named(id), " was aborted, because it was open for longer than its timeout of ",
-                                current.timeout.milliseconds(), " ms. Commit more often, or raise the timeout"));
+  return MakeError(
+      v1::TRANSACTION_ABORTED,
+      absl::StrCat("the transaction of the ", Named(id),
+                   " was aborted, because it was open for longer than its timeout of ",
+                   current.timeout.milliseconds(), " ms. Commit more often, or raise the timeout"));
 }
 
 // Returns OK if the request has the present id and epoch of the producer.
@@ -52,21 +59,26 @@ absl::Status CheckProducer(const Transaction* current, const Request& request) {
     RETURN_IF_ERROR(CheckNotAborted(*current, id));
   } else if (current->producer.id.value() != request.producer_id()) {
     return MakeError(v1::INVALID_PRODUCER_ID_MAPPING,
-                     absl::StrCat("the ", Named(id), " does not belong to producer ", request.producer_id(), " any more"));
+                     absl::StrCat("the ", Named(id), " does not belong to producer ",
+                                  request.producer_id(), " any more"));
   }
   return Fenced(id);
 }
 
 // Answers a request to end a transaction that is not ongoing any more.
-absl::StatusOr<Step> RepeatEnd(const Transaction& current, const v1::EndTransactionRequest& request) {
+absl::StatusOr<Step> RepeatEnd(const Transaction& current,
+                               const v1::EndTransactionRequest& request) {
   const std::optional<bool> outcome = current.Outcome();
   if (outcome == request.commit()) return Step();
-  return MakeError(v1::INVALID_TXN_STATE,
-                   absl::StrCat("the ", Named(request.transactional_id()), " has no open transaction",
-                                !outcome ? "" : *outcome ? "; its last one has committed" : "; its last one was aborted"));
+  return MakeError(v1::INVALID_TXN_STATE, absl::StrCat("the ", Named(request.transactional_id()),
+                                                       " has no open transaction",
+                                                       !outcome   ? ""
+                                                       : *outcome ? "; its last one has committed"
+                                                                  : "; its last one was aborted"));
 }
 
-absl::StatusOr<Transaction> WithAdded(Transaction next, const v1::VerifyTransactionRequest& request) {
+absl::StatusOr<Transaction> WithAdded(Transaction next,
+                                      const v1::VerifyTransactionRequest& request) {
   for (const v1::TransactionPartition& partition : request.partitions()) {
     const auto topic = TopicId::FromBytes(partition.topic_id());
     if (!topic) return MakeError(v1::INVALID_REQUEST, "a topic id must have 16 bytes");
@@ -80,13 +92,15 @@ absl::StatusOr<Transaction> WithAdded(Transaction next, const v1::VerifyTransact
 
 absl::Status CheckTransactionalId(const std::string& id) {
   if (!id.empty() && id.size() <= kMaxIdBytes && IsValidUtf8(id)) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST, absl::StrCat("a transactional id must have 1 to ", kMaxIdBytes, " bytes of UTF-8"));
+  return MakeError(v1::INVALID_REQUEST, absl::StrCat("a transactional id must have 1 to ",
+                                                     kMaxIdBytes, " bytes of UTF-8"));
 }
 
 // Two coordinators never share a partition and a leader epoch.
 Producer TransactionRules::NewProducer() {
   constexpr int64_t kEpochMask = (1 << 24) - 1;
-  return {ProducerId(kFirstTransactionalProducerId + (int64_t{config_.partition} << kCoordinatorPartitionShift) +
+  return {ProducerId(kFirstTransactionalProducerId +
+                     (int64_t{config_.partition} << kCoordinatorPartitionShift) +
                      ((config_.leader_epoch.value() & kEpochMask) << 32) + producers_++),
           config_.first_epoch};
 }
@@ -98,8 +112,10 @@ void TransactionRules::RaiseEpoch(Transaction& transaction, v1::EpochCause cause
   transaction.producer = old.epoch < kLastEpoch ? Producer{old.id, old.epoch + 1} : NewProducer();
 }
 
-Transaction TransactionRules::Decide(Transaction ongoing, bool commit, std::optional<v1::EpochCause> raise_for) {
-  ongoing.state = commit ? v1::TRANSACTION_STATE_PREPARE_COMMIT : v1::TRANSACTION_STATE_PREPARE_ABORT;
+Transaction TransactionRules::Decide(Transaction ongoing, bool commit,
+                                     std::optional<v1::EpochCause> raise_for) {
+  ongoing.state =
+      commit ? v1::TRANSACTION_STATE_PREPARE_COMMIT : v1::TRANSACTION_STATE_PREPARE_ABORT;
   ongoing.marker = ongoing.producer;
   if (!raise_for) return ongoing;
   ++ongoing.marker->epoch;
@@ -112,18 +128,21 @@ Transaction TransactionRules::Abort(Transaction ongoing, v1::EpochCause cause) {
 }
 
 Transaction TransactionRules::Complete(Transaction ending) {
-  ending.state = *ending.Outcome() ? v1::TRANSACTION_STATE_COMPLETE_COMMIT : v1::TRANSACTION_STATE_COMPLETE_ABORT;
+  ending.state = *ending.Outcome() ? v1::TRANSACTION_STATE_COMPLETE_COMMIT
+                                   : v1::TRANSACTION_STATE_COMPLETE_ABORT;
   ending.marker.reset();
   ending.partitions.clear();
   ending.groups.clear();
   return ending;
 }
 
-absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v1::InitTransactionsRequest& request, WallTime) {
+absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
+                                             const v1::InitTransactionsRequest& request, WallTime) {
   const Duration timeout = Duration::Milliseconds(request.timeout_ms());
   if (timeout <= Duration() || timeout > config_.max_timeout) {
     return MakeError(v1::INVALID_TRANSACTION_TIMEOUT,
-                     absl::StrCat("the timeout of a transaction must be 1 to ", config_.max_timeout.milliseconds(),
+                     absl::StrCat("the timeout of a transaction must be 1 to ",
+                                  config_.max_timeout.milliseconds(),
                                   " ms (transaction.max.timeout.ms), not ", request.timeout_ms()));
   }
   const bool is_known = current != nullptr && request.has_producer_id();
@@ -147,15 +166,19 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v
   return Step{std::move(next), must_wait};
 }
 
-absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v1::VerifyTransactionRequest& request, WallTime now) const {
+absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
+                                             const v1::VerifyTransactionRequest& request,
+                                             WallTime now) const {
   RETURN_IF_ERROR(CheckProducer(current, request));
   if (current->IsEnding() && request.adds()) return Step{.must_wait = true};
   ASSIGN_OR_RETURN(Transaction next, WithAdded(*current, request));
   if (current->IsOngoing() && next == *current) return Step();
   if (!request.adds()) {
-    return MakeError(v1::TRANSACTION_ABORTABLE,
-                     absl::StrCat("the ", Named(request.transactional_id()),
-                                  " has no open transaction with this partition or group. Abort the transaction"));
+    return MakeError(
+        v1::TRANSACTION_ABORTABLE,
+        absl::StrCat(
+            "the ", Named(request.transactional_id()),
+            " has no open transaction with this partition or group. Abort the transaction"));
   }
   RETURN_IF_ERROR(CheckLimits(next, request.transactional_id()));
   if (!next.IsOngoing()) {
@@ -165,20 +188,26 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v
     next.started_at = now;
     next.metadata_index = LogIndex();
   }
-  next.metadata_index = std::max(next.metadata_index, LogIndex(static_cast<uint64_t>(request.metadata_index())));
+  next.metadata_index =
+      std::max(next.metadata_index, LogIndex(static_cast<uint64_t>(request.metadata_index())));
   return Step{std::move(next)};
 }
 
 absl::Status TransactionRules::CheckLimits(const Transaction& next, const std::string& id) const {
-  if (next.partitions.size() <= config_.max_partitions && next.groups.size() <= config_.max_groups) return absl::OkStatus();
-  return MakeError(v1::TRANSACTION_ABORTABLE,
-                   absl::StrCat("a transaction may have at most ", config_.max_partitions, " partitions and ", config_.max_groups,
-                                " groups. Abort the one of the ", Named(id), ", and use smaller ones"));
+  if (next.partitions.size() <= config_.max_partitions && next.groups.size() <= config_.max_groups)
+    return absl::OkStatus();
+  return MakeError(
+      v1::TRANSACTION_ABORTABLE,
+      absl::StrCat("a transaction may have at most ", config_.max_partitions, " partitions and ",
+                   config_.max_groups, " groups. Abort the one of the ", Named(id),
+                   ", and use smaller ones"));
 }
 
-absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v1::EndTransactionRequest& request, WallTime) {
+absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
+                                             const v1::EndTransactionRequest& request, WallTime) {
   // The producer has missed the response with its new epoch, or the coordinator has aborted for it.
-  if (current != nullptr && !request.keeps_epoch() && IsFrom(current->previous, request) && current->epoch_cause != v1::EPOCH_CAUSE_INIT) {
+  if (current != nullptr && !request.keeps_epoch() && IsFrom(current->previous, request) &&
+      current->epoch_cause != v1::EPOCH_CAUSE_INIT) {
     if (request.commit()) {
       RETURN_IF_ERROR(CheckNotAborted(*current, request.transactional_id()));
     }
@@ -186,12 +215,14 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v
   }
   RETURN_IF_ERROR(CheckProducer(current, request));
   if (current->IsOngoing()) {
-    return Step{Decide(*current, request.commit(), request.keeps_epoch() ? std::nullopt : std::optional(v1::EPOCH_CAUSE_END))};
+    return Step{Decide(*current, request.commit(),
+                       request.keeps_epoch() ? std::nullopt : std::optional(v1::EPOCH_CAUSE_END))};
   }
   if (request.keeps_epoch()) return RepeatEnd(*current, request);
   if (current->IsEnding()) return Step{.must_wait = true};
   if (request.commit()) {
-    return MakeError(v1::INVALID_TXN_STATE, absl::StrCat("the ", Named(request.transactional_id()), " has no open transaction to commit"));
+    return MakeError(v1::INVALID_TXN_STATE, absl::StrCat("the ", Named(request.transactional_id()),
+                                                         " has no open transaction to commit"));
   }
   // The new epoch keeps a late batch from beginning the transaction after its abort.
   Transaction next = *current;
@@ -200,13 +231,16 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v
   return Step{std::move(next)};
 }
 
-absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current, const v1::AbortTransactionRequest& request, WallTime) {
-  if (current == nullptr) return UnknownId(request.transactional_id(), v1::TRANSACTIONAL_ID_NOT_FOUND);
+absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
+                                             const v1::AbortTransactionRequest& request, WallTime) {
+  if (current == nullptr)
+    return UnknownId(request.transactional_id(), v1::TRANSACTIONAL_ID_NOT_FOUND);
   if (current->IsOngoing()) return Step{Abort(*current, v1::EPOCH_CAUSE_OPERATOR)};
   if (current->state != v1::TRANSACTION_STATE_PREPARE_COMMIT) return Step();
   return MakeError(v1::INVALID_TXN_STATE,
                    absl::StrCat("the transaction of the ", Named(request.transactional_id()),
-                                " has committed and cannot be aborted. It ends when all its partitions have a leader; see 'conclave cluster health'"));
+                                " has committed and cannot be aborted. It ends when all its "
+                                "partitions have a leader; see 'conclave cluster health'"));
 }
 
 }  // namespace conclave::transaction

@@ -35,10 +35,14 @@ class TransactionRules {
  public:
   explicit TransactionRules(const TransactionConfig& config) : config_(config) {}
 
-  absl::StatusOr<Step> Apply(const Transaction* current, const v1::InitTransactionsRequest& request, WallTime now);
-  absl::StatusOr<Step> Apply(const Transaction* current, const v1::VerifyTransactionRequest& request, WallTime now) const;
-  absl::StatusOr<Step> Apply(const Transaction* current, const v1::EndTransactionRequest& request, WallTime now);
-  absl::StatusOr<Step> Apply(const Transaction* current, const v1::AbortTransactionRequest& request, WallTime now);
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::InitTransactionsRequest& request,
+                             WallTime now);
+  absl::StatusOr<Step> Apply(const Transaction* current,
+                             const v1::VerifyTransactionRequest& request, WallTime now) const;
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::EndTransactionRequest& request,
+                             WallTime now);
+  absl::StatusOr<Step> Apply(const Transaction* current, const v1::AbortTransactionRequest& request,
+                             WallTime now);
 
   // Aborts an ongoing transaction, and raises the epoch, so that its producer cannot add to it.
   Transaction Abort(Transaction ongoing, v1::EpochCause cause);

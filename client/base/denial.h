@@ -12,7 +12,9 @@ namespace conclave::client {
 inline bool IsDenial(const absl::Status& status) {
   const v1::ErrorCode code = ErrorCodeOf(status);
   return code == v1::AUTHENTICATION_FAILED || code == v1::TOPIC_AUTHORIZATION_FAILED ||
-         code == v1::GROUP_AUTHORIZATION_FAILED || code == v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED || code == v1::CLUSTER_AUTHORIZATION_FAILED;
+         code == v1::GROUP_AUTHORIZATION_FAILED ||
+         code == v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED ||
+         code == v1::CLUSTER_AUTHORIZATION_FAILED;
 }
 
 // An error for which IsDenial() is true. It applies only to work that began no later than

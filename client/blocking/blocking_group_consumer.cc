@@ -49,7 +49,8 @@ absl::Status BlockingGroupConsumer::Commit() {
 
 absl::StatusOr<v1::CommitOffsetsRequest> BlockingGroupConsumer::OffsetsForTransaction() {
   RETURN_IF_ERROR(runtime_.CheckCanWait());
-  return runtime_.Await<absl::StatusOr<v1::CommitOffsetsRequest>>([this](auto done) { done(consumer_->OffsetsForTransaction()); });
+  return runtime_.Await<absl::StatusOr<v1::CommitOffsetsRequest>>(
+      [this](auto done) { done(consumer_->OffsetsForTransaction()); });
 }
 
 void BlockingGroupConsumer::TransactionCommitted(const v1::CommitOffsetsRequest& offsets) {

@@ -12,15 +12,16 @@
 
 namespace conclave::client {
 
-// This is TransactionalProducer for programs without executors and callbacks; see that class for the
-// errors. It has its own thread and its own connections. docs/transactions.md has an example.
+// This is TransactionalProducer for programs without executors and callbacks; see that class for
+// the errors. It has its own thread and its own connections. docs/transactions.md has an example.
 //
 // Thread-safe, but all threads share one transaction. The destructor must not run during another
 // call. After fork(), all calls fail with INVALID_REQUEST (see ClientRuntime).
 class BlockingTransactionalProducer {
  public:
   // `config` has the credentials (see ClientRuntime), and the addresses if `options` has none.
-  explicit BlockingTransactionalProducer(TransactionOptions options, const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
+  explicit BlockingTransactionalProducer(
+      TransactionOptions options, const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   // Aborts an open transaction.
   ~BlockingTransactionalProducer();
 

@@ -21,7 +21,8 @@ constexpr Duration kDamagePatience = Duration::Seconds(30);
 
 OffsetLookup::OffsetLookup(MetadataCache& metadata, Transport& transport, Executor& executor,
                            const Random& random, bool read_committed)
- : read_committed_(read_committed), metadata_(metadata),
+    : read_committed_(read_committed),
+      metadata_(metadata),
       transport_(transport),
       executor_(executor),
       random_(random.Fork("offset lookup")) {}

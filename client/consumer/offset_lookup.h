@@ -50,7 +50,8 @@ class OffsetLookup {
   using Done = absl::AnyInvocable<void(absl::StatusOr<OffsetAnswer>)>;
 
   // With `read_committed`, the latest offset is the one below which all transactions have ended.
-  OffsetLookup(MetadataCache& metadata, Transport& transport, Executor& executor, const Random& random, bool read_committed);
+  OffsetLookup(MetadataCache& metadata, Transport& transport, Executor& executor,
+               const Random& random, bool read_committed);
   ~OffsetLookup();
 
   // Looks up an offset. Retries until `deadline`, and then passes the last error to `done`. Fails

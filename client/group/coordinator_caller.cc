@@ -42,7 +42,8 @@ void CoordinatorCaller::Ask() {
 }
 
 template <class Request>
-void CoordinatorCaller::Ask(const Method<Request, v1::FindCoordinatorResponse>& method, Request request) {
+void CoordinatorCaller::Ask(const Method<Request, v1::FindCoordinatorResponse>& method,
+                            Request request) {
   request.set_cluster_id(metadata_.cluster_id());
   MonotonicTime last;
   for (const Waiting& waiting : waiting_) last = std::max(last, waiting.deadline);

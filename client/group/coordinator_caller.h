@@ -2,6 +2,7 @@
 #define CONCLAVE_CLIENT_GROUP_COORDINATOR_CALLER_H_
 
 #include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -21,13 +22,12 @@
 #include "common/transport/transport.h"
 #include "common/types/time.h"
 #include "conclave/v1/group.pb.h"
-#include <cstdint>
 
 namespace conclave::client {
 
-// Finds the coordinator of one consumer group or transactional id, and sends requests to it. Any broker can name the
-// coordinator. If the coordinator has moved or is unreachable, the caller looks for it again. It
-// also uses the address in a NOT_COORDINATOR error.
+// Finds the coordinator of one consumer group or transactional id, and sends requests to it. Any
+// broker can name the coordinator. If the coordinator has moved or is unreachable, the caller looks
+// for it again. It also uses the address in a NOT_COORDINATOR error.
 //
 // Call all methods on the executor. Callbacks run on it, too. Destroy the object either on the
 // executor, but not from one of its callbacks, or after the executor has stopped. The transport and

@@ -47,7 +47,8 @@ v1::CommitOffsetsRequest GroupConsumer::NewCommit() const {
   return request;
 }
 
-void GroupConsumer::AddOffset(const TopicPartition& name, Offset position, v1::CommitOffsetsRequest& request) const {
+void GroupConsumer::AddOffset(const TopicPartition& name, Offset position,
+                              v1::CommitOffsetsRequest& request) const {
   v1::OffsetCommit* offset = request.add_offsets();
   offset->set_topic(name.topic);
   offset->set_topic_id(held_.at(name).id.ToBytes());
@@ -60,8 +61,12 @@ void GroupConsumer::AddOffset(const TopicPartition& name, Offset position, v1::C
 }
 
 absl::StatusOr<v1::CommitOffsetsRequest> GroupConsumer::OffsetsForTransaction() {
-  if (!options_.transactional) return MakeError(v1::INVALID_CONFIG, "a consumer whose offsets go into transactions needs the option `transactional`");
-  if (state_ == State::kClosing || state_ == State::kClosed) return MakeError(v1::INVALID_REQUEST, "the consumer is closed");
+  if (!options_.transactional)
+    return MakeError(
+        v1::INVALID_CONFIG,
+        "a consumer whose offsets go into transactions needs the option `transactional`");
+  if (state_ == State::kClosing || state_ == State::kClosed)
+    return MakeError(v1::INVALID_REQUEST, "the consumer is closed");
   if (absl::Status lost = uncommitted_.Check(); !lost.ok()) return lost;
   v1::CommitOffsetsRequest request = NewCommit();
   for (const auto& [name, held] : held_) {

@@ -174,7 +174,9 @@ void GroupConsumer::EndPoll(const absl::Status& why) {
 
 void GroupConsumer::Commit(Done done) {
   if (options_.transactional) {
-    return done(MakeError(v1::INVALID_REQUEST, "the consumer is transactional, so only a TransactionalProducer can commit its offsets"));
+    return done(MakeError(
+        v1::INVALID_REQUEST,
+        "the consumer is transactional, so only a TransactionalProducer can commit its offsets"));
   }
   if (state_ == State::kClosing || state_ == State::kClosed) {
     return done(

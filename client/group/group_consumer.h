@@ -83,8 +83,8 @@ struct GroupConsumerOptions {
   // policy could choose a later position for the partition's next owner, which would skip records.
   bool auto_commit = true;
   Duration auto_commit_interval = Duration::Seconds(5);
-  // If true, the member commits nothing itself, and `auto_commit` has no effect. Its offsets go into
-  // the transactions of a TransactionalProducer; see OffsetsForTransaction().
+  // If true, the member commits nothing itself, and `auto_commit` has no effect. Its offsets go
+  // into the transactions of a TransactionalProducer; see OffsetsForTransaction().
   bool transactional = false;
   // How long the member retries a commit.
   Duration commit_timeout = Duration::Seconds(30);
@@ -264,7 +264,8 @@ class GroupConsumer : private Membership::Owner {
   void SendCommits();
   // Returns a request without offsets, and adds the offset of one partition.
   v1::CommitOffsetsRequest NewCommit() const;
-  void AddOffset(const TopicPartition& name, Offset position, v1::CommitOffsetsRequest& request) const;
+  void AddOffset(const TopicPartition& name, Offset position,
+                 v1::CommitOffsetsRequest& request) const;
   void HandleCommitResponse(uint64_t generation, const Sent& sent,
                             std::vector<CommitWaiter> waiters,
                             const absl::StatusOr<v1::CommitOffsetsResponse>& response);

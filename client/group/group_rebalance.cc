@@ -149,7 +149,9 @@ void GroupConsumer::HandleCommittedOffsets(uint64_t token,
     }
     Held& held = held_[name];
     held.id = found->second.id;
-    if (const auto before = rewound_.extract(name); before && before.mapped().id == held.id && !answer.has_offset()) held.chosen = before.mapped().chosen;
+    if (const auto before = rewound_.extract(name);
+        before && before.mapped().id == held.id && !answer.has_offset())
+      held.chosen = before.mapped().chosen;
     if (answer.has_offset()) {
       held.committed = held.consumed = Offset(answer.offset());
       // Other clients send 0 if they do not know the leader epoch.

@@ -21,7 +21,9 @@ class UncommittedRecords {
   // Returns the error for a Commit(); OK if no records are uncommitted.
   absl::Status Report();
   // Returns the same, but the records do not count as reported.
-  absl::Status Check() const { return partitions_.empty() ? absl::OkStatus() : partitions_.begin()->second.why; }
+  absl::Status Check() const {
+    return partitions_.empty() ? absl::OkStatus() : partitions_.begin()->second.why;
+  }
   // Forgets the records for which Report() has returned an error. Poll() calls this, so that a
   // retry of Commit() fails again, but the commit of later records does not.
   void ForgetReported();

@@ -368,9 +368,11 @@ bool PartitionQueue::NeedsNewIdentity(const ProducerIdentity& current) const {
 
 absl::Status PartitionQueue::WhyBlocked() const {
   for (const auto& batch : window_) {
-    if (batch->state == State::kWaiting && batch->sent_as_first && !batch->last_error.ok()) return batch->last_error;
+    if (batch->state == State::kWaiting && batch->sent_as_first && !batch->last_error.ok())
+      return batch->last_error;
   }
-  return MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, "earlier records for " + ToString(partition_) + " have failed");
+  return MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER,
+                   "earlier records for " + ToString(partition_) + " have failed");
 }
 
 std::optional<MonotonicTime> PartitionQueue::Deadline() const {

@@ -46,7 +46,8 @@ void ProduceConnection::Send(std::vector<Item> items) {
   produce_methods::ProduceRequest request;
   request.message.set_correlation_id(++last_id_);
   request.message.set_acks(options_.acks);
-  if (!options_.transactional_id.empty()) request.message.set_transactional_id(options_.transactional_id);
+  if (!options_.transactional_id.empty())
+    request.message.set_transactional_id(options_.transactional_id);
   // PartitionQueue relies on the leader storing no batch after one that it has refused.
   request.message.set_strict_first_sequence(true);
   request.message.set_timeout_ms(static_cast<int32_t>(options_.request_timeout.milliseconds()));

@@ -71,7 +71,9 @@ void Producer::Close(Duration timeout, absl::AnyInvocable<void()> done) {
   core_->Close(timeout, std::move(done));
 }
 
-void Producer::UseTransactions(std::string transactional_id) { core_->UseTransactions(std::move(transactional_id)); }
+void Producer::UseTransactions(std::string transactional_id) {
+  core_->UseTransactions(std::move(transactional_id));
+}
 
 void Producer::SetEpoch(ProducerId id, ProducerEpoch epoch) { core_->SetIdentity({id, epoch}); }
 

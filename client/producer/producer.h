@@ -14,9 +14,9 @@
 #include "common/random/random.h"
 #include "common/record/batch_header.h"
 #include "common/transport/transport.h"
+#include "common/types/ids.h"
 #include "common/types/time.h"
 #include "conclave/v1/produce.pb.h"
-#include "common/types/ids.h"
 
 namespace conclave::client {
 

@@ -41,7 +41,9 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   void Flush(absl::AnyInvocable<void()> done);
   void Close(Duration timeout, absl::AnyInvocable<void()> done);
 
-  void UseTransactions(std::string transactional_id) { transactional_id_ = std::move(transactional_id); }
+  void UseTransactions(std::string transactional_id) {
+    transactional_id_ = std::move(transactional_id);
+  }
   void SetIdentity(const ProducerIdentity& identity) { identity_.Set(identity); }
   void Discard(const absl::Status& why);
 

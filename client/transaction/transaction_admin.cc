@@ -20,60 +20,85 @@ struct TransactionAdmin::Listing {
   std::map<std::string, v1::TransactionDescription> found = {};
 };
 
-TransactionAdmin::TransactionAdmin(Options options, Transport& transport, Executor& executor, const Random& random)
-    : options_(std::move(options)), transport_(transport), executor_(executor), random_(random.Fork("transaction admin")),
-      cluster_({options_.bootstrap, options_.timeout, options_.attempt_timeout}, transport, executor) {}
+TransactionAdmin::TransactionAdmin(Options options, Transport& transport, Executor& executor,
+                                   const Random& random)
+    : options_(std::move(options)),
+      transport_(transport),
+      executor_(executor),
+      random_(random.Fork("transaction admin")),
+      cluster_({options_.bootstrap, options_.timeout, options_.attempt_timeout}, transport,
+               executor) {}
 
 template <class Request, class Response>
-void TransactionAdmin::Call(const Method<Request, Response>& method, std::string transactional_id, Done<Response> done) {
-  executor_.Post(lifetime_.Guard([this, method, id = std::move(transactional_id), done = std::move(done)]() mutable {
-    std::unique_ptr<CoordinatorCaller>& caller = callers_[id];
-    if (caller == nullptr) {
-      caller = std::make_unique<CoordinatorCaller>(CoordinatorCaller::Options{options_.bootstrap, options_.attempt_timeout, /*is_for_transactions=*/true},
-                                                   id, transport_, executor_, random_.Fork(id));
-    }
-    Request request;
-    request.set_transactional_id(id);
-    caller->Call<Request, Response>(method, std::move(request), executor_.clock().Now() + options_.timeout, nullptr, std::move(done));
-  }));
+void TransactionAdmin::Call(const Method<Request, Response>& method, std::string transactional_id,
+                            Done<Response> done) {
+  executor_.Post(lifetime_.Guard(
+      [this, method, id = std::move(transactional_id), done = std::move(done)]() mutable {
+        std::unique_ptr<CoordinatorCaller>& caller = callers_[id];
+        if (caller == nullptr) {
+          caller = std::make_unique<CoordinatorCaller>(
+              CoordinatorCaller::Options{options_.bootstrap, options_.attempt_timeout,
+                                         /*is_for_transactions=*/true},
+              id, transport_, executor_, random_.Fork(id));
+        }
+        Request request;
+        request.set_transactional_id(id);
+        caller->Call<Request, Response>(method, std::move(request),
+                                        executor_.clock().Now() + options_.timeout, nullptr,
+                                        std::move(done));
+      }));
 }
 
-void TransactionAdmin::Describe(std::string transactional_id, Done<v1::TransactionDescription> done) {
+void TransactionAdmin::Describe(std::string transactional_id,
+                                Done<v1::TransactionDescription> done) {
   Call(transaction_methods::kDescribeTransaction, std::move(transactional_id), std::move(done));
 }
 
-void TransactionAdmin::Abort(std::string transactional_id, Done<v1::AbortTransactionResponse> done) {
+void TransactionAdmin::Abort(std::string transactional_id,
+                             Done<v1::AbortTransactionResponse> done) {
   Call(transaction_methods::kAbortTransaction, std::move(transactional_id), std::move(done));
 }
 
-void TransactionAdmin::List(v1::ListTransactionsRequest request, Done<v1::ListTransactionsResponse> done) {
-  const auto listing = std::make_shared<Listing>(Listing{std::move(request), executor_.clock().Now() + options_.timeout, std::move(done)});
+void TransactionAdmin::List(v1::ListTransactionsRequest request,
+                            Done<v1::ListTransactionsResponse> done) {
+  const auto listing = std::make_shared<Listing>(
+      Listing{std::move(request), executor_.clock().Now() + options_.timeout, std::move(done)});
   executor_.Post(lifetime_.Guard([this, listing] { TryListing(listing); }));
 }
 
 void TransactionAdmin::TryListing(const std::shared_ptr<Listing>& listing) {
-  cluster_.FindBrokers(listing->deadline, lifetime_.Guard([this, listing](const absl::StatusOr<v1::DescribeClusterResponse>& cluster) {
-    if (!cluster.ok()) return listing->done(listing->failure.ok() ? cluster.status() : listing->failure);
-    listing->failure = absl::OkStatus();
-    listing->found.clear();
-    listing->unanswered = 1;
-    const MonotonicTime until = std::min(listing->deadline, executor_.clock().Now() + options_.attempt_timeout);
-    for (const v1::BrokerDescription& broker : cluster->brokers()) {
-      if (broker.state() == v1::BROKER_LIFECYCLE_FENCED) continue;
-      ++listing->unanswered;
-      CallMethod<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
-          transport_, broker.endpoint(), transaction_methods::kListTransactions, listing->request, {.deadline = until}, executor_,
-          lifetime_.Guard([this, listing, id = broker.broker_id()](const absl::StatusOr<v1::ListTransactionsResponse>& response) {
-            if (response.ok()) {
-              for (const auto& each : response->transactions()) listing->found[each.transactional_id()] = each;
-            } else {
-              listing->failure = MakeError(ErrorCodeOf(response.status()), absl::StrCat("broker ", id, " did not list its transactions: ", std::string(response.status().message())));
-            }
-            Listed(listing);
-          }));
-    }
-    Listed(listing);
-  }));
+  cluster_.FindBrokers(
+      listing->deadline,
+      lifetime_.Guard([this, listing](const absl::StatusOr<v1::DescribeClusterResponse>& cluster) {
+        if (!cluster.ok())
+          return listing->done(listing->failure.ok() ? cluster.status() : listing->failure);
+        listing->failure = absl::OkStatus();
+        listing->found.clear();
+        listing->unanswered = 1;
+        const MonotonicTime until =
+            std::min(listing->deadline, executor_.clock().Now() + options_.attempt_timeout);
+        for (const v1::BrokerDescription& broker : cluster->brokers()) {
+          if (broker.state() == v1::BROKER_LIFECYCLE_FENCED) continue;
+          ++listing->unanswered;
+          CallMethod<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
+              transport_, broker.endpoint(), transaction_methods::kListTransactions,
+              listing->request, {.deadline = until}, executor_,
+              lifetime_.Guard([this, listing, id = broker.broker_id()](
+                                  const absl::StatusOr<v1::ListTransactionsResponse>& response) {
+                if (response.ok()) {
+                  for (const auto& each : response->transactions())
+                    listing->found[each.transactional_id()] = each;
+                } else {
+                  listing->failure =
+                      MakeError(ErrorCodeOf(response.status()),
+                                absl::StrCat("broker ", id, " did not list its transactions: ",
+                                             std::string(response.status().message())));
+                }
+                Listed(listing);
+              }));
+        }
+        Listed(listing);
+      }));
 }
 
 void TransactionAdmin::Listed(const std::shared_ptr<Listing>& listing) {

@@ -43,7 +43,8 @@ class TransactionAdmin {
   struct Listing;
 
   template <class Request, class Response>
-  void Call(const Method<Request, Response>& method, std::string transactional_id, Done<Response> done);
+  void Call(const Method<Request, Response>& method, std::string transactional_id,
+            Done<Response> done);
   void TryListing(const std::shared_ptr<Listing>& listing);
   void Listed(const std::shared_ptr<Listing>& listing);
 

@@ -7,7 +7,9 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
+#include "absl/base/thread_annotations.h"
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -20,16 +22,15 @@
 #include "common/transport/transport.h"
 #include "conclave/v1/group.pb.h"
 #include "conclave/v1/transaction.pb.h"
-#include <utility>
-#include "absl/base/thread_annotations.h"
 
 namespace conclave::client {
 
 struct TransactionOptions {
   // `acks` must be all, and `idempotent` true.
   ProducerOptions producer;
-  // Names the producer across its restarts (transactional.id). A new instance with the same id fences
-  // the old one, and aborts its open transaction. Instances that run together need different ids.
+  // Names the producer across its restarts (transactional.id). A new instance with the same id
+  // fences the old one, and aborts its open transaction. Instances that run together need different
+  // ids.
   std::string transactional_id;
   // The coordinator aborts a transaction that is still open this long after its first record
   // (transaction.timeout.ms). After a crash, consumers may have to wait that long.
@@ -48,14 +49,15 @@ absl::Status CheckOptions(const TransactionOptions& options);
 // next Begin() continues, unless it fails with PRODUCER_FENCED.
 //
 // Send() and WhenRoom() may be called from any thread. Call all other methods on the executor, and
-// only one of Begin(), Commit(), Abort() and Close() at a time. Callbacks run on the executor, never
-// before the method has returned. Destroy the producer there, but not in one of its callbacks, or
-// after the executor has stopped. The transport and the executor must outlive it.
+// only one of Begin(), Commit(), Abort() and Close() at a time. Callbacks run on the executor,
+// never before the method has returned. Destroy the producer there, but not in one of its
+// callbacks, or after the executor has stopped. The transport and the executor must outlive it.
 class TransactionalProducer {
  public:
   using Done = absl::AnyInvocable<void(absl::Status)>;
 
-  TransactionalProducer(TransactionOptions options, Transport& transport, Executor& executor, const Random& random);
+  TransactionalProducer(TransactionOptions options, Transport& transport, Executor& executor,
+                        const Random& random);
 
   // Begins a transaction. The first call fences all earlier instances.
   void Begin(Done done);
@@ -63,7 +65,9 @@ class TransactionalProducer {
   // Works like Producer::Send(); `done` may be null. If an accepted record fails, the transaction
   // cannot commit, and further records are refused with the same error.
   absl::Status Send(const ProducerRecord& record, DeliveryDone done = nullptr);
-  void WhenRoom(size_t bytes, absl::AnyInvocable<void()> room) { producer_.WhenRoom(bytes, std::move(room)); }
+  void WhenRoom(size_t bytes, absl::AnyInvocable<void()> room) {
+    producer_.WhenRoom(bytes, std::move(room));
+  }
 
   // Waits for all records, and commits. If HasNoEffect() is true for the error, the
   // transaction has not committed and never will. Otherwise its outcome is unknown; call Commit()

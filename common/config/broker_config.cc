@@ -176,12 +176,17 @@ const SettingsSchema& BrokerSettings() {
                 "offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
                 "How long a consumer group keeps its committed offsets after its last member has "
                 "left, and the offsets of a topic that no member reads any more."),
-            MillisecondsSetting("transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
-                "The longest timeout that a producer may choose for its transactions. Consumers of committed records may have to wait that long."),
-            MillisecondsSetting("transactional.id.expiration.ms", 7 * 24 * 3600 * 1000, 1, INT64_MAX / 1'000'000,
+            MillisecondsSetting(
+                "transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
+                "The longest timeout that a producer may choose for its transactions. Consumers of "
+                "committed records may have to wait that long."),
+            MillisecondsSetting(
+                "transactional.id.expiration.ms", 7 * 24 * 3600 * 1000, 1, INT64_MAX / 1'000'000,
                 "How long a coordinator remembers a transactional id after its last transaction."),
-            IntegerSetting("kafka.transaction.version", 2, 1, 2,
-                "The transaction protocol that the broker offers to Kafka clients. Version 2 (KIP-890) is safer and faster. Clients that lack it use version 1 by themselves."),
+            IntegerSetting(
+                "kafka.transaction.version", 2, 1, 2,
+                "The transaction protocol that the broker offers to Kafka clients. Version 2 "
+                "(KIP-890) is safer and faster. Clients that lack it use version 1 by themselves."),
             BooleanSetting("auto.create.topics.enable", false,
                            "Whether the broker creates a topic when a Kafka client first uses it. "
                            "The conclave command and Conclave's own clients never do that."),
@@ -238,9 +243,12 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.compaction_bytes_per_second =
       static_cast<uint64_t>(settings.Integer("log.cleaner.io.max.bytes.per.second"));
   config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
-  config.transaction_max_timeout = Duration::Milliseconds(settings.Integer("transaction.max.timeout.ms"));
-  config.transactional_id_expiration = Duration::Milliseconds(settings.Integer("transactional.id.expiration.ms"));
-  config.kafka_transaction_version = static_cast<int>(settings.Integer("kafka.transaction.version"));
+  config.transaction_max_timeout =
+      Duration::Milliseconds(settings.Integer("transaction.max.timeout.ms"));
+  config.transactional_id_expiration =
+      Duration::Milliseconds(settings.Integer("transactional.id.expiration.ms"));
+  config.kafka_transaction_version =
+      static_cast<int>(settings.Integer("kafka.transaction.version"));
   config.auto_create_topics = settings.Boolean("auto.create.topics.enable");
   config.default_partitions = static_cast<int32_t>(settings.Integer("num.partitions"));
   config.kafka = KafkaLimitsOf(settings);

@@ -48,9 +48,10 @@ absl::Status CheckRequiredTopicConfigs(std::string_view topic, const Configs& be
     if (new_value == value || new_value == ValueOrDefault(before, key)) continue;
     return MakeError(
         v1::INVALID_CONFIG,
-        absl::StrCat("topic ", std::string(topic),
-                     " stores ", topic == kConsumerOffsetsTopic ? "the committed offsets of all consumer groups" : "the outcomes of all transactions", " and must keep ",
-                     key, "=", value, "; with ", key, "=", *new_value,
+        absl::StrCat("topic ", std::string(topic), " stores ",
+                     topic == kConsumerOffsetsTopic ? "the committed offsets of all consumer groups"
+                                                    : "the outcomes of all transactions",
+                     " and must keep ", key, "=", value, "; with ", key, "=", *new_value,
                      after.contains(key) ? "" : ", the default,",
                      " the cluster could lose them or fill its disks. Nothing was changed"));
   }

@@ -48,7 +48,9 @@ absl::Status CheckTopicName(std::string_view name) {
   return absl::OkStatus();
 }
 
-bool IsInternalTopicName(std::string_view name) { return std::ranges::find(kInternalTopics, name) != std::end(kInternalTopics); }
+bool IsInternalTopicName(std::string_view name) {
+  return std::ranges::find(kInternalTopics, name) != std::end(kInternalTopics);
+}
 
 bool IsReservedTopicName(std::string_view name) {
   const std::string canonical = CanonicalTopicName(name);

@@ -63,9 +63,11 @@ absl::Status CheckKind(const BatchHeader& header) {
     return refuse("only brokers may write control batches, but this one came from a producer");
   }
   if (header.is_transactional() != IsTransactionalProducer(header.producer_id)) {
-    return refuse(absl::StrCat("producer ", header.producer_id.value(),
-        header.is_transactional() ? " has no transactional id, but the batch is transactional"
-                                  : " has a transactional id, so its batches must be transactional"));
+    return refuse(
+        absl::StrCat("producer ", header.producer_id.value(),
+                     header.is_transactional()
+                         ? " has no transactional id, but the batch is transactional"
+                         : " has a transactional id, so its batches must be transactional"));
   }
   if ((header.attributes & ~kProducerAttributes) != 0) {
     return refuse(

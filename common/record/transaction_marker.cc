@@ -19,7 +19,8 @@ Buffer MarkerBatch(const TransactionMarker& marker, LeaderEpoch coordinator_epoc
   record.value = std::string_view(value, sizeof(value));
   BatchBuilder builder;
   builder.Add(record);
-  builder.SetProducer(marker.producer_id, marker.producer_epoch, marker.number * 2 + (marker.is_commit ? 1 : 0));
+  builder.SetProducer(marker.producer_id, marker.producer_epoch,
+                      marker.number * 2 + (marker.is_commit ? 1 : 0));
   // Only compression can fail.
   const Buffer batch = *builder.Finish();
   BatchHeader header = *ParseBatchHeader(batch, 0);
@@ -28,8 +29,10 @@ Buffer MarkerBatch(const TransactionMarker& marker, LeaderEpoch coordinator_epoc
 }
 
 std::optional<TransactionMarker> MarkerOf(const BatchHeader& header) {
-  if (!header.is_control() || !header.has_producer() || header.base_sequence < 0) return std::nullopt;
-  return TransactionMarker{header.producer_id, header.producer_epoch, header.base_sequence / 2, header.base_sequence % 2 == 1};
+  if (!header.is_control() || !header.has_producer() || header.base_sequence < 0)
+    return std::nullopt;
+  return TransactionMarker{header.producer_id, header.producer_epoch, header.base_sequence / 2,
+                           header.base_sequence % 2 == 1};
 }
 
 }  // namespace conclave

@@ -16,9 +16,12 @@ namespace conclave {
 inline constexpr int64_t kFirstTransactionalProducerId = int64_t{1} << 62;
 inline constexpr int kCoordinatorPartitionShift = 56;
 
-inline bool IsTransactionalProducer(ProducerId id) { return id.value() >= kFirstTransactionalProducerId; }
+inline bool IsTransactionalProducer(ProducerId id) {
+  return id.value() >= kFirstTransactionalProducerId;
+}
 inline int32_t CoordinatorPartitionOf(ProducerId id) {
-  return static_cast<int32_t>((id.value() - kFirstTransactionalProducerId) >> kCoordinatorPartitionShift);
+  return static_cast<int32_t>((id.value() - kFirstTransactionalProducerId) >>
+                              kCoordinatorPartitionShift);
 }
 
 // The coordinator numbers the transactions of each producer, modulo this value. The numbers tell a

@@ -11,7 +11,8 @@ namespace conclave {
 namespace {
 
 TEST(TransactionMarkerTest, HasKafkasRecordAndCanBeReadFromItsHeader) {
-  const TransactionMarker marker{ProducerId(kFirstTransactionalProducerId), ProducerEpoch(7), kTransactionNumbers - 1, true};
+  const TransactionMarker marker{ProducerId(kFirstTransactionalProducerId), ProducerEpoch(7),
+                                 kTransactionNumbers - 1, true};
   const Buffer batch = MarkerBatch(marker, LeaderEpoch(258), WallTime::FromUnixMillis(5));
   const auto header = CheckBatch(batch);
   ASSERT_TRUE(header.ok()) << header.status();

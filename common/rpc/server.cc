@@ -29,7 +29,7 @@ std::shared_ptr<const MethodRule> MethodTable::RuleOf(const std::string& method,
 size_t MethodTable::MaxRequestBytes(const std::string& method) {
   const bool is_administrative = method.starts_with("/conclave.v1.AdminService/") ||
                                  method.starts_with("/conclave.v1.SecurityService/") ||
- method.starts_with("/conclave.v1.TransactionService/") ||
+                                 method.starts_with("/conclave.v1.TransactionService/") ||
                                  method.starts_with("/conclave.v1.MetadataService/");
   return is_administrative ? size_t{8} << 20 : SIZE_MAX;
 }

@@ -209,11 +209,16 @@ class HealthAssessment {
   }
 
   void AddTransaction(const Broker& coordinator, const v1::OpenTransaction& open) {
-    if (!response_.has_oldest_transaction() || open.age_ms() > response_.oldest_transaction().age_ms()) *response_.mutable_oldest_transaction() = open;
+    if (!response_.has_oldest_transaction() ||
+        open.age_ms() > response_.oldest_transaction().age_ms())
+      *response_.mutable_oldest_transaction() = open;
     if (open.delay().empty()) return;
     Add(coordinator, v1::HEALTH_PROBLEM_TRANSACTION_DELAYED,
-        absl::StrCat("cannot end the transaction of the transactional id \"", open.transactional_id(), "\", which began ", open.age_ms() / 1000, " s ago"),
-        open.delay(), "Repair that partition. The transaction then ends by itself. Until then, its producer and consumers of committed records wait");
+        absl::StrCat("cannot end the transaction of the transactional id \"",
+                     open.transactional_id(), "\", which began ", open.age_ms() / 1000, " s ago"),
+        open.delay(),
+        "Repair that partition. The transaction then ends by itself. Until then, its producer and "
+        "consumers of committed records wait");
   }
 
   // Adds one finding for the broker, with the cause of the oldest failure.

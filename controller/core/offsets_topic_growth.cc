@@ -17,7 +17,8 @@ namespace conclave::controller {
 
 namespace {
 
-OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now) {
+OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image,
+                        const ReplicaReports& reports, Random& random, Now now) {
   OffsetsTopicGrowth growth;
   if (topic == nullptr) return growth;
   std::map<int32_t, v1::ReassignPartitionsRequest> by_replicas;
@@ -46,7 +47,8 @@ OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image, const Re
 
 }  // namespace
 
-OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports, Random& random, Now now) {
+OffsetsTopicGrowth GrowOffsetsTopic(const MetadataImage& image, const ReplicaReports& reports,
+                                    Random& random, Now now) {
   OffsetsTopicGrowth all;
   for (const std::string_view name : kInternalTopics) {
     OffsetsTopicGrowth one = Grow(image.FindTopic(name), image, reports, random, now);

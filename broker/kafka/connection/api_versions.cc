@@ -4,9 +4,9 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "common/feature/release.h"
 #include "common/kafka/api.h"
 #include "common/kafka/messages/api_versions.h"
-#include "common/feature/release.h"
 
 namespace conclave::kafka {
 
@@ -44,7 +44,8 @@ void AddFeatures(const Environment& environment, ApiVersionsResponse& response) 
 
 }  // namespace
 
-Buffer AnswerApiVersions(const ApiTable& apis, const Environment& environment, const RequestHeader& header, Reader& body) {
+Buffer AnswerApiVersions(const ApiTable& apis, const Environment& environment,
+                         const RequestHeader& header, Reader& body) {
   ApiVersionsResponse response;
   const bool is_known = FindApi(header.api_key)->HasVersion(header.api_version);
   if (!is_known) response.error_code = ErrorCode::kUnsupportedVersion;

@@ -2,16 +2,17 @@
 #define CONCLAVE_BROKER_KAFKA_CONNECTION_API_VERSIONS_H_
 
 #include "broker/kafka/exchange/api_table.h"
+#include "broker/kafka/exchange/environment.h"
 #include "common/buffer/buffer.h"
 #include "common/kafka/frame.h"
 #include "common/kafka/reader.h"
-#include "broker/kafka/exchange/environment.h"
 
 namespace conclave::kafka {
 
 // Returns the response to an ApiVersions request of any version. It lists the APIs of `apis`. If
 // the version is too new, it has the layout of version 0 and UNSUPPORTED_VERSION (KIP-511).
-Buffer AnswerApiVersions(const ApiTable& apis, const Environment& environment, const RequestHeader& header, Reader& body);
+Buffer AnswerApiVersions(const ApiTable& apis, const Environment& environment,
+                         const RequestHeader& header, Reader& body);
 
 }  // namespace conclave::kafka
 

@@ -230,7 +230,8 @@ void KafkaConnection::StartRequest(Arrived request) {
     last_request_ended_ = Now();
     shared_.statistics.Finished(ApiKey::kApiVersions, Duration(), ErrorCode::kNone);
     if (!sends_responses_) return;
-    return stream_->Send(AnswerApiVersions(shared_.apis, state_.environment, request.header, *request.reader));
+    return stream_->Send(
+        AnswerApiVersions(shared_.apis, state_.environment, request.header, *request.reader));
   }
   RequestContext context = state_.access.client();
   context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);

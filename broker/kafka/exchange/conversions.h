@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_EXCHANGE_CONVERSIONS_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,7 +11,6 @@
 #include "absl/status/status.h"
 #include "common/config/endpoint.h"
 #include "common/types/ids.h"
-#include <cstdint>
 
 namespace conclave::kafka {
 

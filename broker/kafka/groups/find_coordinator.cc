@@ -33,7 +33,8 @@ Coordinator CoordinatorOf(const std::string& key,
                           const absl::StatusOr<v1::FindCoordinatorResponse>& found) {
   // The feature level is too low. Producers show the text of this error, and do not retry.
   if (ErrorCodeOf(found.status()) == v1::UNSUPPORTED_VERSION) {
-    return NoCoordinator(key, ErrorCode::kClusterAuthorizationFailed, std::string(found.status().message()));
+    return NoCoordinator(key, ErrorCode::kClusterAuthorizationFailed,
+                         std::string(found.status().message()));
   }
   if (!found.ok()) {
     return NoCoordinator(key,
@@ -56,8 +57,10 @@ Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest req
     exchange.CloseConnection(std::move(size));
     co_return response;
   }
-  std::vector<absl::StatusOr<v1::FindCoordinatorResponse>> results(keys.size(),
-      MakeError(v1::INVALID_REQUEST, "Conclave has coordinators only for consumer groups and transactions"));
+  std::vector<absl::StatusOr<v1::FindCoordinatorResponse>> results(
+      keys.size(),
+      MakeError(v1::INVALID_REQUEST,
+                "Conclave has coordinators only for consumer groups and transactions"));
   if (request.key_type == kGroupKeyType) {
     std::vector<v1::FindCoordinatorRequest> finds;
     for (const std::string& key : keys) finds.emplace_back().set_group(NativeString(key));
@@ -65,11 +68,14 @@ Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest req
     results = co_await calls;
   } else if (request.key_type == kTransactionKeyType) {
     std::vector<v1::FindTransactionCoordinatorRequest> finds;
-    for (const std::string& key : keys) finds.emplace_back().set_transactional_id(NativeString(key));
-    auto calls = CallEach(exchange, transaction_methods::kFindTransactionCoordinator, std::move(finds));
+    for (const std::string& key : keys)
+      finds.emplace_back().set_transactional_id(NativeString(key));
+    auto calls =
+        CallEach(exchange, transaction_methods::kFindTransactionCoordinator, std::move(finds));
     results = co_await calls;
   }
-  for (size_t i = 0; i < keys.size(); ++i) response.coordinators.push_back(CoordinatorOf(keys[i], results[i]));
+  for (size_t i = 0; i < keys.size(); ++i)
+    response.coordinators.push_back(CoordinatorOf(keys[i], results[i]));
   for (const Coordinator& coordinator : response.coordinators)
     exchange.Report(coordinator.error_code);
   if (exchange.version() >= 4) co_return response;

@@ -34,8 +34,10 @@ TEST_F(GroupApisTest, FindCoordinatorAnswersEachKeyInEveryVersion) {
       Ask(4, FindCoordinatorRequest{.coordinator_keys = {"other", "g"}}).coordinators;
   EXPECT_EQ(found.at(0).error_code, ErrorCode::kCoordinatorNotAvailable);
   EXPECT_EQ(found.at(1).node_id, 3);
-  EXPECT_EQ(Ask(2, FindCoordinatorRequest{.key = "g", .key_type = 2}).error_code, ErrorCode::kInvalidRequest);
-  Provide(transaction_methods::kFindTransactionCoordinator, [](const auto&) { return MakeError(v1::UNSUPPORTED_VERSION, "upgrade"); });
+  EXPECT_EQ(Ask(2, FindCoordinatorRequest{.key = "g", .key_type = 2}).error_code,
+            ErrorCode::kInvalidRequest);
+  Provide(transaction_methods::kFindTransactionCoordinator,
+          [](const auto&) { return MakeError(v1::UNSUPPORTED_VERSION, "upgrade"); });
   const auto refused = Ask(2, FindCoordinatorRequest{.key = "t", .key_type = 1});
   EXPECT_EQ(refused.error_code, ErrorCode::kClusterAuthorizationFailed);
   EXPECT_EQ(refused.error_message, "upgrade");

@@ -47,7 +47,9 @@ std::vector<FetchedGroup> GroupsOf(const OffsetFetchRequest& request, int16_t ve
 
 OffsetFetchResponse::Partition FetchedPartition(const v1::CommittedOffset& offset) {
   if (offset.error().code() == v1::UNSTABLE_OFFSET_COMMIT) {
-    return {.partition_index = offset.partition(), .committed_offset = -1, .error_code = ErrorCode::kUnstableOffsetCommit};
+    return {.partition_index = offset.partition(),
+            .committed_offset = -1,
+            .error_code = ErrorCode::kUnstableOffsetCommit};
   }
   if (!offset.has_offset()) return {.partition_index = offset.partition(), .committed_offset = -1};
   return {offset.partition(), offset.offset(), offset.leader_epoch(), offset.metadata()};

@@ -89,7 +89,8 @@ void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8
     return;
   }
   partition.high_watermark = result.high_watermark();
-  partition.last_stable_offset = result.has_last_stable_offset() ? result.last_stable_offset() : result.high_watermark();
+  partition.last_stable_offset =
+      result.has_last_stable_offset() ? result.last_stable_offset() : result.high_watermark();
   partition.log_start_offset = result.log_start_offset();
   partition.records = std::move(batches);
 }

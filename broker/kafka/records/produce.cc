@@ -7,13 +7,13 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/records/leader_hints.h"
 #include "broker/kafka/records/new_partitions.h"
+#include "broker/kafka/transactions/producer_apis.h"
+#include "broker/kafka/transactions/transaction_errors.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
 #include "common/rpc/produce_methods.h"
-#include "broker/kafka/transactions/producer_apis.h"
-#include "broker/kafka/transactions/transaction_errors.h"
-#include "common/bytes/utf8.h"
 
 namespace conclave::kafka {
 namespace {

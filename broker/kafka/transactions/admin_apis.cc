@@ -21,10 +21,14 @@ namespace conclave::kafka {
 namespace {
 
 // Kafka's names, in the order of v1::TransactionState. The last two states do not exist here.
-constexpr std::string_view kStateNames[] = {"Empty", "Ongoing", "PrepareCommit", "PrepareAbort", "CompleteCommit", "CompleteAbort", "Dead", "PrepareEpochFence"};
+constexpr std::string_view kStateNames[] = {"Empty",        "Ongoing",          "PrepareCommit",
+                                            "PrepareAbort", "CompleteCommit",   "CompleteAbort",
+                                            "Dead",         "PrepareEpochFence"};
 constexpr size_t kMaxPatternBytes = 1'000;
 
-std::string StateOf(const v1::TransactionDescription& transaction) { return std::string(kStateNames[transaction.state()]); }
+std::string StateOf(const v1::TransactionDescription& transaction) {
+  return std::string(kStateNames[transaction.state()]);
+}
 
 DescribeTransactionsResponse::Transaction Described(const v1::TransactionDescription& native) {
   DescribeTransactionsResponse::Transaction out;
@@ -34,26 +38,30 @@ DescribeTransactionsResponse::Transaction Described(const v1::TransactionDescrip
   out.producer_id = native.producer_id();
   out.producer_epoch = static_cast<int16_t>(native.producer_epoch());
   for (const v1::TransactionPartition& partition : native.partitions()) {
-    if (out.topics.empty() || out.topics.back().topic != partition.topic()) out.topics.emplace_back().topic = partition.topic();
+    if (out.topics.empty() || out.topics.back().topic != partition.topic())
+      out.topics.emplace_back().topic = partition.topic();
     out.topics.back().partitions.push_back(partition.partition());
   }
   return out;
 }
 
-void AddActiveProducers(const v1::PartitionProducers& native, DescribeProducersResponse::Partition& partition) {
+void AddActiveProducers(const v1::PartitionProducers& native,
+                        DescribeProducersResponse::Partition& partition) {
   for (const v1::ProducerDescription& producer : native.producers()) {
     auto& out = partition.active_producers.emplace_back();
     out.producer_id = producer.producer_id();
     out.producer_epoch = producer.producer_epoch();
     out.last_sequence = producer.last_sequence();
     out.coordinator_epoch = -1;
-    if (producer.has_transaction_start_offset()) out.current_txn_start_offset = producer.transaction_start_offset();
+    if (producer.has_transaction_start_offset())
+      out.current_txn_start_offset = producer.transaction_start_offset();
   }
 }
 
 }  // namespace
 
-Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest request, Exchange& exchange) {
+Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest request,
+                                                        Exchange& exchange) {
   ListTransactionsResponse response;
   const std::string pattern = request.transactional_id_pattern.value_or("");
   const re2::RE2 expression(pattern.size() > kMaxPatternBytes ? "(" : pattern, re2::RE2::Quiet);
@@ -63,31 +71,44 @@ Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest 
   }
   auto call = exchange.Call(transaction_methods::kListTransactions, v1::ListTransactionsRequest());
   const auto result = co_await call;
-  response.error_code = exchange.Report(result.ok() ? ErrorCode::kNone : IsRetriable(result.status()) ? ErrorCode::kCoordinatorLoadInProgress : GroupErrorOf(result.status()));
+  response.error_code =
+      exchange.Report(result.ok()                    ? ErrorCode::kNone
+                      : IsRetriable(result.status()) ? ErrorCode::kCoordinatorLoadInProgress
+                                                     : GroupErrorOf(result.status()));
   if (!result.ok()) co_return response;
   const std::set<std::string> states(request.state_filters.begin(), request.state_filters.end());
-  const std::set<int64_t> producers(request.producer_id_filters.begin(), request.producer_id_filters.end());
+  const std::set<int64_t> producers(request.producer_id_filters.begin(),
+                                    request.producer_id_filters.end());
   for (const std::string& state : states) {
-    if (std::ranges::count(kStateNames, state) == 0) response.unknown_state_filters.push_back(state);
+    if (std::ranges::count(kStateNames, state) == 0)
+      response.unknown_state_filters.push_back(state);
   }
   for (const v1::TransactionDescription& each : result->transactions()) {
-    const bool is_selected = (states.empty() || states.contains(StateOf(each))) && (producers.empty() || producers.contains(each.producer_id())) &&
-        (request.duration_filter < 0 || (each.has_age_ms() && each.age_ms() > request.duration_filter)) &&
+    const bool is_selected =
+        (states.empty() || states.contains(StateOf(each))) &&
+        (producers.empty() || producers.contains(each.producer_id())) &&
+        (request.duration_filter < 0 ||
+         (each.has_age_ms() && each.age_ms() > request.duration_filter)) &&
         (pattern.empty() || re2::RE2::FullMatch(each.transactional_id(), expression));
-    if (is_selected) response.transaction_states.push_back({each.transactional_id(), each.producer_id(), StateOf(each)});
+    if (is_selected)
+      response.transaction_states.push_back(
+          {each.transactional_id(), each.producer_id(), StateOf(each)});
   }
   co_return response;
 }
 
-Future<DescribeTransactionsResponse> HandleDescribeTransactions(DescribeTransactionsRequest request, Exchange& exchange) {
+Future<DescribeTransactionsResponse> HandleDescribeTransactions(DescribeTransactionsRequest request,
+                                                                Exchange& exchange) {
   DescribeTransactionsResponse response;
   exchange.CloseConnection(CheckItemCount(request.transactional_ids.size()));
   if (!exchange.close_reason().ok()) co_return response;
   // An id is answered once, because each answer can be large.
   std::set<std::string> named;
-  std::erase_if(request.transactional_ids, [&](const std::string& id) { return !named.insert(NativeString(id)).second; });
+  std::erase_if(request.transactional_ids,
+                [&](const std::string& id) { return !named.insert(NativeString(id)).second; });
   std::vector<v1::DescribeTransactionRequest> asks;
-  for (const std::string& id : request.transactional_ids) asks.emplace_back().set_transactional_id(NativeString(id));
+  for (const std::string& id : request.transactional_ids)
+    asks.emplace_back().set_transactional_id(NativeString(id));
   auto calls = CallEach(exchange, transaction_methods::kDescribeTransaction, std::move(asks));
   const auto results = co_await calls;
   for (size_t i = 0; i < results.size(); ++i) {
@@ -99,9 +120,11 @@ Future<DescribeTransactionsResponse> HandleDescribeTransactions(DescribeTransact
   co_return response;
 }
 
-Future<DescribeProducersResponse> HandleDescribeProducers(DescribeProducersRequest request, Exchange& exchange) {
+Future<DescribeProducersResponse> HandleDescribeProducers(DescribeProducersRequest request,
+                                                          Exchange& exchange) {
   DescribeProducersResponse response;
-  exchange.CloseConnection(CheckPartitionCount(request.topics, &DescribeProducersRequest::Topic::partition_indexes));
+  exchange.CloseConnection(
+      CheckPartitionCount(request.topics, &DescribeProducersRequest::Topic::partition_indexes));
   if (!exchange.close_reason().ok()) co_return response;
   v1::DescribeProducersRequest native;
   for (const auto& topic : request.topics) {
@@ -120,14 +143,16 @@ Future<DescribeProducersResponse> HandleDescribeProducers(DescribeProducersReque
     for (const int32_t index : topic.partition_indexes) {
       auto& partition = response.topics.back().partitions.emplace_back();
       partition.partition_index = index;
-      partition.error_code = exchange.Report(ToKafkaAtLeader(result.ok() ? result->partitions(next).error().code() : ErrorCodeOf(result.status())));
+      partition.error_code = exchange.Report(ToKafkaAtLeader(
+          result.ok() ? result->partitions(next).error().code() : ErrorCodeOf(result.status())));
       if (result.ok()) AddActiveProducers(result->partitions(next++), partition);
     }
   }
   co_return response;
 }
 
-Future<WriteTxnMarkersResponse> HandleWriteTxnMarkers(WriteTxnMarkersRequest request, Exchange& exchange) {
+Future<WriteTxnMarkersResponse> HandleWriteTxnMarkers(WriteTxnMarkersRequest request,
+                                                      Exchange& exchange) {
   WriteTxnMarkersResponse response;
   exchange.CloseConnection(CheckItemCount(request.markers.size()));
   if (!exchange.close_reason().ok()) co_return response;
@@ -140,13 +165,15 @@ Future<WriteTxnMarkersResponse> HandleWriteTxnMarkers(WriteTxnMarkersRequest req
       auto call = exchange.Call(transaction_methods::kAbortProducerTransaction, std::move(abort));
       const auto result = co_await call;
       // After this error, the tool looks for the leader and tries again.
-      code = IsRetriable(result.status()) ? ErrorCode::kNotLeaderOrFollower : ToKafka(ErrorCodeOf(result.status()));
+      code = IsRetriable(result.status()) ? ErrorCode::kNotLeaderOrFollower
+                                          : ToKafka(ErrorCodeOf(result.status()));
     }
     auto& answered = response.markers.emplace_back();
     answered.producer_id = marker.producer_id;
     for (const auto& topic : marker.topics) {
       answered.topics.emplace_back().name = topic.name;
-      for (const int32_t index : topic.partition_indexes) answered.topics.back().partitions.push_back({index, exchange.Report(code)});
+      for (const int32_t index : topic.partition_indexes)
+        answered.topics.back().partitions.push_back({index, exchange.Report(code)});
     }
   }
   co_return response;

@@ -12,12 +12,16 @@ namespace conclave::kafka {
 
 // The requests of Kafka's tool for transactions (KIP-664).
 
-Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest request, Exchange& exchange);
-Future<DescribeTransactionsResponse> HandleDescribeTransactions(DescribeTransactionsRequest request, Exchange& exchange);
-Future<DescribeProducersResponse> HandleDescribeProducers(DescribeProducersRequest request, Exchange& exchange);
+Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest request,
+                                                        Exchange& exchange);
+Future<DescribeTransactionsResponse> HandleDescribeTransactions(DescribeTransactionsRequest request,
+                                                                Exchange& exchange);
+Future<DescribeProducersResponse> HandleDescribeProducers(DescribeProducersRequest request,
+                                                          Exchange& exchange);
 // Asks the coordinator to abort the whole transaction, so that no abort overrules a commit. Refuses
 // markers for a commit.
-Future<WriteTxnMarkersResponse> HandleWriteTxnMarkers(WriteTxnMarkersRequest request, Exchange& exchange);
+Future<WriteTxnMarkersResponse> HandleWriteTxnMarkers(WriteTxnMarkersRequest request,
+                                                      Exchange& exchange);
 
 }  // namespace conclave::kafka
 

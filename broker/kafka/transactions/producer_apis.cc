@@ -34,7 +34,8 @@ v1::CommitOffsetsRequest ToNativeCommit(const TxnOffsetCommitRequest& request, i
   commit.set_member_epoch(request.generation_id_or_member_epoch);
   commit.set_instance_id(NativeString(request.group_instance_id));
   commit.set_kafka_rules(true);
-  *commit.mutable_transaction() = RequestFrom<v1::OffsetsTransaction>(request.transactional_id, request.producer_id, request.producer_epoch);
+  *commit.mutable_transaction() = RequestFrom<v1::OffsetsTransaction>(
+      request.transactional_id, request.producer_id, request.producer_epoch);
   commit.mutable_transaction()->set_is_added(!HasNewEpochs(ApiKey::kTxnOffsetCommit, version));
   for (const auto& topic : request.topics) {
     const std::string name = NativeTopicName(topic.name);
@@ -52,8 +53,10 @@ v1::CommitOffsetsRequest ToNativeCommit(const TxnOffsetCommitRequest& request, i
 
 }  // namespace
 
-Future<InitProducerIdResponse> HandleInitTransactions(InitProducerIdRequest request, Exchange& exchange) {
-  auto native = RequestFrom<v1::InitTransactionsRequest>(*request.transactional_id, request.producer_id, request.producer_epoch);
+Future<InitProducerIdResponse> HandleInitTransactions(InitProducerIdRequest request,
+                                                      Exchange& exchange) {
+  auto native = RequestFrom<v1::InitTransactionsRequest>(
+      *request.transactional_id, request.producer_id, request.producer_epoch);
   if (request.producer_id < 0) native.clear_producer_id();
   native.set_timeout_ms(request.transaction_timeout_ms);
   auto call = exchange.Call(transaction_methods::kInitTransactions, std::move(native));
@@ -65,11 +68,15 @@ Future<InitProducerIdResponse> HandleInitTransactions(InitProducerIdRequest requ
   co_return response;
 }
 
-Future<AddPartitionsToTxnResponse> HandleAddPartitionsToTxn(AddPartitionsToTxnRequest request, Exchange& exchange) {
+Future<AddPartitionsToTxnResponse> HandleAddPartitionsToTxn(AddPartitionsToTxnRequest request,
+                                                            Exchange& exchange) {
   AddPartitionsToTxnResponse response;
-  exchange.CloseConnection(CheckPartitionCount(request.v3_and_below_topics, &AddPartitionsToTxnRequest::Topic::partitions));
+  exchange.CloseConnection(CheckPartitionCount(request.v3_and_below_topics,
+                                               &AddPartitionsToTxnRequest::Topic::partitions));
   if (!exchange.close_reason().ok()) co_return response;
-  auto native = RequestFrom<v1::AddToTransactionRequest>(request.v3_and_below_transactional_id, request.v3_and_below_producer_id, request.v3_and_below_producer_epoch);
+  auto native = RequestFrom<v1::AddToTransactionRequest>(request.v3_and_below_transactional_id,
+                                                         request.v3_and_below_producer_id,
+                                                         request.v3_and_below_producer_epoch);
   for (const auto& topic : request.v3_and_below_topics) {
     const std::string name = NativeTopicName(topic.name);
     for (const int32_t index : topic.partitions) {
@@ -86,16 +93,22 @@ Future<AddPartitionsToTxnResponse> HandleAddPartitionsToTxn(AddPartitionsToTxnRe
     auto& answered = response.results_by_topic_v3_and_below.emplace_back();
     answered.name = topic.name;
     for (const int32_t index : topic.partitions) {
-      v1::ErrorCode code = has_refusals ? result->partitions(next++).error().code() : ErrorCodeOf(result.status());
+      v1::ErrorCode code =
+          has_refusals ? result->partitions(next++).error().code() : ErrorCodeOf(result.status());
       if (code == v1::INVALID_TOPIC) code = v1::UNKNOWN_TOPIC_OR_PARTITION;
-      answered.results_by_partition.push_back({index, has_refusals && code == v1::NONE ? ErrorCode::kOperationNotAttempted : ReportFor(ApiKey::kAddPartitionsToTxn, code, exchange)});
+      answered.results_by_partition.push_back(
+          {index, has_refusals && code == v1::NONE
+                      ? ErrorCode::kOperationNotAttempted
+                      : ReportFor(ApiKey::kAddPartitionsToTxn, code, exchange)});
     }
   }
   co_return response;
 }
 
-Future<AddOffsetsToTxnResponse> HandleAddOffsetsToTxn(AddOffsetsToTxnRequest request, Exchange& exchange) {
-  auto native = RequestFrom<v1::AddToTransactionRequest>(request.transactional_id, request.producer_id, request.producer_epoch);
+Future<AddOffsetsToTxnResponse> HandleAddOffsetsToTxn(AddOffsetsToTxnRequest request,
+                                                      Exchange& exchange) {
+  auto native = RequestFrom<v1::AddToTransactionRequest>(
+      request.transactional_id, request.producer_id, request.producer_epoch);
   native.add_groups(NativeString(request.group_id));
   auto call = exchange.Call(transaction_methods::kAddToTransaction, std::move(native));
   const auto result = co_await call;
@@ -104,26 +117,32 @@ Future<AddOffsetsToTxnResponse> HandleAddOffsetsToTxn(AddOffsetsToTxnRequest req
   co_return response;
 }
 
-Future<TxnOffsetCommitResponse> HandleTxnOffsetCommit(TxnOffsetCommitRequest request, Exchange& exchange) {
+Future<TxnOffsetCommitResponse> HandleTxnOffsetCommit(TxnOffsetCommitRequest request,
+                                                      Exchange& exchange) {
   TxnOffsetCommitResponse response;
-  exchange.CloseConnection(CheckPartitionCount(request.topics, &TxnOffsetCommitRequest::Topic::partitions));
+  exchange.CloseConnection(
+      CheckPartitionCount(request.topics, &TxnOffsetCommitRequest::Topic::partitions));
   if (!exchange.close_reason().ok()) co_return response;
-  auto call = exchange.Call(group_methods::kCommitOffsets, ToNativeCommit(request, exchange.version()));
+  auto call =
+      exchange.Call(group_methods::kCommitOffsets, ToNativeCommit(request, exchange.version()));
   const auto result = co_await call;
   int next = 0;
   for (const auto& topic : request.topics) {
     auto& answered = response.topics.emplace_back();
     answered.name = topic.name;
     for (const auto& partition : topic.partitions) {
-      const v1::ErrorCode code = result.ok() ? result->offsets(next++).error().code() : ErrorCodeOf(result.status());
-      answered.partitions.push_back({partition.partition_index, ReportFor(ApiKey::kTxnOffsetCommit, code, exchange)});
+      const v1::ErrorCode code =
+          result.ok() ? result->offsets(next++).error().code() : ErrorCodeOf(result.status());
+      answered.partitions.push_back(
+          {partition.partition_index, ReportFor(ApiKey::kTxnOffsetCommit, code, exchange)});
     }
   }
   co_return response;
 }
 
 Future<EndTxnResponse> HandleEndTxn(EndTxnRequest request, Exchange& exchange) {
-  auto native = RequestFrom<v1::EndTransactionRequest>(request.transactional_id, request.producer_id, request.producer_epoch);
+  auto native = RequestFrom<v1::EndTransactionRequest>(request.transactional_id,
+                                                       request.producer_id, request.producer_epoch);
   native.set_commit(request.committed);
   native.set_keeps_epoch(!HasNewEpochs(ApiKey::kEndTxn, exchange.version()));
   auto call = exchange.Call(transaction_methods::kEndTransaction, std::move(native));

@@ -14,10 +14,14 @@ namespace conclave::kafka {
 // The requests of a transactional producer, in both of Kafka's protocols (KIP-98, KIP-890).
 
 // The request must have a transactional id.
-Future<InitProducerIdResponse> HandleInitTransactions(InitProducerIdRequest request, Exchange& exchange);
-Future<AddPartitionsToTxnResponse> HandleAddPartitionsToTxn(AddPartitionsToTxnRequest request, Exchange& exchange);
-Future<AddOffsetsToTxnResponse> HandleAddOffsetsToTxn(AddOffsetsToTxnRequest request, Exchange& exchange);
-Future<TxnOffsetCommitResponse> HandleTxnOffsetCommit(TxnOffsetCommitRequest request, Exchange& exchange);
+Future<InitProducerIdResponse> HandleInitTransactions(InitProducerIdRequest request,
+                                                      Exchange& exchange);
+Future<AddPartitionsToTxnResponse> HandleAddPartitionsToTxn(AddPartitionsToTxnRequest request,
+                                                            Exchange& exchange);
+Future<AddOffsetsToTxnResponse> HandleAddOffsetsToTxn(AddOffsetsToTxnRequest request,
+                                                      Exchange& exchange);
+Future<TxnOffsetCommitResponse> HandleTxnOffsetCommit(TxnOffsetCommitRequest request,
+                                                      Exchange& exchange);
 Future<EndTxnResponse> HandleEndTxn(EndTxnRequest request, Exchange& exchange);
 
 }  // namespace conclave::kafka

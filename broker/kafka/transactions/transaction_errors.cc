@@ -7,12 +7,14 @@ namespace conclave::kafka {
 namespace {
 
 ErrorCode FencedError(ApiKey key, int16_t version) {
-  const bool knows_fenced = key != ApiKey::kProduce && key != ApiKey::kTxnOffsetCommit && version >= (key == ApiKey::kInitProducerId ? 4 : 2);
+  const bool knows_fenced = key != ApiKey::kProduce && key != ApiKey::kTxnOffsetCommit &&
+                            version >= (key == ApiKey::kInitProducerId ? 4 : 2);
   return knows_fenced ? ErrorCode::kProducerFenced : ErrorCode::kInvalidProducerEpoch;
 }
 
 ErrorCode AbortableError(ApiKey key, int16_t version) {
-  return version >= (key == ApiKey::kProduce ? 11 : 4) ? ErrorCode::kTransactionAbortable : ErrorCode::kInvalidTxnState;
+  return version >= (key == ApiKey::kProduce ? 11 : 4) ? ErrorCode::kTransactionAbortable
+                                                       : ErrorCode::kInvalidTxnState;
 }
 
 }  // namespace
@@ -28,7 +30,8 @@ ErrorCode TransactionErrorOf(v1::ErrorCode code, ApiKey key, int16_t version) {
       return FencedError(key, version);
     // A producer of the first protocol cannot learn its new epoch.
     case v1::TRANSACTION_ABORTED:
-      return HasNewEpochs(key, version) ? ErrorCode::kTransactionAbortable : FencedError(key, version);
+      return HasNewEpochs(key, version) ? ErrorCode::kTransactionAbortable
+                                        : FencedError(key, version);
     case v1::TRANSACTION_ABORTABLE:
       return AbortableError(key, version);
     case v1::CONCURRENT_TRANSACTIONS:
@@ -39,7 +42,8 @@ ErrorCode TransactionErrorOf(v1::ErrorCode code, ApiKey key, int16_t version) {
       return ErrorCode::kIllegalGeneration;
     default:
       if (key != ApiKey::kProduce) return GroupErrorOf(code);
-      return code == v1::COORDINATOR_NOT_AVAILABLE ? ErrorCode::kNotEnoughReplicas : ToKafkaAtLeader(code);
+      return code == v1::COORDINATOR_NOT_AVAILABLE ? ErrorCode::kNotEnoughReplicas
+                                                   : ToKafkaAtLeader(code);
   }
 }
 

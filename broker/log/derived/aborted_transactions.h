@@ -14,7 +14,9 @@ namespace conclave::log {
 // thread can use it.
 class AbortedTransactions {
  public:
-  void Add(ProducerId producer, Offset first_offset, Offset marker) { markers_[{producer, first_offset}] = marker; }
+  void Add(ProducerId producer, Offset first_offset, Offset marker) {
+    markers_[{producer, first_offset}] = marker;
+  }
 
   // Returns true if the batch has records of one of these transactions.
   bool Contains(const BatchHeader& header) const;

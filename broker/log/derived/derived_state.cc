@@ -38,8 +38,10 @@ nlohmann::json EpochsJson(const EpochCache& epochs, Offset through) {
 
 // Returns the contents of the file `producers`, complete up to the offset `through`.
 nlohmann::json ProducersJson(const DerivedState& state, Offset through) {
-  nlohmann::json json = {{"producers", ProducersToJson(state.producers().producers())}, {"through", through.value()}};
-  if (!state.transactions().empty()) json["transactions"] = TransactionsToJson(state.transactions());
+  nlohmann::json json = {{"producers", ProducersToJson(state.producers().producers())},
+                         {"through", through.value()}};
+  if (!state.transactions().empty())
+    json["transactions"] = TransactionsToJson(state.transactions());
   return json;
 }
 
@@ -83,7 +85,8 @@ absl::Status DerivedState::LoadProducers() {
     for (auto& [id, producer] : ProducersFromJson(json->at("producers"))) {
       producers_.Restore(id, std::move(producer));
     }
-    if (json->contains("transactions")) transactions_ = TransactionsFromJson(json->at("transactions"));
+    if (json->contains("transactions"))
+      transactions_ = TransactionsFromJson(json->at("transactions"));
     producers_through_ = Offset(json->at("through").get<int64_t>());
   } catch (const nlohmann::json::exception& e) {
     LOG(WARNING) << path << " is rebuilt from the log: " << e.what();

@@ -9,10 +9,10 @@
 #include "absl/status/statusor.h"
 #include "broker/log/derived/epoch_cache.h"
 #include "broker/log/derived/producer_state.h"
+#include "broker/log/derived/transaction_index.h"
 #include "common/fs/file_system.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
-#include "broker/log/derived/transaction_index.h"
 
 namespace conclave::log {
 
@@ -20,9 +20,9 @@ inline constexpr char kLeaderEpochsFile[] = "leader-epochs";
 inline constexpr char kProducersFile[] = "producers";
 
 // The state that is derived from the batches of a log: leader epochs, producers and transactions.
-// It is stored in two files, and each file contains the offset up to which it is complete. Batches after that offset
-// are read from the log again. If a file is missing or damaged, the whole log is read. Not
-// thread-safe.
+// It is stored in two files, and each file contains the offset up to which it is complete. Batches
+// after that offset are read from the log again. If a file is missing or damaged, the whole log is
+// read. Not thread-safe.
 class DerivedState {
  public:
   DerivedState(FileSystem& fs, std::string directory) : fs_(fs), directory_(std::move(directory)) {}

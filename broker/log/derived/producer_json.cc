@@ -34,7 +34,8 @@ ProducerState::Producers ProducersFromJson(const nlohmann::json& array) {
                                   Offset(batch.at(4).get<int64_t>())});
     }
     if (const auto marker = entry.find("marker"); marker != entry.end()) {
-      producer.marker = {ProducerEpoch(marker->at(0).get<int16_t>()), marker->at(1).get<int32_t>(), Offset(marker->at(2).get<int64_t>())};
+      producer.marker = {ProducerEpoch(marker->at(0).get<int16_t>()), marker->at(1).get<int32_t>(),
+                         Offset(marker->at(2).get<int64_t>())};
     }
     if (producer.batches.empty() && !producer.marker) continue;
     producers[ProducerId(entry.at("id").get<int64_t>())] = std::move(producer);
@@ -49,25 +50,32 @@ nlohmann::json TransactionsToJson(const TransactionIndex& index) {
   }
   nlohmann::json aborted = nlohmann::json::array();
   for (const TransactionIndex::Aborted& each : index.contents().aborted) {
-    aborted.push_back({each.producer.value(), each.first_offset.value(), each.marker.value(), each.stable_after.value()});
+    aborted.push_back({each.producer.value(), each.first_offset.value(), each.marker.value(),
+                       each.stable_after.value()});
   }
   nlohmann::json markers = nlohmann::json::array();
   for (const TransactionIndex::Marker& each : index.contents().markers) {
     markers.push_back({each.offset.value(), each.stable_before.value()});
   }
-  return {{"open", std::move(open)}, {"aborted", std::move(aborted)}, {"markers", std::move(markers)}};
+  return {
+      {"open", std::move(open)}, {"aborted", std::move(aborted)}, {"markers", std::move(markers)}};
 }
 
 TransactionIndex TransactionsFromJson(const nlohmann::json& object) {
-  const auto offset = [](const nlohmann::json& entry, size_t at) { return Offset(entry.at(at).get<int64_t>()); };
+  const auto offset = [](const nlohmann::json& entry, size_t at) {
+    return Offset(entry.at(at).get<int64_t>());
+  };
   TransactionIndex::Contents contents;
   for (const auto& entry : object.at("open")) {
-    contents.open[ProducerId(entry.at(0).get<int64_t>())] = {offset(entry, 1), ProducerEpoch(entry.at(2).get<int16_t>())};
+    contents.open[ProducerId(entry.at(0).get<int64_t>())] = {
+        offset(entry, 1), ProducerEpoch(entry.at(2).get<int16_t>())};
   }
   for (const auto& entry : object.at("aborted")) {
-    contents.aborted.push_back({ProducerId(entry.at(0).get<int64_t>()), offset(entry, 1), offset(entry, 2), offset(entry, 3)});
+    contents.aborted.push_back({ProducerId(entry.at(0).get<int64_t>()), offset(entry, 1),
+                                offset(entry, 2), offset(entry, 3)});
   }
-  for (const auto& entry : object.at("markers")) contents.markers.push_back({offset(entry, 0), offset(entry, 1)});
+  for (const auto& entry : object.at("markers"))
+    contents.markers.push_back({offset(entry, 0), offset(entry, 1)});
   return TransactionIndex(std::move(contents));
 }
 

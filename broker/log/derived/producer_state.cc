@@ -23,7 +23,8 @@ Classification Refuse(Classification::Kind kind, v1::ErrorCode code, const Batch
 
 // Removes the batches and the marker at `end` and later. Returns true if nothing is left.
 bool CutProducer(ProducerState::Producer& producer, Offset end) {
-  std::erase_if(producer.batches, [&](const RememberedBatch& batch) { return batch.last_offset >= end; });
+  std::erase_if(producer.batches,
+                [&](const RememberedBatch& batch) { return batch.last_offset >= end; });
   if (producer.marker && producer.marker->offset >= end) producer.marker.reset();
   return producer.batches.empty() && !producer.marker;
 }
@@ -40,14 +41,16 @@ const RememberedBatch* ProducerState::Producer::LastOfEpoch() const {
 }
 
 Offset ProducerState::Producer::last_offset() const {
-  return std::max(marker ? marker->offset : Offset(), batches.empty() ? Offset() : batches.back().last_offset);
+  return std::max(marker ? marker->offset : Offset(),
+                  batches.empty() ? Offset() : batches.back().last_offset);
 }
 
 bool ProducerState::HasEnded(ProducerId id, ProducerEpoch epoch, int32_t number) const {
   const auto found = producers_.find(id);
   if (found == producers_.end()) return false;
   const std::optional<RememberedMarker>& marker = found->second.marker;
-  return epoch < found->second.epoch() || (marker && marker->epoch == epoch && IsAtOrBefore(number, marker->number));
+  return epoch < found->second.epoch() ||
+         (marker && marker->epoch == epoch && IsAtOrBefore(number, marker->number));
 }
 
 Classification ProducerState::Classify(const BatchHeader& header) const {
@@ -63,7 +66,8 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
   const ProducerEpoch epoch = found->second.epoch();
   if (header.producer_epoch < epoch && header.is_transactional()) {
     return Refuse(Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,
-                  "its transaction has ended. It has timed out, or a newer instance has replaced the producer");
+                  "its transaction has ended. It has timed out, or a newer instance has replaced "
+                  "the producer");
   }
   if (header.producer_epoch < epoch) {
     return Refuse(Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,

@@ -4,12 +4,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
-#include <optional>
 
 namespace conclave::log {
 

@@ -25,9 +25,11 @@ const TransactionIndex::Open* TransactionIndex::FindOpen(ProducerId producer) co
 
 void TransactionIndex::AddBatch(const BatchHeader& header) {
   if (!header.is_transactional()) return;
-  if (const auto marker = MarkerOf(header)) return End(header.producer_id, header.base_offset, marker->is_commit);
+  if (const auto marker = MarkerOf(header))
+    return End(header.producer_id, header.base_offset, marker->is_commit);
   if (header.is_control()) return;
-  const auto [entry, is_new] = contents_.open.try_emplace(header.producer_id, Open{header.base_offset, {}});
+  const auto [entry, is_new] =
+      contents_.open.try_emplace(header.producer_id, Open{header.base_offset, {}});
   entry->second.epoch = header.producer_epoch;
   if (is_new) first_offsets_.insert(header.base_offset);
 }
@@ -43,7 +45,8 @@ void TransactionIndex::End(ProducerId producer, Offset marker, bool is_commit) {
 }
 
 bool TransactionIndex::TruncateTo(Offset end) {
-  std::erase_if(contents_.open, [end](const auto& entry) { return entry.second.first_offset >= end; });
+  std::erase_if(contents_.open,
+                [end](const auto& entry) { return entry.second.first_offset >= end; });
   first_offsets_.erase(first_offsets_.lower_bound(end), first_offsets_.end());
   return !contents_.markers.empty() && contents_.markers.back().offset >= end;
 }
@@ -55,7 +58,8 @@ void TransactionIndex::ForgetAborted(Offset offset) {
 
 void TransactionIndex::MarkCommitted(Offset offset) {
   std::deque<Marker>& markers = contents_.markers;
-  while (markers.size() > kRecentMarkers && markers[kRecentMarkers].offset < offset) markers.pop_front();
+  while (markers.size() > kRecentMarkers && markers[kRecentMarkers].offset < offset)
+    markers.pop_front();
 }
 
 Offset TransactionIndex::FirstOpen(Offset limit) const {
@@ -72,7 +76,8 @@ Offset TransactionIndex::LastStableOffset(Offset high_watermark) const {
   return std::min(uncommitted->stable_before, high_watermark);
 }
 
-AbortedTransactions TransactionIndex::AbortedIn(Offset from, Offset& limit, size_t max_count) const {
+AbortedTransactions TransactionIndex::AbortedIn(Offset from, Offset& limit,
+                                                size_t max_count) const {
   AbortedTransactions found;
   size_t count = 0;
   auto it = std::ranges::lower_bound(contents_.aborted, from, {}, &Aborted::marker);

@@ -162,9 +162,11 @@ void Compactor::Plan(Job& job, Replica& replica) {
   const Offset stable = replica.last_stable_offset();
   Offset tombstone_limit = leader != nullptr ? leader->TombstoneLimit() : committed;
   // After a restart, a stored open transaction would never meet its removed marker.
-  if (!log.transactions().empty()) tombstone_limit = std::min(tombstone_limit, log.producers_stored_through());
+  if (!log.transactions().empty())
+    tombstone_limit = std::min(tombstone_limit, log.producers_stored_through());
   auto plan = compaction::PlanCompaction(log.ClosedSegments(stable, now), log.compaction(),
-                                 ConfigFor(space_, *replica.config().compaction), tombstone_limit, now);
+                                         ConfigFor(space_, *replica.config().compaction),
+                                         tombstone_limit, now);
   // After a restart, the last stable offset may be lower than at the previous pass.
   if (!plan || plan->end > std::max(stable, log.log_start())) return;
   if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;

@@ -39,9 +39,11 @@ log::ProducerState::Producers ProducersFromProto(const v1::RememberedProducers& 
                                   Offset(batch.first_offset()), Offset(batch.last_offset())});
     }
     if (one.has_marker()) {
-      producer.marker = {ProducerEpoch(static_cast<int16_t>(one.marker().epoch())), one.marker().transaction_number(), Offset(one.marker().offset())};
+      producer.marker = {ProducerEpoch(static_cast<int16_t>(one.marker().epoch())),
+                         one.marker().transaction_number(), Offset(one.marker().offset())};
     }
-    if (!producer.batches.empty() || producer.marker) producers[ProducerId(one.id())] = std::move(producer);
+    if (!producer.batches.empty() || producer.marker)
+      producers[ProducerId(one.id())] = std::move(producer);
   }
   return producers;
 }

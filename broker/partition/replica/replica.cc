@@ -45,7 +45,8 @@ Offset Replica::high_watermark() const {
 
 Offset Replica::last_stable_offset() const {
   const Offset committed = high_watermark();
-  return std::min(committed, std::max(log_->transactions().LastStableOffset(committed), log_->log_start()));
+  return std::min(committed,
+                  std::max(log_->transactions().LastStableOffset(committed), log_->log_start()));
 }
 
 Offset Replica::tombstones_removed_below() const {
@@ -201,13 +202,15 @@ void Replica::FailWaitingAppends(const absl::Status& why) {
 absl::StatusOr<log::AppendResult> Replica::Append(const Buffer& batch, const BatchHeader& header) {
   CHECK(leader_ != nullptr);
   options_.space->AboutToWrite(batch.size());
-  if (const absl::Status& space = options_.space->Check(); !space.ok() && !header.is_control()) return space;
+  if (const absl::Status& space = options_.space->Check(); !space.ok() && !header.is_control())
+    return space;
   auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), TakeAppendTime());
   if (!appended.ok() || !appended->duplicate) AfterAppend(appended.status());
   if (appended.ok() && !appended->duplicate) {
     leader_->Appended(log_->log_end(), clock_.Now());
     options_.traffic->received_bytes += batch.size();
-    if (!header.is_control()) options_.traffic->received_records += static_cast<uint64_t>(header.count);
+    if (!header.is_control())
+      options_.traffic->received_records += static_cast<uint64_t>(header.count);
   }
   return appended;
 }

@@ -80,7 +80,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // All transactions below this offset have a committed marker (KIP-98).
   Offset last_stable_offset() const;
   // The offset at which a consumer's read ends.
-  Offset ReadLimit(bool read_committed) const { return read_committed ? last_stable_offset() : high_watermark(); }
+  Offset ReadLimit(bool read_committed) const {
+    return read_committed ? last_stable_offset() : high_watermark();
+  }
   Offset tombstones_removed_below() const override;
   // True if a reassignment is adding this replica and it has not joined the ISR yet.
   bool is_being_added() const { return is_being_added_; }
@@ -171,11 +173,11 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // an error if the leadership cannot be verified.
   void ConfirmLeadership(Callback done);
 
-  // Deletes the records below `before` (KIP-107). `before` must not exceed the last stable offset. The
-  // log start moves as soon as these records are durable; consumers cannot read them after that.
-  // Calls `done` when every replica in the ISR has deleted them, and the ISR has its minimum size.
-  // Calls it with an error if the deletion fails, or if the leadership ends earlier; the records
-  // may still be deleted then. CancelWait() does not stop the deletion.
+  // Deletes the records below `before` (KIP-107). `before` must not exceed the last stable offset.
+  // The log start moves as soon as these records are durable; consumers cannot read them after
+  // that. Calls `done` when every replica in the ISR has deleted them, and the ISR has its minimum
+  // size. Calls it with an error if the deletion fails, or if the leadership ends earlier; the
+  // records may still be deleted then. CancelWait() does not stop the deletion.
   RemovalId RemoveRecords(Offset before, Callback done);
   void CancelWait(RemovalId removal) { callbacks_.Cancel(removal); }
 

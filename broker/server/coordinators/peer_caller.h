@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -14,7 +15,6 @@
 #include "common/transport/transport.h"
 #include "common/types/ids.h"
 #include "conclave/v1/transaction.pb.h"
-#include <type_traits>
 
 namespace conclave::broker {
 
@@ -29,7 +29,8 @@ class PeerCaller {
   using Done = std::function<void(const absl::StatusOr<Response>&)>;
 
   // `image` is the present metadata of the shard.
-  PeerCaller(ClusterId cluster_id, const MetadataImage& image, Transport& transport, Executor& executor)
+  PeerCaller(ClusterId cluster_id, const MetadataImage& image, Transport& transport,
+             Executor& executor)
       : cluster_id_(cluster_id), image_(image), transport_(transport), executor_(executor) {}
 
   const MetadataImage& image() const { return image_; }
@@ -42,14 +43,18 @@ class PeerCaller {
 
   // Calls `done` in a later task, also if `endpoint` is an error.
   template <class Request, class Response>
-  void Call(const absl::StatusOr<std::string>& endpoint, const Method<Request, Response>& method, Request request, std::type_identity_t<Done<Response>> done) {
+  void Call(const absl::StatusOr<std::string>& endpoint, const Method<Request, Response>& method,
+            Request request, std::type_identity_t<Done<Response>> done) {
     if (!endpoint.ok()) return executor_.Post([done, why = endpoint.status()] { done(why); });
     request.set_cluster_id(cluster_id_.ToBytes());
-    CallMethod<Request, Response>(transport_, *endpoint, method, request, {.deadline = executor_.clock().Now() + kTimeout}, executor_, std::move(done));
+    CallMethod<Request, Response>(transport_, *endpoint, method, request,
+                                  {.deadline = executor_.clock().Now() + kTimeout}, executor_,
+                                  std::move(done));
   }
 
   // Asks the transaction coordinator. Every temporary error becomes COORDINATOR_NOT_AVAILABLE.
-  void Verify(v1::VerifyTransactionRequest request, const Done<v1::VerifyTransactionResponse>& done);
+  void Verify(v1::VerifyTransactionRequest request,
+              const Done<v1::VerifyTransactionResponse>& done);
 
   // Returns INCONSISTENT_CLUSTER_ID if a request names another cluster.
   absl::Status CheckCluster(const std::string& cluster_id) const;

@@ -287,8 +287,7 @@ size_t FetchCollector::Add(v1::FetchPartition asked) {
   const size_t index = unused_.back();
   unused_.pop_back();
   FetchCursor::Owner& owner = *this;
-  cursors_[index] =
-      std::make_unique<FetchCursor>(context_, owner, std::move(asked), index, mode_);
+  cursors_[index] = std::make_unique<FetchCursor>(context_, owner, std::move(asked), index, mode_);
   flags_[index].reported = Flags().reported;
   MarkChanged(index);
   return index;

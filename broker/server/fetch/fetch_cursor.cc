@@ -94,7 +94,8 @@ const Replica* FetchCursor::CheckPartition() {
 }
 
 bool FetchCursor::ShouldRead(const Replica& replica) const {
-  return file_read_ == nullptr && room() > 0 && collected_.next_offset < replica.ReadLimit(mode_.read_committed);
+  return file_read_ == nullptr && room() > 0 &&
+         collected_.next_offset < replica.ReadLimit(mode_.read_committed);
 }
 
 log::AbortedTransactions FetchCursor::AbortedIn(const Replica& replica, Offset& limit) const {
@@ -118,7 +119,7 @@ bool FetchCursor::ReadFromMemory(size_t max_bytes) {
   if (!*found || (mode_.decode && !IsQuickToDecode((*found)->batches))) return false;
   (*found)->batches = aborted.Hide(std::move((*found)->batches));
   Add(mode_.decode ? DecodeBatches(replica->name(), (*found)->batches, from, max_bytes)
-              : KeepBatches(**std::move(found)),
+                   : KeepBatches(**std::move(found)),
       limit);
   return true;
 }
@@ -182,7 +183,8 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
   }
   if (replica != nullptr) {
     result.set_high_watermark(replica->high_watermark().value());
-    if (const Offset stable = replica->last_stable_offset(); stable < replica->high_watermark()) result.set_last_stable_offset(stable.value());
+    if (const Offset stable = replica->last_stable_offset(); stable < replica->high_watermark())
+      result.set_last_stable_offset(stable.value());
     result.set_log_start_offset(replica->log().log_start().value());
   }
   PartitionRead read = std::exchange(collected_, {});

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
+#include "broker/log/derived/aborted_transactions.h"
 #include "broker/partition/reads/file_read.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica/replica_watchers.h"
@@ -15,7 +16,6 @@
 #include "broker/server/fetch/partition_read.h"
 #include "common/rpc/fetch_methods.h"
 #include "conclave/v1/fetch.pb.h"
-#include "broker/log/derived/aborted_transactions.h"
 
 namespace conclave::broker {
 

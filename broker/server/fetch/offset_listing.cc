@@ -65,9 +65,11 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   result.set_log_start_offset(replica.log().log_start().value());
   result.set_high_watermark(leader.high_watermark().value());
   result.set_log_end_offset(replica.log().log_end().value());
-  if (const Offset stable = replica.last_stable_offset(); stable < leader.high_watermark()) result.set_last_stable_offset(stable.value());
+  if (const Offset stable = replica.last_stable_offset(); stable < leader.high_watermark())
+    result.set_last_stable_offset(stable.value());
   if (request_.with_markers()) {
-    for (const Offset marker : replica.log().transactions().RecentMarkers(leader.high_watermark())) result.add_markers(marker.value());
+    for (const Offset marker : replica.log().transactions().RecentMarkers(leader.high_watermark()))
+      result.add_markers(marker.value());
   }
   if (asked.spec() == v1::OFFSET_SPEC_EARLIEST) {
     const Offset start = replica.log().log_start();
@@ -85,7 +87,8 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   if (asked.spec() == v1::OFFSET_SPEC_LATEST) {
     const Offset latest = replica.ReadLimit(request_.read_committed());
     result.set_offset(latest.value());
-    const auto epoch = latest < leader.high_watermark() ? replica.log().epochs().EpochOf(latest) : std::nullopt;
+    const auto epoch =
+        latest < leader.high_watermark() ? replica.log().epochs().EpochOf(latest) : std::nullopt;
     result.set_offset_leader_epoch(epoch.value_or(leader.leader_epoch()).value());
     return absl::OkStatus();
   }

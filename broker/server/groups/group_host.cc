@@ -11,7 +11,8 @@ namespace conclave::broker {
 GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Random& random,
                      Outputs outputs, ReplicaSet& replicas, PeerCaller& peers)
     : CoordinatorHost(group::kGroups, id, replicas, peers.executor()),
-      outputs_(std::move(outputs)), peers_(peers),
+      outputs_(std::move(outputs)),
+      peers_(peers),
       coordinator_(config, random) {
   coordinator_.SetClassicMembership(classic_);
   std::vector<group::GroupCoordinator::TopicChange> topics;
@@ -24,9 +25,11 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
 }
 
 void GroupHost::Verify(group::VerifyTransaction action) {
-  peers_.Verify(std::move(action.verify), [this, weak = weak_from_this(), request = action.request](const auto& result) {
-    if (const auto self = weak.lock()) Coordinator()->TransactionVerified(request, result, Now());
-  });
+  peers_.Verify(std::move(action.verify),
+                [this, weak = weak_from_this(), request = action.request](const auto& result) {
+                  if (const auto self = weak.lock())
+                    Coordinator()->TransactionVerified(request, result, Now());
+                });
 }
 
 bool GroupHost::ExecuteActions() {

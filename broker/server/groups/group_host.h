@@ -11,8 +11,8 @@
 #include "broker/group/heartbeat_adapter.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/coordinator_host.h"
-#include "common/random/random.h"
 #include "broker/server/coordinators/peer_caller.h"
+#include "common/random/random.h"
 
 namespace conclave::broker {
 

@@ -50,7 +50,8 @@ void GroupPermissions::HideIn(
 auto GroupPermissions::Screen(v1::CommitOffsetsRequest& request) const
     -> absl::StatusOr<Screened<v1::CommitOffsetsResponse>> {
   if (request.has_transaction()) {
-    RETURN_IF_ERROR(permissions_->Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, request.transaction().transactional_id()));
+    RETURN_IF_ERROR(permissions_->Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID,
+                                        request.transaction().transactional_id()));
   }
   const DeniedItems<v1::OffsetCommitResult> denied(
       *request.mutable_offsets(),

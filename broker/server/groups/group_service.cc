@@ -139,8 +139,13 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   bool ended_ = false;
 };
 
-GroupService::GroupService(Duration offsets_retention, const Random& random, ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers)
-    : offsets_retention_(offsets_retention), random_(random), replicas_(replicas), peers_(peers), executor_(peers.executor()),
+GroupService::GroupService(Duration offsets_retention, const Random& random, ReplicaSet& replicas,
+                           FailoverCaller& controllers, PeerCaller& peers)
+    : offsets_retention_(offsets_retention),
+      random_(random),
+      replicas_(replicas),
+      peers_(peers),
+      executor_(peers.executor()),
       coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
                     controllers, executor_) {}
 
@@ -247,7 +252,8 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
           request.set_client_host(ClientHostOf(context));
         }
         if constexpr (requires { request.cluster_id(); }) {
-          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok()) return respond(ours);
+          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+            return respond(ours);
         }
         auto screened =
             Screen<Response>(GroupPermissions(replicas_.image(), context.guard), request);
@@ -362,7 +368,8 @@ void GroupService::AddMethods(MethodTable& table) {
       group_methods::kFindCoordinator, executor_,
       [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,
              Responder<v1::FindCoordinatorResponse> respond) {
-        if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok()) return respond(ours);
+        if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+          return respond(ours);
         if (absl::Status named = CheckNamed(request.group()); !named.ok()) return respond(named);
         respond(coordinators_.topic().Find(request.group(), caller.listener));
       });
@@ -383,7 +390,8 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
   AddCall(table, group_methods::kDeleteGroup, &group::GroupCoordinator::DeleteGroup);
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
-  AddCall(table, transaction_methods::kEndGroupTransaction, &group::GroupCoordinator::EndTransaction);
+  AddCall(table, transaction_methods::kEndGroupTransaction,
+          &group::GroupCoordinator::EndTransaction);
   table.Unary<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse>(
       group_methods::kDescribeGroups, executor_,
       [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,

@@ -33,9 +33,8 @@ namespace conclave::broker {
 class GroupService {
  public:
   // `controllers` must call back on the executor of `peers`.
-  GroupService(Duration offsets_retention,
-               const Random& random, ReplicaSet& replicas, FailoverCaller& controllers,
-               PeerCaller& peers);
+  GroupService(Duration offsets_retention, const Random& random, ReplicaSet& replicas,
+               FailoverCaller& controllers, PeerCaller& peers);
   ~GroupService();
 
   void AddMethods(MethodTable& table);

@@ -67,7 +67,7 @@ absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener
                               .self = config_.broker_id,
                               .default_partitions = config_.default_partitions,
                               .authenticator = has_logins ? &gate_.authenticator() : nullptr,
- .transaction_version = config_.kafka_transaction_version});
+                              .transaction_version = config_.kafka_transaction_version});
     }
     kafka_.emplace(environments, config_.kafka);
   }

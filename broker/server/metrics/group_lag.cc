@@ -143,7 +143,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     if (!is_new) return;
     const Replica* replica = replicas_.Find(commit.id);
     if (replica != nullptr && replica->leader() != nullptr) {
-      range->second = Range{replica->log().log_start(), replica->high_watermark(), replica->log().transactions().RecentMarkers(replica->high_watermark())};
+      range->second = Range{replica->log().log_start(), replica->high_watermark(),
+                            replica->log().transactions().RecentMarkers(replica->high_watermark())};
     } else {
       AddQuery(commit.id, v1::OFFSET_SPEC_LATEST, Offset(), range_queries_);
     }
@@ -198,7 +199,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
       const PartitionId id{*topic, PartitionIndex(asked.partition())};
       if (asked.spec() == v1::OFFSET_SPEC_LATEST) {
         ranges_[id] = Range{Offset(result.log_start_offset()), Offset(result.high_watermark()), {}};
- for (const int64_t marker : result.markers()) ranges_[id]->markers.emplace_back(marker);
+        for (const int64_t marker : result.markers()) ranges_[id]->markers.emplace_back(marker);
       } else if (result.timestamp_ms() >= 0) {
         timestamps_[{id, Offset(asked.offset())}] = WallTime::FromUnixMillis(result.timestamp_ms());
       }

@@ -8,8 +8,8 @@
 #include "broker/server/metrics/directory_metrics.h"
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/partition_metrics.h"
-#include "broker/server/shards/shard_survey.h"
 #include "broker/server/metrics/transaction_metrics.h"
+#include "broker/server/shards/shard_survey.h"
 
 namespace conclave::broker {
 namespace {

@@ -4,11 +4,12 @@
 
 namespace conclave::broker {
 
-void TopicLag::Add(const PartitionId& id, Offset committed, Offset log_start,
-                   Offset high_watermark, std::span<const Offset> markers) {
+void TopicLag::Add(const PartitionId& id, Offset committed, Offset log_start, Offset high_watermark,
+                   std::span<const Offset> markers) {
   const Offset next = std::max(committed, log_start);
   deleted_records_ += next - committed;
-  const int64_t unread = high_watermark - next - (markers.end() - std::ranges::lower_bound(markers, next));
+  const int64_t unread =
+      high_watermark - next - (markers.end() - std::ranges::lower_bound(markers, next));
   if (unread <= 0) return;
   records_ += unread;
   unread_.emplace_back(unread, Position(id, next));

@@ -5,13 +5,13 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "common/metadata/partition.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
-#include <span>
 
 namespace conclave::broker {
 
@@ -23,7 +23,8 @@ class TopicLag {
   using Timestamps = std::map<Position, WallTime>;
 
   // `markers` are the offsets of transaction markers, in ascending order. They are no records.
-  void Add(const PartitionId& id, Offset committed, Offset log_start, Offset high_watermark, std::span<const Offset> markers = {});
+  void Add(const PartitionId& id, Offset committed, Offset log_start, Offset high_watermark,
+           std::span<const Offset> markers = {});
 
   // Returns the number of unread records that still exist.
   int64_t records() const { return records_; }

@@ -17,9 +17,9 @@ void RoutedFetchSession::OnMessage(v1::FetchSessionRequest request) {
                          "further request must wait for the previous response"));
   }
   if (!is_incremental_) {
- decodes_ = request.fetch().decode();
- reads_committed_ = request.fetch().read_committed();
-}
+    decodes_ = request.fetch().decode();
+    reads_committed_ = request.fetch().read_committed();
+  }
   request.mutable_fetch()->set_read_committed(reads_committed_);
   request.mutable_fetch()->set_decode(decodes_);
   max_bytes_ = request.fetch().max_bytes();

@@ -76,20 +76,24 @@ void Router::Fetch(v1::FetchRequest request, RequestContext caller,
 // The coordinators of a stuck shard are moving to other brokers.
 template <class Request, class Response>
 void Router::AddList(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary<Request, Response>(method, executor(), [this, method](const Request& request, const RequestContext& caller, Responder<Response> respond) {
-  const auto joined = std::make_shared<absl::StatusOr<Response>>(Response());
-  const auto unanswered = std::make_shared<int>(0);
-  for (int shard = 0; shard < shards_.count(); ++shard) {
-    if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
-    ++*unanswered;
-    shards_.Call<Request, Response>(shard, method, request, caller,
-        [joined, unanswered, respond](const absl::StatusOr<Response>& part) mutable {
-          if (!part.ok()) *joined = part;
-          if (joined->ok()) (*joined)->MergeFrom(*part);
-          if (--*unanswered == 0) respond(std::move(*joined));
-        });
-  }
-  });
+  table.Unary<Request, Response>(
+      method, executor(),
+      [this, method](const Request& request, const RequestContext& caller,
+                     Responder<Response> respond) {
+        const auto joined = std::make_shared<absl::StatusOr<Response>>(Response());
+        const auto unanswered = std::make_shared<int>(0);
+        for (int shard = 0; shard < shards_.count(); ++shard) {
+          if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
+          ++*unanswered;
+          shards_.Call<Request, Response>(
+              shard, method, request, caller,
+              [joined, unanswered, respond](const absl::StatusOr<Response>& part) mutable {
+                if (!part.ok()) *joined = part;
+                if (joined->ok()) (*joined)->MergeFrom(*part);
+                if (--*unanswered == 0) respond(std::move(*joined));
+              });
+        }
+      });
 }
 
 template <class Request, class Response>

@@ -17,9 +17,13 @@ int ShardFinder::ShardOf(const PartitionId& id) const {
   return shard && *shard < shards_.count() && !shards_.IsStuck(*shard) ? *shard : AnyShard();
 }
 
-int ShardFinder::ShardOf(const std::string& group) const { return ShardOfKey(kConsumerOffsetsTopic, group); }
+int ShardFinder::ShardOf(const std::string& group) const {
+  return ShardOfKey(kConsumerOffsetsTopic, group);
+}
 
-int ShardFinder::ShardOfTransaction(const std::string& transactional_id) const { return ShardOfKey(kTransactionStateTopic, transactional_id); }
+int ShardFinder::ShardOfTransaction(const std::string& transactional_id) const {
+  return ShardOfKey(kTransactionStateTopic, transactional_id);
+}
 
 int ShardFinder::ShardOfTransaction(ProducerId producer) const {
   const Topic* topic = image_.FindTopic(std::string_view(kTransactionStateTopic));

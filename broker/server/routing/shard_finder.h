@@ -9,8 +9,8 @@
 
 namespace conclave::broker {
 
-// Finds the shard of a partition or a coordinator. If no working shard of this broker has it, the finder
-// returns another shard, which answers with the right error. It checks no permissions.
+// Finds the shard of a partition or a coordinator. If no working shard of this broker has it, the
+// finder returns another shard, which answers with the right error. It checks no permissions.
 //
 // Not thread-safe. `shards` must outlive this object.
 class ShardFinder {

@@ -60,10 +60,11 @@ absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
   }
   if (asked >= 0 && Offset(asked) <= stable) return Offset(asked);
   if (asked >= 0 && Offset(asked) <= high_watermark) {
-    return MakeError(v1::OFFSET_OUT_OF_RANGE,
-                     absl::StrCat(replica.name(), ": records before offset ", asked,
-                                  " cannot be deleted, because a transaction is open at offset ", stable.value(),
-                                  ". Wait for its end; 'conclave transaction list' shows it"));
+    return MakeError(
+        v1::OFFSET_OUT_OF_RANGE,
+        absl::StrCat(replica.name(), ": records before offset ", asked,
+                     " cannot be deleted, because a transaction is open at offset ", stable.value(),
+                     ". Wait for its end; 'conclave transaction list' shows it"));
   }
   return MakeError(v1::OFFSET_OUT_OF_RANGE,
                    absl::StrCat(replica.name(), ": records before offset ", asked,

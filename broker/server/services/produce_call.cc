@@ -30,7 +30,8 @@ absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) 
 
 // An earlier batch may have failed its verification. This one must not overtake it (KAFKA-14904).
 absl::Status MissingFirstBatch(const Replica& replica, const BatchHeader& header) {
-  return MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, std::string(UnknownProducer(replica, header).message()));
+  return MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER,
+                   std::string(UnknownProducer(replica, header).message()));
 }
 
 bool HasOpenTransaction(const Replica& replica, const BatchHeader& header) {
@@ -114,7 +115,8 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
                    BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now));
   const ProduceLimits limits = LimitsOf(replica, now);
   const auto checked = CheckInTime(batch, limits);
-  if (checked.ok() && checked->header.is_transactional()) return StoreInTransaction(replica, *checked, index, permissions);
+  if (checked.ok() && checked->header.is_transactional())
+    return StoreInTransaction(replica, *checked, index, permissions);
   if (checked.ok()) return Store(replica, *checked, index);
   if (ErrorCodeOf(checked.status()) == v1::OVERLOADED) return checked.status();
   AddRefusedRecords(batch, limits, checked.status(), result);
@@ -147,21 +149,28 @@ absl::StatusOr<ProducedBatch> ProduceCall::CheckInTime(const Buffer& batch,
   return checked;
 }
 
-absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index, Permissions& permissions) {
+absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBatch& batch,
+                                             int index, Permissions& permissions) {
   const std::string& id = request_.transactional_id();
   if (id.empty()) {
-    return MakeError(v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED, "the batch is transactional, but the request names no transactional id");
+    return MakeError(v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                     "the batch is transactional, but the request names no transactional id");
   }
-  RETURN_IF_ERROR(permissions.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, id));
-  if (request_.acks() != v1::ACKS_ALL) return MakeError(v1::INVALID_REQUIRED_ACKS, "a transaction needs acks=all");
+  RETURN_IF_ERROR(
+      permissions.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, id));
+  if (request_.acks() != v1::ACKS_ALL)
+    return MakeError(v1::INVALID_REQUIRED_ACKS, "a transaction needs acks=all");
   // A batch that is refused or is a duplicate is not appended, so it needs no verification.
   const bool is_new = replica.log().Classify(batch.header).kind == log::Classification::Kind::kNew;
   VerificationQueue& queue = *context_.verifications;
-  if ((!is_new || HasOpenTransaction(replica, batch.header)) && !queue.Has(id, batch.header.producer_id, replica.id())) {
+  if ((!is_new || HasOpenTransaction(replica, batch.header)) &&
+      !queue.Has(id, batch.header.producer_id, replica.id())) {
     return Store(replica, batch, index);
   }
   RETURN_IF_ERROR(queue.Add(id, {replica.id(), batch.header, !request_.partitions_are_added(),
-                 [self = shared_from_this(), index](const auto& result) { self->Verified(index, result); }}));
+                                 [self = shared_from_this(), index](const auto& result) {
+                                   self->Verified(index, result);
+                                 }}));
   ++waiting_;
   unappended_bytes_ += batch.bytes.size();
   Wait& wait = waits_[static_cast<size_t>(index)];
@@ -178,7 +187,8 @@ void ProduceCall::Verified(int index, const VerificationQueue::Result& result) {
   absl::Status status = result.status();
   const ReplicaHandle replica = context_.find_replica(wait.id);
   if (!replica || replica->leader() == nullptr) {
-    status = MakeError(v1::NOT_LEADER_OR_FOLLOWER, "this broker is not the leader of the partition any more");
+    status = MakeError(v1::NOT_LEADER_OR_FOLLOWER,
+                       "this broker is not the leader of the partition any more");
   } else if (result.ok()) {
     wait.transaction_number = result->transaction_number();
     status = Store(*replica, batch, index);
@@ -188,15 +198,19 @@ void ProduceCall::Verified(int index, const VerificationQueue::Result& result) {
 }
 
 // The marker may have arrived while the batch was waiting (KAFKA-14884).
-absl::Status ProduceCall::CheckTransaction(const Replica& replica, const BatchHeader& header, int index) const {
+absl::Status ProduceCall::CheckTransaction(const Replica& replica, const BatchHeader& header,
+                                           int index) const {
   const std::optional<int32_t> number = waits_[static_cast<size_t>(index)].transaction_number;
-  if (number ? !replica.log().producers().HasEnded(header.producer_id, header.producer_epoch, *number)
-             : HasOpenTransaction(replica, header)) {
+  if (number
+          ? !replica.log().producers().HasEnded(header.producer_id, header.producer_epoch, *number)
+          : HasOpenTransaction(replica, header)) {
     return absl::OkStatus();
   }
-  return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
-                   absl::StrCat(replica.name(), ": a transaction of producer ", header.producer_id.value(),
-                                " has ended while these records were waiting. They were not stored. Send them again"));
+  return MakeError(
+      v1::COORDINATOR_NOT_AVAILABLE,
+      absl::StrCat(
+          replica.name(), ": a transaction of producer ", header.producer_id.value(),
+          " has ended while these records were waiting. They were not stored. Send them again"));
 }
 
 absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, int index) {
@@ -243,7 +257,8 @@ absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch,
     return absl::OkStatus();
   }
   if (batch.header.is_transactional()) {
-    if (known.kind == log::Classification::Kind::kUnknownProducer) return MissingFirstBatch(replica, batch.header);
+    if (known.kind == log::Classification::Kind::kUnknownProducer)
+      return MissingFirstBatch(replica, batch.header);
     RETURN_IF_ERROR(CheckTransaction(replica, batch.header, index));
   }
   if (request_.acks() == v1::ACKS_ALL) {
@@ -308,8 +323,11 @@ void ProduceCall::TimeOut(int32_t timeout_ms) {
     if (!std::exchange(waits_[i].unappended, {}).empty()) {
       *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(
           MakeError(v1::REQUEST_TIMED_OUT,
-                    absl::StrCat(request_.transactional_id().empty() ? "the disk of the leader" : "the disk of the leader or the transaction coordinator", " was not ready for the records within ",
-                                 timeout_ms, " ms. They were not stored. Send them again")));
+                    absl::StrCat(request_.transactional_id().empty()
+                                     ? "the disk of the leader"
+                                     : "the disk of the leader or the transaction coordinator",
+                                 " was not ready for the records within ", timeout_ms,
+                                 " ms. They were not stored. Send them again")));
     }
     if (!waits_[i].append) continue;
     if (const ReplicaHandle replica = context_.find_replica(waits_[i].id)) {

@@ -13,13 +13,13 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/server/services/partition_lookup.h"
+#include "broker/server/services/verification_queue.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
 #include "common/record/batch_check.h"
 #include "common/rpc/permissions.h"
 #include "common/rpc/produce_methods.h"
 #include "conclave/v1/produce.pb.h"
-#include "broker/server/services/verification_queue.h"
 
 namespace conclave::broker {
 
@@ -68,7 +68,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;
   // Stores a transactional batch, if necessary after its verification.
-  absl::Status StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index, Permissions& permissions);
+  absl::Status StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index,
+                                  Permissions& permissions);
   void Verified(int index, const VerificationQueue::Result& result);
   // Returns OK if a marker is certain to follow the batch, if it is appended now.
   absl::Status CheckTransaction(const Replica& replica, const BatchHeader& header, int index) const;

@@ -18,14 +18,16 @@ v1::ErrorCode FirstError(const v1::ProduceResponse& response) {
   return v1::NONE;
 }
 
-ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verifications, Executor& executor) {
+ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verifications,
+                                  Executor& executor) {
   const auto context = std::make_shared<const ProduceCall::Context>(ProduceCall::Context{
       .find_leader =
           [&replicas](const PartitionName& name, Permissions& permissions) {
             return FindLeaderForUpdate(replicas, name, permissions);
           },
       .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
-      .executor = executor, .verifications = &verifications});
+      .executor = executor,
+      .verifications = &verifications});
   return
       [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
         return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));
@@ -34,7 +36,8 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
 
 }  // namespace
 
-ProduceService::ProduceService(ReplicaSet& replicas, VerificationQueue& verifications, Executor& executor)
+ProduceService::ProduceService(ReplicaSet& replicas, VerificationQueue& verifications,
+                               Executor& executor)
     : ProduceService(ProduceTo(replicas, verifications, executor), executor) {}
 
 void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream) {

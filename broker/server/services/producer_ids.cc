@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/error/error.h"
+#include "common/record/transaction_marker.h"
 #include "common/rpc/controller_methods.h"
 #include "common/rpc/produce_methods.h"
-#include "common/record/transaction_marker.h"
 
 namespace conclave::broker {
 namespace {
@@ -55,7 +55,9 @@ void ProducerIds::Init(const v1::InitProducerIdRequest& request,
                              "current epoch; the epoch must be between 0 and 32767"));
   }
   if (IsTransactionalProducer(ProducerId(request.producer_id()))) {
-    return respond(MakeError(v1::INVALID_REQUEST, "the producer has a transactional id, so it must call InitTransactions"));
+    return respond(
+        MakeError(v1::INVALID_REQUEST,
+                  "the producer has a transactional id, so it must call InitTransactions"));
   }
   // No epoch is left, so the producer continues under a new id.
   if (request.producer_epoch() == kLastEpoch) return AssignNewId(std::move(respond));

@@ -15,7 +15,8 @@ bool CanShareRequest(const VerificationQueue::Batch& a, const VerificationQueue:
 
 }  // namespace
 
-bool VerificationQueue::Has(const std::string& transactional_id, ProducerId producer, const PartitionId& partition) const {
+bool VerificationQueue::Has(const std::string& transactional_id, ProducerId producer,
+                            const PartitionId& partition) const {
   if (producers_.empty()) return false;
   const auto found = producers_.find({transactional_id, producer});
   return found != producers_.end() && found->second.partitions.contains(partition);
@@ -23,7 +24,9 @@ bool VerificationQueue::Has(const std::string& transactional_id, ProducerId prod
 
 absl::Status VerificationQueue::Add(const std::string& transactional_id, Batch batch) {
   if (bytes_ >= kMaxUnverifiedBytes) {
-    return MakeError(v1::OVERLOADED, "too many records wait for their transaction coordinators. These records were not stored. Send them again");
+    return MakeError(v1::OVERLOADED,
+                     "too many records wait for their transaction coordinators. These records were "
+                     "not stored. Send them again");
   }
   bytes_ += batch.header.size_bytes() + kBytesOfWait;
   const auto [entry, is_new] = producers_.try_emplace({transactional_id, batch.header.producer_id});
@@ -50,7 +53,8 @@ void VerificationQueue::Ask(const Key& key) {
     partition.set_topic_id(id.topic.ToBytes());
     partition.set_partition(id.index.value());
   }
-  verify_(std::move(request), [this, key, asked](const Result& result) { Finish(key, asked, result); });
+  verify_(std::move(request),
+          [this, key, asked](const Result& result) { Finish(key, asked, result); });
 }
 
 void VerificationQueue::Finish(const Key& key, size_t asked, const Result& result) {
@@ -59,7 +63,8 @@ void VerificationQueue::Finish(const Key& key, size_t asked, const Result& resul
   std::set<PartitionId> verified;
   for (size_t count = 0; !producer.batches.empty(); ++count) {
     const Batch& next = producer.batches.front();
-    const bool is_verified = next.header.producer_epoch == epoch && verified.contains(next.partition);
+    const bool is_verified =
+        next.header.producer_epoch == epoch && verified.contains(next.partition);
     if (count >= asked && !is_verified) return Ask(key);
     if (result.ok()) verified.insert(next.partition);
     const Batch batch = std::move(producer.batches.front());

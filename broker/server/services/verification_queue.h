@@ -38,10 +38,12 @@ class VerificationQueue {
     Done done;
   };
 
-  VerificationQueue(Verify verify, Executor& executor) : verify_(std::move(verify)), executor_(executor) {}
+  VerificationQueue(Verify verify, Executor& executor)
+      : verify_(std::move(verify)), executor_(executor) {}
 
   // Returns true if a batch of the producer waits for this partition. Later ones must wait, too.
-  bool Has(const std::string& transactional_id, ProducerId producer, const PartitionId& partition) const;
+  bool Has(const std::string& transactional_id, ProducerId producer,
+           const PartitionId& partition) const;
   // Calls `batch.done` in a later task. Returns OVERLOADED instead if too many bytes wait.
   absl::Status Add(const std::string& transactional_id, Batch batch);
 

@@ -69,16 +69,20 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                 ReplicaEnvironmentOf(context, number, setup, scope.index, *controllers_, events),
                 directory),
       peers_(context.cluster_id, replicas_.image(), context.transport, executor_),
- verifications_(std::bind_front(&PeerCaller::Verify, &peers_), executor_),
+      verifications_(std::bind_front(&PeerCaller::Verify, &peers_), executor_),
       produce_(replicas_, verifications_, executor_),
       fetch_(replicas_, executor_, static_cast<size_t>(context.shards)),
       delete_records_(replicas_, executor_),
       groups_(context.config.offsets_retention,
-              context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_, peers_),
+              context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_,
+              peers_),
       transactions_(TransactionConfigOf(context.config), replicas_, *controllers_, peers_),
-      markers_(replicas_, peers_), orphans_(replicas_, groups_, peers_) {
-  replicas_.SetObserver([this](const MetadataDelta* delta) { groups_.OnMetadata(delta);
- transactions_.OnMetadata(); });
+      markers_(replicas_, peers_),
+      orphans_(replicas_, groups_, peers_) {
+  replicas_.SetObserver([this](const MetadataDelta* delta) {
+    groups_.OnMetadata(delta);
+    transactions_.OnMetadata();
+  });
 }
 
 void Shard::AddMethods(MethodTable& table) {

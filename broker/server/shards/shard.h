@@ -7,19 +7,19 @@
 #include <set>
 
 #include "broker/partition/replica_set.h"
+#include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/fetch/fetch_service.h"
 #include "broker/server/groups/group_service.h"
 #include "broker/server/services/delete_records_service.h"
 #include "broker/server/services/produce_service.h"
-#include "broker/server/shards/directory_setup.h"
-#include "common/config/broker_config.h"
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/server.h"
-#include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/services/verification_queue.h"
+#include "broker/server/shards/directory_setup.h"
 #include "broker/server/transactions/marker_service.h"
 #include "broker/server/transactions/orphan_finder.h"
 #include "broker/server/transactions/transaction_service.h"
+#include "common/config/broker_config.h"
+#include "common/rpc/failover_caller.h"
+#include "common/rpc/server.h"
 
 namespace conclave::broker {
 

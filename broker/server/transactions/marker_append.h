@@ -14,8 +14,9 @@ namespace conclave::broker {
 // Appends a marker to the log of `leader`, unless `is_needed` returns false just before. In both
 // cases, calls `done` when the log is committed up to its end, or with an error. `done` may be
 // called before this function returns. The caller must hold a ReplicaHandle.
-void AppendMarker(Replica& leader, const TransactionMarker& marker, LeaderEpoch coordinator_epoch, WallTime now,
-                  std::function<bool(const Replica&)> is_needed, std::function<void(const absl::Status&)> done);
+void AppendMarker(Replica& leader, const TransactionMarker& marker, LeaderEpoch coordinator_epoch,
+                  WallTime now, std::function<bool(const Replica&)> is_needed,
+                  std::function<void(const absl::Status&)> done);
 
 }  // namespace conclave::broker
 

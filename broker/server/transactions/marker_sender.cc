@@ -16,8 +16,12 @@ constexpr Duration kLongestMarkerPause = Duration::Seconds(1);
 
 }  // namespace
 
-MarkerSender::MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch, PeerCaller& peers, std::function<void()> done)
-    : markers_(std::move(markers)), coordinator_epoch_(coordinator_epoch), peers_(peers), done_(std::move(done)),
+MarkerSender::MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch,
+                           PeerCaller& peers, std::function<void()> done)
+    : markers_(std::move(markers)),
+      coordinator_epoch_(coordinator_epoch),
+      peers_(peers),
+      done_(std::move(done)),
       started_at_(peers.executor().clock().Now()) {}
 
 void MarkerSender::Start() {
@@ -52,7 +56,8 @@ void MarkerSender::SendToPartitions(const std::vector<PartitionId>& partitions) 
   if (markers_.partitions.empty() && markers_.groups.empty()) Retry([this] { FinishIfDone(); });
 }
 
-void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader, const std::vector<PartitionId>& partitions) {
+void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader,
+                                const std::vector<PartitionId>& partitions) {
   v1::WriteMarkersRequest request;
   request.set_producer_id(markers_.marker.producer_id.value());
   request.set_producer_epoch(markers_.marker.producer_epoch.value());
@@ -65,24 +70,29 @@ void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader, const
     partition.set_partition(id.index.value());
   }
   peers_.Call(leader, transaction_methods::kWriteMarkers, std::move(request),
-              [this, weak = weak_from_this(), partitions](const absl::StatusOr<v1::WriteMarkersResponse>& response) {
-    const auto self = weak.lock();
-    if (self == nullptr) return;
-    std::vector<PartitionId> failed;
-    for (int i = 0; i < std::ssize(partitions); ++i) {
-      const PartitionId& id = partitions[static_cast<size_t>(i)];
-      absl::Status status = response.status();
-      if (status.ok()) status = i < response->partitions_size() ? StatusFromError(response->partitions(i).error()) : MalformedMessage("WriteMarkers");
-      if (status.ok()) {
-        markers_.partitions.erase(id);
-        continue;
-      }
-      if (failed.empty()) last_error_ = absl::StrCat("partition ", NameOf(id), ": ", Describe(status));
-      failed.push_back(id);
-    }
-    if (failed.empty()) return FinishIfDone();
-    Retry([this, failed] { SendToPartitions(failed); });
-  });
+              [this, weak = weak_from_this(),
+               partitions](const absl::StatusOr<v1::WriteMarkersResponse>& response) {
+                const auto self = weak.lock();
+                if (self == nullptr) return;
+                std::vector<PartitionId> failed;
+                for (int i = 0; i < std::ssize(partitions); ++i) {
+                  const PartitionId& id = partitions[static_cast<size_t>(i)];
+                  absl::Status status = response.status();
+                  if (status.ok())
+                    status = i < response->partitions_size()
+                                 ? StatusFromError(response->partitions(i).error())
+                                 : MalformedMessage("WriteMarkers");
+                  if (status.ok()) {
+                    markers_.partitions.erase(id);
+                    continue;
+                  }
+                  if (failed.empty())
+                    last_error_ = absl::StrCat("partition ", NameOf(id), ": ", Describe(status));
+                  failed.push_back(id);
+                }
+                if (failed.empty()) return FinishIfDone();
+                Retry([this, failed] { SendToPartitions(failed); });
+              });
 }
 
 void MarkerSender::SendToGroup(const std::string& group) {
@@ -91,29 +101,32 @@ void MarkerSender::SendToGroup(const std::string& group) {
   request.set_producer_id(markers_.marker.producer_id.value());
   request.set_transaction_number(markers_.marker.number);
   request.set_commit(markers_.marker.is_commit);
-  peers_.Call(peers_.CoordinatorOf(kConsumerOffsetsTopic, group), transaction_methods::kEndGroupTransaction, std::move(request),
+  peers_.Call(peers_.CoordinatorOf(kConsumerOffsetsTopic, group),
+              transaction_methods::kEndGroupTransaction, std::move(request),
               [this, weak = weak_from_this(), group](const auto& response) {
-    const auto self = weak.lock();
-    if (self == nullptr) return;
-    if (!response.ok()) {
-      last_error_ = absl::StrCat("group ", group, ": ", Describe(response.status()));
-      return Retry([this, group] { SendToGroup(group); });
-    }
-    markers_.groups.erase(group);
-    FinishIfDone();
-  });
+                const auto self = weak.lock();
+                if (self == nullptr) return;
+                if (!response.ok()) {
+                  last_error_ = absl::StrCat("group ", group, ": ", Describe(response.status()));
+                  return Retry([this, group] { SendToGroup(group); });
+                }
+                markers_.groups.erase(group);
+                FinishIfDone();
+              });
 }
 
 void MarkerSender::Retry(std::function<void()> task) {
   Executor& executor = peers_.executor();
-  const Duration pause = std::clamp((executor.clock().Now() - started_at_) / 10, kShortestMarkerPause, kLongestMarkerPause);
+  const Duration pause = std::clamp((executor.clock().Now() - started_at_) / 10,
+                                    kShortestMarkerPause, kLongestMarkerPause);
   executor.PostAfter(pause, [weak = weak_from_this(), task = std::move(task)] {
     if (const auto self = weak.lock()) task();
   });
 }
 
 void MarkerSender::FinishIfDone() {
-  if (markers_.partitions.empty() && markers_.groups.empty() && done_) std::exchange(done_, nullptr)();
+  if (markers_.partitions.empty() && markers_.groups.empty() && done_)
+    std::exchange(done_, nullptr)();
 }
 
 }  // namespace conclave::broker

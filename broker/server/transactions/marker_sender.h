@@ -24,7 +24,8 @@ namespace conclave::broker {
 class MarkerSender : public std::enable_shared_from_this<MarkerSender> {
  public:
   // `done` is called once, in a later task, and may destroy this object.
-  MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch, PeerCaller& peers, std::function<void()> done);
+  MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch, PeerCaller& peers,
+               std::function<void()> done);
 
   void Start();
 
@@ -34,7 +35,8 @@ class MarkerSender : public std::enable_shared_from_this<MarkerSender> {
 
  private:
   void SendToPartitions(const std::vector<PartitionId>& partitions);
-  void SendToLeader(const absl::StatusOr<std::string>& leader, const std::vector<PartitionId>& partitions);
+  void SendToLeader(const absl::StatusOr<std::string>& leader,
+                    const std::vector<PartitionId>& partitions);
   void SendToGroup(const std::string& group);
   bool IsDeleted(const PartitionId& id) const;
   std::string NameOf(const PartitionId& id) const;

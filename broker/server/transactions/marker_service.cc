@@ -8,16 +8,17 @@
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/request_limits.h"
 #include "broker/server/transactions/marker_append.h"
+#include "broker/transaction/transaction.h"
 #include "common/error/error.h"
 #include "common/rpc/transaction_methods.h"
-#include "broker/transaction/transaction.h"
 
 namespace conclave::broker {
 namespace {
 
 absl::Status CheckMarker(const v1::WriteMarkersRequest& request) {
-  if (IsTransactionalProducer(ProducerId(request.producer_id())) && request.producer_epoch() >= 0 && request.producer_epoch() <= INT16_MAX &&
-      request.transaction_number() >= 0 && request.transaction_number() < kTransactionNumbers) {
+  if (IsTransactionalProducer(ProducerId(request.producer_id())) && request.producer_epoch() >= 0 &&
+      request.producer_epoch() <= INT16_MAX && request.transaction_number() >= 0 &&
+      request.transaction_number() < kTransactionNumbers) {
     return absl::OkStatus();
   }
   return MakeError(v1::INVALID_REQUEST, "the marker has an invalid producer or transaction number");
@@ -30,7 +31,8 @@ void AddProducers(const log::PartitionLog& log, v1::PartitionProducers& result) 
     described.set_producer_epoch(producer.epoch().value());
     const log::RememberedBatch* last = producer.LastOfEpoch();
     described.set_last_sequence(last == nullptr ? -1 : last->last_sequence);
-    if (const auto* open = log.transactions().FindOpen(id)) described.set_transaction_start_offset(open->first_offset.value());
+    if (const auto* open = log.transactions().FindOpen(id))
+      described.set_transaction_start_offset(open->first_offset.value());
   }
 }
 
@@ -39,26 +41,32 @@ void AddProducers(const log::PartitionLog& log, v1::PartitionProducers& result) 
 void MarkerService::AddMethods(MethodTable& table) {
   table.Unary<v1::WriteMarkersRequest, v1::WriteMarkersResponse>(
       transaction_methods::kWriteMarkers, peers_.executor(),
-      [this](const v1::WriteMarkersRequest& request, const RequestContext&, Responder<v1::WriteMarkersResponse> respond) {
+      [this](const v1::WriteMarkersRequest& request, const RequestContext&,
+             Responder<v1::WriteMarkersResponse> respond) {
         absl::Status valid = peers_.CheckCluster(request.cluster_id());
-        if (valid.ok()) valid = transaction::CheckLevelForTransactions(replicas_.image().feature_level());
+        if (valid.ok())
+          valid = transaction::CheckLevelForTransactions(replicas_.image().feature_level());
         if (valid.ok()) valid = CheckMarker(request);
         if (!valid.ok()) return respond(valid);
         WriteMarkers(request, std::move(respond));
       });
   table.Unary<v1::DescribeProducersRequest, v1::DescribeProducersResponse>(
       transaction_methods::kDescribeProducers, peers_.executor(),
-      [this](const v1::DescribeProducersRequest& request, const RequestContext& caller, Responder<v1::DescribeProducersResponse> respond) {
+      [this](const v1::DescribeProducersRequest& request, const RequestContext& caller,
+             Responder<v1::DescribeProducersResponse> respond) {
         respond(DescribeProducers(request, *caller.guard));
       });
 }
 
-void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request, Responder<v1::WriteMarkersResponse> respond) {
-  const TransactionMarker marker{ProducerId(request.producer_id()), ProducerEpoch(static_cast<int16_t>(request.producer_epoch())),
+void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request,
+                                 Responder<v1::WriteMarkersResponse> respond) {
+  const TransactionMarker marker{ProducerId(request.producer_id()),
+                                 ProducerEpoch(static_cast<int16_t>(request.producer_epoch())),
                                  request.transaction_number(), request.commit()};
   // A repeated marker would end the producer's next transaction (KAFKA-19446).
   const auto is_new = [marker](const Replica& leader) {
-    return !leader.log().producers().HasEnded(marker.producer_id, marker.producer_epoch, marker.number);
+    return !leader.log().producers().HasEnded(marker.producer_id, marker.producer_epoch,
+                                              marker.number);
   };
   const auto response = std::make_shared<v1::WriteMarkersResponse>();
   *response->mutable_partitions() = request.partitions();
@@ -71,17 +79,21 @@ void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request, Respond
       if (--*unanswered == 0) respond(std::move(*response));
     };
     const v1::TransactionPartition& asked = request.partitions(i);
-    const auto leader = FindLeaderForUpdate(replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, of_broker);
+    const auto leader = FindLeaderForUpdate(
+        replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, of_broker);
     if (!leader.ok()) {
       done(leader.status());
       continue;
     }
-    AppendMarker(**leader, marker, LeaderEpoch(request.coordinator_epoch()), peers_.executor().clock().WallNow(), is_new, std::move(done));
+    AppendMarker(**leader, marker, LeaderEpoch(request.coordinator_epoch()),
+                 peers_.executor().clock().WallNow(), is_new, std::move(done));
   }
 }
 
-absl::StatusOr<v1::DescribeProducersResponse> MarkerService::DescribeProducers(const v1::DescribeProducersRequest& request, Permissions& permissions) const {
-  if (request.partitions_size() > kMostPartitionsPerRequest) return MakeError(v1::INVALID_REQUEST, "the request names too many partitions");
+absl::StatusOr<v1::DescribeProducersResponse> MarkerService::DescribeProducers(
+    const v1::DescribeProducersRequest& request, Permissions& permissions) const {
+  if (request.partitions_size() > kMostPartitionsPerRequest)
+    return MakeError(v1::INVALID_REQUEST, "the request names too many partitions");
   v1::DescribeProducersResponse response;
   std::set<PartitionId> described;
   for (const v1::TransactionPartition& asked : request.partitions()) {
@@ -89,9 +101,11 @@ absl::StatusOr<v1::DescribeProducersResponse> MarkerService::DescribeProducers(c
     result.set_topic(asked.topic());
     result.set_topic_id(asked.topic_id());
     result.set_partition(asked.partition());
-    auto leader = FindLeader(replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, permissions);
+    auto leader =
+        FindLeader(replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, permissions);
     // Otherwise a small request could cause a huge response.
-    if (leader.ok() && !described.insert((*leader)->id()).second) leader = MakeError(v1::INVALID_REQUEST, "the request names the partition more than once");
+    if (leader.ok() && !described.insert((*leader)->id()).second)
+      leader = MakeError(v1::INVALID_REQUEST, "the request names the partition more than once");
     if (leader.ok()) {
       AddProducers((*leader)->log(), result);
     } else {

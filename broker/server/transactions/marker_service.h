@@ -19,8 +19,10 @@ class MarkerService {
   void AddMethods(MethodTable& table);
 
  private:
-  void WriteMarkers(const v1::WriteMarkersRequest& request, Responder<v1::WriteMarkersResponse> respond);
-  absl::StatusOr<v1::DescribeProducersResponse> DescribeProducers(const v1::DescribeProducersRequest& request, Permissions& permissions) const;
+  void WriteMarkers(const v1::WriteMarkersRequest& request,
+                    Responder<v1::WriteMarkersResponse> respond);
+  absl::StatusOr<v1::DescribeProducersResponse> DescribeProducers(
+      const v1::DescribeProducersRequest& request, Permissions& permissions) const;
 
   ReplicaSet& replicas_;
   PeerCaller& peers_;

@@ -45,7 +45,8 @@ std::map<ProducerId, OrphanFinder::Places> OrphanFinder::FindOpen() const {
   });
   for (const group::GroupImage* image : groups_.Images()) {
     for (const auto& [name, group] : image->groups()) {
-      for (const auto& [key, pending] : group.pending) open[key.second].groups.emplace(name, pending.transaction_number);
+      for (const auto& [key, pending] : group.pending)
+        open[key.second].groups.emplace(name, pending.transaction_number);
     }
   }
   return open;
@@ -56,31 +57,40 @@ void OrphanFinder::Check() {
   for (const auto& [producer, places] : at_last_check_) {
     const auto earlier = before.find(producer);
     if (earlier == before.end()) continue;
-    const Places lasting{InBoth(places.partitions, earlier->second.partitions), InBoth(places.groups, earlier->second.groups)};
+    const Places lasting{InBoth(places.partitions, earlier->second.partitions),
+                         InBoth(places.groups, earlier->second.groups)};
     if (!lasting.partitions.empty() || !lasting.groups.empty()) Ask(producer, lasting);
   }
 }
 
 void OrphanFinder::Ask(ProducerId producer, const Places& places) {
   std::map<PartitionId, Offset> last_offsets;
-  for (const auto& [id, first_offset] : places.partitions) last_offsets[id] = LastOffsetOf(*replicas_.Find(id), producer);
+  for (const auto& [id, first_offset] : places.partitions)
+    last_offsets[id] = LastOffsetOf(*replicas_.Find(id), producer);
   v1::FindTransactionRequest request;
   request.set_producer_id(producer.value());
-  peers_.Call(peers_.CoordinatorOf(producer), transaction_methods::kFindTransaction, std::move(request),
-      [this, producer, last_offsets, groups = places.groups](const absl::StatusOr<v1::TransactionDescription>& result) mutable {
+  peers_.Call(
+      peers_.CoordinatorOf(producer), transaction_methods::kFindTransaction, std::move(request),
+      [this, producer, last_offsets,
+       groups = places.groups](const absl::StatusOr<v1::TransactionDescription>& result) mutable {
         // After any other error, the next check asks again.
         if (!result.ok() && ErrorCodeOf(result.status()) != v1::TRANSACTIONAL_ID_NOT_FOUND) return;
         const v1::TransactionDescription unfinished = result.value_or(v1::TransactionDescription());
         for (const v1::TransactionPartition& each : unfinished.partitions()) {
-          last_offsets.erase({TopicId::FromBytes(each.topic_id()).value_or(TopicId()), PartitionIndex(each.partition())});
+          last_offsets.erase({TopicId::FromBytes(each.topic_id()).value_or(TopicId()),
+                              PartitionIndex(each.partition())});
         }
-        for (const std::string& group : unfinished.groups()) groups.erase({group, unfinished.number()});
-        for (const auto& [id, last_offset] : last_offsets) AbortInPartition(producer, id, last_offset);
-        for (const auto& [group, number] : groups) groups_.AbortTransaction(group, producer, number);
+        for (const std::string& group : unfinished.groups())
+          groups.erase({group, unfinished.number()});
+        for (const auto& [id, last_offset] : last_offsets)
+          AbortInPartition(producer, id, last_offset);
+        for (const auto& [group, number] : groups)
+          groups_.AbortTransaction(group, producer, number);
       });
 }
 
-void OrphanFinder::AbortInPartition(ProducerId producer, const PartitionId& id, Offset last_offset) {
+void OrphanFinder::AbortInPartition(ProducerId producer, const PartitionId& id,
+                                    Offset last_offset) {
   const ReplicaHandle replica = replicas_.FindForUpdate(id);
   if (!replica || replica->leader() == nullptr) return;
   const auto* open = replica->log().transactions().FindOpen(producer);
@@ -88,18 +98,25 @@ void OrphanFinder::AbortInPartition(ProducerId producer, const PartitionId& id, 
   // The marker repeats the last known number, so that it affects no later transaction.
   TransactionMarker abort{producer, open->epoch};
   const auto& producers = replica->log().producers().producers();
-  if (const auto known = producers.find(producer); known != producers.end() && known->second.marker) abort.number = known->second.marker->number;
+  if (const auto known = producers.find(producer); known != producers.end() && known->second.marker)
+    abort.number = known->second.marker->number;
   const auto is_orphan = [this, producer, last_offset](const Replica& leader) {
-    if (leader.log().transactions().FindOpen(producer) == nullptr || LastOffsetOf(leader, producer) != last_offset) return false;
+    if (leader.log().transactions().FindOpen(producer) == nullptr ||
+        LastOffsetOf(leader, producer) != last_offset)
+      return false;
     ++found_;
     LOG(ERROR) << leader.name() << ": aborts the transaction of producer " << producer
-               << ", because its coordinator has finished it, but the log has no marker. The partition has lost committed records, "
-               << "for example in an unclean election. The transaction may have committed in other partitions";
+               << ", because its coordinator has finished it, but the log has no marker. The "
+                  "partition has lost committed records, "
+               << "for example in an unclean election. The transaction may have committed in other "
+                  "partitions";
     return true;
   };
-  AppendMarker(*replica, abort, LeaderEpoch(-1), peers_.executor().clock().WallNow(), is_orphan, [](const absl::Status& status) {
-    LOG_IF(WARNING, !status.ok()) << "cannot abort a transaction; the broker tries again: " << Describe(status);
-  });
+  AppendMarker(*replica, abort, LeaderEpoch(-1), peers_.executor().clock().WallNow(), is_orphan,
+               [](const absl::Status& status) {
+                 LOG_IF(WARNING, !status.ok())
+                     << "cannot abort a transaction; the broker tries again: " << Describe(status);
+               });
 }
 
 }  // namespace conclave::broker

@@ -27,7 +27,8 @@ class OrphanFinder {
  public:
   static constexpr Duration kCheckInterval = Duration::Seconds(5);
 
-  OrphanFinder(ReplicaSet& replicas, GroupService& groups, PeerCaller& peers) : replicas_(replicas), groups_(groups), peers_(peers) {}
+  OrphanFinder(ReplicaSet& replicas, GroupService& groups, PeerCaller& peers)
+      : replicas_(replicas), groups_(groups), peers_(peers) {}
 
   // Starts the regular checks.
   void Start();

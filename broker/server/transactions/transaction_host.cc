@@ -6,7 +6,8 @@
 namespace conclave::broker {
 namespace {
 
-transaction::TransactionConfig ForLeader(transaction::TransactionConfig config, const PartitionId& id, LeaderEpoch epoch) {
+transaction::TransactionConfig ForLeader(transaction::TransactionConfig config,
+                                         const PartitionId& id, LeaderEpoch epoch) {
   config.partition = id.index.value();
   config.leader_epoch = epoch;
   return config;
@@ -14,9 +15,12 @@ transaction::TransactionConfig ForLeader(transaction::TransactionConfig config, 
 
 }  // namespace
 
-TransactionHost::TransactionHost(PartitionId id, transaction::TransactionConfig config, transaction::TransactionCoordinator::Counters& counters,
+TransactionHost::TransactionHost(PartitionId id, transaction::TransactionConfig config,
+                                 transaction::TransactionCoordinator::Counters& counters,
                                  OnReply on_reply, ReplicaSet& replicas, PeerCaller& peers)
-    : CoordinatorHost(transaction::kTransactions, id, replicas, peers.executor()), on_reply_(std::move(on_reply)), peers_(peers),
+    : CoordinatorHost(transaction::kTransactions, id, replicas, peers.executor()),
+      on_reply_(std::move(on_reply)),
+      peers_(peers),
       coordinator_(ForLeader(config, id, epoch()), counters) {}
 
 const MarkerSender* TransactionHost::FindSender(const std::string& transactional_id) const {
@@ -26,7 +30,8 @@ const MarkerSender* TransactionHost::FindSender(const std::string& transactional
 
 bool TransactionHost::ExecuteActions() {
   return ExecuteAll(coordinator_.TakeActions(), [this](auto& action) {
-    if (auto* markers = std::get_if<transaction::WriteMarkers>(&action)) return Write(std::move(*markers));
+    if (auto* markers = std::get_if<transaction::WriteMarkers>(&action))
+      return Write(std::move(*markers));
     on_reply_(std::get<transaction::Reply>(std::move(action)));
   });
 }
@@ -37,7 +42,8 @@ void TransactionHost::Write(transaction::WriteMarkers markers) {
     senders_.erase(id);
     Coordinator()->MarkersWritten(id, number, Now());
   };
-  (senders_[id] = std::make_shared<MarkerSender>(std::move(markers), epoch(), peers_, done))->Start();
+  (senders_[id] = std::make_shared<MarkerSender>(std::move(markers), epoch(), peers_, done))
+      ->Start();
 }
 
 }  // namespace conclave::broker

@@ -20,8 +20,9 @@ class TransactionHost final : public CoordinatorHost {
   using OnReply = std::function<void(transaction::Reply)>;
 
   // This broker must be the leader of `id`. The host sets the partition and the epoch of `config`.
-  TransactionHost(PartitionId id, transaction::TransactionConfig config, transaction::TransactionCoordinator::Counters& counters,
-                  OnReply on_reply, ReplicaSet& replicas, PeerCaller& peers);
+  TransactionHost(PartitionId id, transaction::TransactionConfig config,
+                  transaction::TransactionCoordinator::Counters& counters, OnReply on_reply,
+                  ReplicaSet& replicas, PeerCaller& peers);
 
   Handle<transaction::TransactionCoordinator> Coordinator() { return {*this, coordinator_}; }
   const transaction::TransactionImage& transactions() const { return coordinator_.committed(); }

@@ -14,21 +14,27 @@
 namespace conclave::broker {
 namespace {
 
-absl::StatusOr<PartitionId> ResolveWritable(const v1::TransactionPartition& asked, const MetadataImage& image, Permissions& permissions) {
-  RETURN_IF_ERROR(security::CheckNamedTopic(image, asked.topic(), asked.topic_id(), [&](const std::string& topic) {
-    return permissions.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, topic);
-  }));
-  ASSIGN_OR_RETURN(const PartitionId id, ResolvePartition(image, {asked.topic(), asked.topic_id(), asked.partition()}));
+absl::StatusOr<PartitionId> ResolveWritable(const v1::TransactionPartition& asked,
+                                            const MetadataImage& image, Permissions& permissions) {
+  RETURN_IF_ERROR(security::CheckNamedTopic(
+      image, asked.topic(), asked.topic_id(), [&](const std::string& topic) {
+        return permissions.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, topic);
+      }));
+  ASSIGN_OR_RETURN(const PartitionId id,
+                   ResolvePartition(image, {asked.topic(), asked.topic_id(), asked.partition()}));
   const std::string& name = image.FindTopic(id.topic)->name;
   if (!IsInternalTopicName(name)) return id;
-  return MakeError(v1::TOPIC_AUTHORIZATION_FAILED, absl::StrCat("only the brokers write to topic \"", name, "\""));
+  return MakeError(v1::TOPIC_AUTHORIZATION_FAILED,
+                   absl::StrCat("only the brokers write to topic \"", name, "\""));
 }
 
 }  // namespace
 
-absl::StatusOr<v1::VerifyTransactionRequest> ResolveAddition(const v1::AddToTransactionRequest& request, const MetadataImage& image,
-                                                             Permissions& permissions, v1::AddToTransactionResponse& refused) {
-  if (request.partitions().empty() && request.groups().empty()) return MakeError(v1::INVALID_REQUEST, "name at least one partition or group");
+absl::StatusOr<v1::VerifyTransactionRequest> ResolveAddition(
+    const v1::AddToTransactionRequest& request, const MetadataImage& image,
+    Permissions& permissions, v1::AddToTransactionResponse& refused) {
+  if (request.partitions().empty() && request.groups().empty())
+    return MakeError(v1::INVALID_REQUEST, "name at least one partition or group");
   v1::VerifyTransactionRequest verify;
   for (const std::string& group : request.groups()) {
     RETURN_IF_ERROR(permissions.Check(v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_GROUP, group));
@@ -52,7 +58,8 @@ absl::StatusOr<v1::VerifyTransactionRequest> ResolveAddition(const v1::AddToTran
   return verify;
 }
 
-void NameAndHide(v1::TransactionDescription& description, const MetadataImage& image, Permissions& permissions) {
+void NameAndHide(v1::TransactionDescription& description, const MetadataImage& image,
+                 Permissions& permissions) {
   bool has_hidden = false;
   const auto hides = [&](v1::ResourceType type, const std::string& name) {
     const bool is_hidden = !permissions.Allows(v1::ACL_OPERATION_DESCRIBE, type, name);
@@ -64,7 +71,9 @@ void NameAndHide(v1::TransactionDescription& description, const MetadataImage& i
     if (topic != nullptr) partition.set_topic(topic->name);
     return topic == nullptr || hides(v1::RESOURCE_TYPE_TOPIC, topic->name);
   });
-  security::EraseIf(*description.mutable_groups(), [&](const std::string& group) { return hides(v1::RESOURCE_TYPE_GROUP, group); });
+  security::EraseIf(*description.mutable_groups(), [&](const std::string& group) {
+    return hides(v1::RESOURCE_TYPE_GROUP, group);
+  });
   // The error names a partition or a group.
   if (has_hidden) description.clear_marker_error();
 }

@@ -10,12 +10,14 @@ namespace conclave::broker {
 
 // Checks that the partitions exist, and that the client may write to them and read the groups.
 // Returns the request for the coordinator. If a partition is refused, fills `refused` instead.
-absl::StatusOr<v1::VerifyTransactionRequest> ResolveAddition(const v1::AddToTransactionRequest& request, const MetadataImage& image,
-                                                             Permissions& permissions, v1::AddToTransactionResponse& refused);
+absl::StatusOr<v1::VerifyTransactionRequest> ResolveAddition(
+    const v1::AddToTransactionRequest& request, const MetadataImage& image,
+    Permissions& permissions, v1::AddToTransactionResponse& refused);
 
 // Adds the names of the topics. Removes deleted topics, and the topics and groups that the client
 // may not describe.
-void NameAndHide(v1::TransactionDescription& description, const MetadataImage& image, Permissions& permissions);
+void NameAndHide(v1::TransactionDescription& description, const MetadataImage& image,
+                 Permissions& permissions);
 
 }  // namespace conclave::broker
 

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/runtime_types.h"
 #include "broker/server/transactions/transaction_permissions.h"
 #include "broker/transaction/description.h"
 #include "broker/transaction/transaction_rules.h"
@@ -12,7 +13,6 @@
 #include "common/error/status_macros.h"
 #include "common/record/transaction_marker.h"
 #include "common/rpc/transaction_methods.h"
-#include "broker/group/runtime_types.h"
 
 namespace conclave::broker {
 namespace {
@@ -20,22 +20,32 @@ namespace {
 // A transaction is delayed if it should have ended this long ago.
 constexpr Duration kDelayThreshold = Duration::Seconds(10);
 
-std::string DelayOf(const v1::TransactionDescription& summary, const MarkerSender* sender, MonotonicTime now) {
+std::string DelayOf(const v1::TransactionDescription& summary, const MarkerSender* sender,
+                    MonotonicTime now) {
   if (sender != nullptr) {
     if (now - sender->started_at() < kDelayThreshold) return "";
-    return "its coordinator cannot write a marker to " + (sender->last_error().empty() ? "all partitions" : sender->last_error());
+    return "its coordinator cannot write a marker to " +
+           (sender->last_error().empty() ? "all partitions" : sender->last_error());
   }
   if (summary.age_ms() < summary.timeout_ms() + kDelayThreshold.milliseconds()) return "";
-  return absl::StrCat("its timeout has passed, but its coordinator cannot write to ", kTransactionStateTopic);
+  return absl::StrCat("its timeout has passed, but its coordinator cannot write to ",
+                      kTransactionStateTopic);
 }
 
 }  // namespace
 
-TransactionService::TransactionService(const transaction::TransactionConfig& config, ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers)
-    : replicas_(replicas), peers_(peers), offsets_topic_(group::kGroups, replicas, controllers, peers.executor()),
-      coordinators_(transaction::kTransactions,
+TransactionService::TransactionService(const transaction::TransactionConfig& config,
+                                       ReplicaSet& replicas, FailoverCaller& controllers,
+                                       PeerCaller& peers)
+    : replicas_(replicas),
+      peers_(peers),
+      offsets_topic_(group::kGroups, replicas, controllers, peers.executor()),
+      coordinators_(
+          transaction::kTransactions,
           [this, config](const PartitionId& id) {
-            return std::make_shared<TransactionHost>(id, config, counters_, std::bind_front(&TransactionService::OnReply, this), replicas_, peers_);
+            return std::make_shared<TransactionHost>(
+                id, config, counters_, std::bind_front(&TransactionService::OnReply, this),
+                replicas_, peers_);
           },
           replicas, controllers, peers.executor()) {}
 
@@ -44,7 +54,8 @@ std::vector<v1::OpenTransaction> TransactionService::OpenTransactions() const {
   std::vector<v1::OpenTransaction> all;
   for (const auto& [partition, host] : coordinators_.hosts()) {
     for (const auto& [producer, id] : host->transactions().unfinished()) {
-      const auto summary = transaction::Summarize(id, *host->transactions().Find(id), replicas_.self(), clock.WallNow());
+      const auto summary = transaction::Summarize(id, *host->transactions().Find(id),
+                                                  replicas_.self(), clock.WallNow());
       v1::OpenTransaction& open = all.emplace_back();
       open.set_transactional_id(id);
       open.set_age_ms(summary.age_ms());
@@ -57,7 +68,9 @@ std::vector<v1::OpenTransaction> TransactionService::OpenTransactions() const {
 
 absl::Status TransactionService::CheckId(const std::string& transactional_id) const {
   RETURN_IF_ERROR(transaction::CheckTransactionalId(transactional_id));
-  if (!replicas_.is_serving()) return MakeError(v1::COORDINATOR_NOT_AVAILABLE, "this broker is starting or stopping; try again");
+  if (!replicas_.is_serving())
+    return MakeError(v1::COORDINATOR_NOT_AVAILABLE,
+                     "this broker is starting or stopping; try again");
   return transaction::CheckLevelForTransactions(replicas_.image().feature_level());
 }
 
@@ -67,13 +80,17 @@ absl::StatusOr<TransactionHost*> TransactionService::HostOf(const std::string& t
 }
 
 absl::StatusOr<TransactionHost*> TransactionService::HostOf(ProducerId producer) const {
-  const auto host = coordinators_.hosts().find(IsTransactionalProducer(producer) ? CoordinatorPartitionOf(producer) : -1);
+  const auto host = coordinators_.hosts().find(
+      IsTransactionalProducer(producer) ? CoordinatorPartitionOf(producer) : -1);
   if (host != coordinators_.hosts().end()) return host->second.get();
-  return MakeError(v1::NOT_COORDINATOR, absl::StrCat("broker ", replicas_.self().value(), " is not the coordinator of producer ", producer.value()));
+  return MakeError(v1::NOT_COORDINATOR,
+                   absl::StrCat("broker ", replicas_.self().value(),
+                                " is not the coordinator of producer ", producer.value()));
 }
 
 template <class Response, class Request>
-void TransactionService::Call(const absl::StatusOr<TransactionHost*>& host, const Request& request, Done<Response> done) {
+void TransactionService::Call(const absl::StatusOr<TransactionHost*>& host, const Request& request,
+                              Done<Response> done) {
   if (!host.ok()) return done(host.status());
   requests_[++last_request_] = [done = std::move(done)](transaction::Reply reply) {
     if (!reply.status.ok()) return done(reply.status);
@@ -88,25 +105,31 @@ void TransactionService::OnReply(transaction::Reply reply) {
 
 template <class Request, class Response>
 void TransactionService::AddCall(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary<Request, Response>(method, peers_.executor(), [this](const Request& request, const RequestContext&, Responder<Response> respond) {
-    if constexpr (requires { request.cluster_id(); }) {
-      if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok()) return respond(ours);
-    }
-    if constexpr (requires { request.transactional_id(); }) {
-      Call<Response>(HostOf(request.transactional_id()), request, respond);
-    } else {
-      Call<Response>(HostOf(ProducerId(request.producer_id())), request, respond);
-    }
-  });
+  table.Unary<Request, Response>(
+      method, peers_.executor(),
+      [this](const Request& request, const RequestContext&, Responder<Response> respond) {
+        if constexpr (requires { request.cluster_id(); }) {
+          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+            return respond(ours);
+        }
+        if constexpr (requires { request.transactional_id(); }) {
+          Call<Response>(HostOf(request.transactional_id()), request, respond);
+        } else {
+          Call<Response>(HostOf(ProducerId(request.producer_id())), request, respond);
+        }
+      });
 }
 
-absl::StatusOr<v1::FindCoordinatorResponse> TransactionService::Find(const v1::FindTransactionCoordinatorRequest& request, const RequestContext& caller) {
+absl::StatusOr<v1::FindCoordinatorResponse> TransactionService::Find(
+    const v1::FindTransactionCoordinatorRequest& request, const RequestContext& caller) {
   RETURN_IF_ERROR(peers_.CheckCluster(request.cluster_id()));
   RETURN_IF_ERROR(CheckId(request.transactional_id()));
   return coordinators_.topic().Find(request.transactional_id(), caller.listener);
 }
 
-void TransactionService::Add(const v1::AddToTransactionRequest& request, const RequestContext& caller, Responder<v1::AddToTransactionResponse> respond) {
+void TransactionService::Add(const v1::AddToTransactionRequest& request,
+                             const RequestContext& caller,
+                             Responder<v1::AddToTransactionResponse> respond) {
   const auto host = HostOf(request.transactional_id());
   if (!host.ok()) return respond(host.status());
   v1::AddToTransactionResponse refused;
@@ -114,27 +137,38 @@ void TransactionService::Add(const v1::AddToTransactionRequest& request, const R
   if (!verify.ok()) return respond(verify.status());
   if (!refused.partitions().empty()) return respond(std::move(refused));
   // The marker for a group needs its coordinator, even if the producer never sends offsets.
-  if (!request.groups().empty() && offsets_topic_.partitions() == 0) return respond(offsets_topic_.Find(request.groups(0)).status());
+  if (!request.groups().empty() && offsets_topic_.partitions() == 0)
+    return respond(offsets_topic_.Find(request.groups(0)).status());
   Call<v1::VerifyTransactionResponse>(host, *verify, [respond](const auto& result) mutable {
     if (!result.ok()) return respond(result.status());
     respond(v1::AddToTransactionResponse());
   });
 }
 
-void TransactionService::AbortProducer(const v1::AbortProducerTransactionRequest& request, const RequestContext&, Responder<v1::AbortTransactionResponse> respond) {
-  if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok()) return respond(ours);
+void TransactionService::AbortProducer(const v1::AbortProducerTransactionRequest& request,
+                                       const RequestContext&,
+                                       Responder<v1::AbortTransactionResponse> respond) {
+  if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+    return respond(ours);
   const ProducerId producer(request.producer_id());
   if (!IsTransactionalProducer(producer)) {
-    return respond(MakeError(v1::INVALID_REQUEST, absl::StrCat("producer ", producer.value(), " has no transactional id")));
+    return respond(MakeError(v1::INVALID_REQUEST, absl::StrCat("producer ", producer.value(),
+                                                               " has no transactional id")));
   }
-  peers_.Call(peers_.CoordinatorOf(producer), transaction_methods::kAbortAtCoordinator, request, std::move(respond));
+  peers_.Call(peers_.CoordinatorOf(producer), transaction_methods::kAbortAtCoordinator, request,
+              std::move(respond));
 }
 
-void TransactionService::Describe(const v1::DescribeTransactionRequest& request, const RequestContext& caller, Responder<v1::TransactionDescription> respond) {
+void TransactionService::Describe(const v1::DescribeTransactionRequest& request,
+                                  const RequestContext& caller,
+                                  Responder<v1::TransactionDescription> respond) {
   const auto host = HostOf(request.transactional_id());
-  const MarkerSender* sender = host.ok() ? (*host)->FindSender(request.transactional_id()) : nullptr;
-  Call<v1::TransactionDescription>(host, request,
-      [this, respond, guard = caller.guard, error = sender == nullptr ? "" : sender->last_error()](auto description) mutable {
+  const MarkerSender* sender =
+      host.ok() ? (*host)->FindSender(request.transactional_id()) : nullptr;
+  Call<v1::TransactionDescription>(
+      host, request,
+      [this, respond, guard = caller.guard,
+       error = sender == nullptr ? "" : sender->last_error()](auto description) mutable {
         if (description.ok()) {
           description->set_marker_error(error);
           NameAndHide(*description, replicas_.image(), *guard);
@@ -143,17 +177,23 @@ void TransactionService::Describe(const v1::DescribeTransactionRequest& request,
       });
 }
 
-// An incomplete list would look like a complete one, so the error of one coordinator fails the call.
-void TransactionService::List(const v1::ListTransactionsRequest& request, const RequestContext& caller, Responder<v1::ListTransactionsResponse> respond) {
+// An incomplete list would look like a complete one, so the error of one coordinator fails the
+// call.
+void TransactionService::List(const v1::ListTransactionsRequest& request,
+                              const RequestContext& caller,
+                              Responder<v1::ListTransactionsResponse> respond) {
   absl::Status status;
-  for (int32_t i = 0; i < coordinators_.topic().partitions(); ++i) status.Update(coordinators_.topic().CheckConfirmed(i));
+  for (int32_t i = 0; i < coordinators_.topic().partitions(); ++i)
+    status.Update(coordinators_.topic().CheckConfirmed(i));
   v1::ListTransactionsResponse response;
   for (const auto& [partition, host] : coordinators_.hosts()) {
     status.Update(host->CheckServing());
     for (const auto& [id, transaction] : host->transactions().all()) {
       if (request.only_open() && !transaction.IsUnfinished()) continue;
-      if (!caller.guard->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, id)) continue;
-      *response.add_transactions() = transaction::Summarize(id, transaction, replicas_.self(), host->Now().wall);
+      if (!caller.guard->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, id))
+        continue;
+      *response.add_transactions() =
+          transaction::Summarize(id, transaction, replicas_.self(), host->Now().wall);
     }
   }
   if (!status.ok()) return respond(status);
@@ -164,11 +204,20 @@ void TransactionService::AddMethods(MethodTable& table) {
   namespace methods = transaction_methods;
   Executor& executor = peers_.executor();
   table.Unary<v1::FindTransactionCoordinatorRequest, v1::FindCoordinatorResponse>(
-      methods::kFindTransactionCoordinator, executor, [this](const auto& request, const RequestContext& caller, auto respond) { respond(Find(request, caller)); });
-  table.Unary<v1::AddToTransactionRequest, v1::AddToTransactionResponse>(methods::kAddToTransaction, executor, std::bind_front(&TransactionService::Add, this));
-  table.Unary<v1::AbortProducerTransactionRequest, v1::AbortTransactionResponse>(methods::kAbortProducerTransaction, executor, std::bind_front(&TransactionService::AbortProducer, this));
-  table.Unary<v1::DescribeTransactionRequest, v1::TransactionDescription>(methods::kDescribeTransaction, executor, std::bind_front(&TransactionService::Describe, this));
-  table.Unary<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(methods::kListTransactions, executor, std::bind_front(&TransactionService::List, this));
+      methods::kFindTransactionCoordinator, executor,
+      [this](const auto& request, const RequestContext& caller, auto respond) {
+        respond(Find(request, caller));
+      });
+  table.Unary<v1::AddToTransactionRequest, v1::AddToTransactionResponse>(
+      methods::kAddToTransaction, executor, std::bind_front(&TransactionService::Add, this));
+  table.Unary<v1::AbortProducerTransactionRequest, v1::AbortTransactionResponse>(
+      methods::kAbortProducerTransaction, executor,
+      std::bind_front(&TransactionService::AbortProducer, this));
+  table.Unary<v1::DescribeTransactionRequest, v1::TransactionDescription>(
+      methods::kDescribeTransaction, executor,
+      std::bind_front(&TransactionService::Describe, this));
+  table.Unary<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
+      methods::kListTransactions, executor, std::bind_front(&TransactionService::List, this));
   AddCall(table, methods::kInitTransactions);
   AddCall(table, methods::kEndTransaction);
   AddCall(table, methods::kAbortTransaction);

@@ -28,7 +28,8 @@ namespace conclave::broker {
 class TransactionService {
  public:
   // `controllers` must call back on the executor of `peers`.
-  TransactionService(const transaction::TransactionConfig& config, ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers);
+  TransactionService(const transaction::TransactionConfig& config, ReplicaSet& replicas,
+                     FailoverCaller& controllers, PeerCaller& peers);
 
   void AddMethods(MethodTable& table);
   // Must be called after the replicas or their roles have changed.
@@ -47,17 +48,23 @@ class TransactionService {
   absl::StatusOr<TransactionHost*> HostOf(ProducerId producer) const;
   // Passes a request to the coordinator of `host`.
   template <class Response, class Request>
-  void Call(const absl::StatusOr<TransactionHost*>& host, const Request& request, Done<Response> done);
+  void Call(const absl::StatusOr<TransactionHost*>& host, const Request& request,
+            Done<Response> done);
   // Adds a method that needs nothing but its coordinator.
   template <class Request, class Response>
   void AddCall(MethodTable& table, const Method<Request, Response>& method);
   void OnReply(transaction::Reply reply);
 
-  absl::StatusOr<v1::FindCoordinatorResponse> Find(const v1::FindTransactionCoordinatorRequest& request, const RequestContext& caller);
-  void Add(const v1::AddToTransactionRequest& request, const RequestContext& caller, Responder<v1::AddToTransactionResponse> respond);
-  void AbortProducer(const v1::AbortProducerTransactionRequest& request, const RequestContext& caller, Responder<v1::AbortTransactionResponse> respond);
-  void Describe(const v1::DescribeTransactionRequest& request, const RequestContext& caller, Responder<v1::TransactionDescription> respond);
-  void List(const v1::ListTransactionsRequest& request, const RequestContext& caller, Responder<v1::ListTransactionsResponse> respond);
+  absl::StatusOr<v1::FindCoordinatorResponse> Find(
+      const v1::FindTransactionCoordinatorRequest& request, const RequestContext& caller);
+  void Add(const v1::AddToTransactionRequest& request, const RequestContext& caller,
+           Responder<v1::AddToTransactionResponse> respond);
+  void AbortProducer(const v1::AbortProducerTransactionRequest& request,
+                     const RequestContext& caller, Responder<v1::AbortTransactionResponse> respond);
+  void Describe(const v1::DescribeTransactionRequest& request, const RequestContext& caller,
+                Responder<v1::TransactionDescription> respond);
+  void List(const v1::ListTransactionsRequest& request, const RequestContext& caller,
+            Responder<v1::ListTransactionsResponse> respond);
 
   ReplicaSet& replicas_;
   PeerCaller& peers_;

@@ -14,7 +14,8 @@ using namespace conclave::client;
 std::atomic<bool> stop = false;
 
 // Runs one transaction.
-absl::Status CopySome(BlockingGroupConsumer& consumer, BlockingTransactionalProducer& producer, const std::string& topic) {
+absl::Status CopySome(BlockingGroupConsumer& consumer, BlockingTransactionalProducer& producer,
+                      const std::string& topic) {
   absl::Status status = producer.Begin();
   if (!status.ok()) return status;
   const Consumer::PollResult polled = consumer.Poll(500, Duration::Seconds(1));
@@ -24,7 +25,8 @@ absl::Status CopySome(BlockingGroupConsumer& consumer, BlockingTransactionalProd
       ProducerRecord output;
       output.topic = topic;
       output.value = input.value.value_or("");
-      for (char& c : *output.value) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+      for (char& c : *output.value)
+        c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
       status.Update(producer.Send(output));
     }
   }

@@ -146,8 +146,7 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   if (!acl && rule_.name() == "FindCoordinator") wanted = "read";
   if (!acl && rule_.name() == "FindTransactionCoordinator") wanted = "write";
   const std::string arguments =
-      absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ",
-                   wanted, " --",
+      absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ", wanted, " --",
                    ResourceTypeName(request.type),
                    request.type == v1::RESOURCE_TYPE_CLUSTER ? "" : " " + AsArgument(request.name));
   const std::string advice =
