@@ -69,6 +69,8 @@ class TransactionalProducer {
     producer_.WhenRoom(bytes, std::move(room));
   }
 
+  size_t buffered_bytes() const { return producer_.buffered_bytes(); }
+
   // Waits for all records, and commits. If HasNoEffect() is true for the error, the
   // transaction has not committed and never will. Otherwise its outcome is unknown; call Commit()
   // again to learn it, or Begin() to go on without knowing it.

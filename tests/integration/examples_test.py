@@ -50,6 +50,7 @@ class ExamplesTest(unittest.TestCase):
         must_run("cmake", "--build", build, timeout=280)
         self.check_blocking_clients(f"{build}/greet")
         self.check_worker(f"{build}/worker")
+        self.check_upper(f"{build}/upper")
         self.check_grpc_is_unchanged(f"{build}/greet")
         self.check_pkg_config(prefix)
 
@@ -78,6 +79,18 @@ class ExamplesTest(unittest.TestCase):
             self.assertTrue(line.startswith("library "), line)
         group = self.cluster.json("group", "describe", "workers")["groups"][0]
         self.assertEqual([offset["committed"] for offset in group["offsets"]], [2])
+
+    def check_upper(self, upper):
+        """Needs the two records of check_blocking_clients()."""
+        self.cluster.must("topic", "create", "shouts", "--replicas", 1)
+        with subprocess.Popen([upper, self.broker, "greetings", "shouts", "upper-1"]) as process:
+            try:
+                copied = self.cluster.must("consume", "shouts", "--from-beginning", "--count", 2)
+            finally:
+                process.send_signal(signal.SIGTERM)
+        self.assertEqual(process.returncode, 0)
+        self.assertEqual(copied.stdout, "HELLO, LOG\n" * 2)
+        self.assertEqual(self.cluster.json("group", "describe", "upper")["groups"][0]["lag"], 0)
 
     def check_grpc_is_unchanged(self, program):
         """Checks that the library replaces no function of gRPC in the program of a user."""

@@ -21,6 +21,7 @@
 #include "tools/cli/security/commands.h"
 #include "tools/cli/storage/commands.h"
 #include "tools/cli/topic/commands.h"
+#include "tools/cli/transaction/commands.h"
 
 int main(int argc, char** argv) {
   using namespace conclave::tools;
@@ -69,6 +70,7 @@ int main(int argc, char** argv) {
   AddProduceCommand(root, globals, run);
   AddConsumeCommand(root, globals, run);
   AddGroupCommands(root, globals, run);
+  AddTransactionCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);
   AddUserCommands(root, globals, run);

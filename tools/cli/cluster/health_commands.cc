@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
+#include "common/bytes/printable.h"
 #include "common/error/error.h"
 #include "common/identity/identity.h"
 #include "tools/cli/base/cli.h"
@@ -85,6 +86,12 @@ std::string Count(int32_t number, const char* noun) {
   return absl::StrCat(number, " ", noun, number == 1 ? "" : "s");
 }
 
+Json OldestTransactionJson(const v1::GetHealthResponse& health) {
+  if (!health.has_oldest_transaction()) return Json();
+  return {{"transactional_id", health.oldest_transaction().transactional_id()},
+          {"age_ms", health.oldest_transaction().age_ms()}};
+}
+
 int ShowHealth(const Globals& globals, bool wait) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto health = AskUntilHealthy(
@@ -104,6 +111,7 @@ int ShowHealth(const Globals& globals, bool wait) {
                  {"controllers", health->controllers()},
                  {"topics", health->topics()},
                  {"partitions", health->partitions()},
+                 {"oldest_transaction", OldestTransactionJson(*health)},
                  {"findings", findings}});
       return healthy ? kDone : kRefused;
     }
@@ -116,6 +124,12 @@ int ShowHealth(const Globals& globals, bool wait) {
               << Count(health->controllers(), "controller") << ", "
               << Count(health->topics(), "topic") << " with "
               << Count(health->partitions(), "partition") << std::endl;
+    if (health->has_oldest_transaction()) {
+      std::cout << "The oldest open transaction began "
+                << health->oldest_transaction().age_ms() / 1000
+                << " s ago. Its transactional id is "
+                << Printable(health->oldest_transaction().transactional_id()) << ".\n";
+    }
     if (healthy) {
       std::cout << (health->brokers() == 0
                         ? "No broker has registered yet. If brokers are running, read their logs.\n"

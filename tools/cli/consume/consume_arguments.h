@@ -36,6 +36,8 @@ struct ConsumeArguments {
   std::optional<int64_t> until_ms;
   // The number of records to print.
   std::optional<int64_t> count;
+  // Also reads the records of open and aborted transactions.
+  bool uncommitted = false;
 
   RecordFilter filter;
   // Nullopt for JSON.

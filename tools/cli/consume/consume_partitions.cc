@@ -391,7 +391,8 @@ int FindPartitions(const Globals& globals, DataSession& session, const ConsumeAr
 
 int ConsumePartitions(const Globals& globals, const ConsumeArguments& arguments) {
   return WithDataSession(globals, [&](DataSession& session) -> int {
-    client::Consumer& consumer = session.MakeConsumer(ResetOf(arguments), kTopicCheckInterval);
+    client::Consumer& consumer =
+        session.MakeConsumer(ResetOf(arguments), kTopicCheckInterval, !arguments.uncommitted);
     Partitions partitions;
     const int exit_code = FindPartitions(globals, session, arguments, partitions);
     if (exit_code != kDone) return exit_code;

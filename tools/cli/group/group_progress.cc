@@ -9,7 +9,9 @@ namespace conclave::tools {
 
 std::optional<int64_t> PartitionProgress::lag() const {
   if (!committed || !log_start || !high_watermark) return std::nullopt;
-  return std::max<int64_t>(0, *high_watermark - std::max(*committed, *log_start));
+  const int64_t next = std::max(*committed, *log_start);
+  const int64_t unread_markers = markers.end() - std::ranges::lower_bound(markers, next);
+  return std::max<int64_t>(0, *high_watermark - next - unread_markers);
 }
 
 void GroupProgress::AddCommitted(
@@ -43,6 +45,7 @@ void GroupProgress::AddLogBounds(const Topics& topics) {
       if (!partition.has_high_watermark() || !partition.has_log_start_offset()) continue;
       progress.log_start = partition.log_start_offset();
       progress.high_watermark = partition.high_watermark();
+      progress.markers.assign(partition.markers().begin(), partition.markers().end());
     }
   }
 }

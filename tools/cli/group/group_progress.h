@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/group.pb.h"
@@ -23,9 +24,11 @@ struct PartitionProgress {
   std::optional<int64_t> high_watermark;
   // True if the topic is compacted, so that lag() also counts records that were removed.
   bool is_compacted = false;
+  // The offsets of recent transaction markers, in ascending order.
+  std::vector<int64_t> markers = {};
 
-  // The number of records that the group has not read yet. Deleted records do not count. Unknown
-  // without a committed offset, because only the consumers know their reset policy.
+  // The number of records that the group has not read yet. Deleted records and markers do not
+  // count. Unknown without a committed offset, because only the consumers know their reset policy.
   std::optional<int64_t> lag() const;
 };
 

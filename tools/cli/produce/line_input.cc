@@ -72,6 +72,7 @@ absl::Status LineInput::ForEachLine(const StopSignal& stop, const Take& take) {
       return absl::OkStatus();
     }
     splitter_.Add(std::string_view(buffer.data(), size), count);
+    if (is_abandoned_) return absl::OkStatus();
   }
   return FinishLine(count);
 }

@@ -40,6 +40,9 @@ class LineInput {
   using Take = std::function<void(uint64_t number, absl::StatusOr<std::string> line)>;
   absl::Status ForEachLine(const StopSignal& stop, const Take& take);
 
+  // Makes ForEachLine() return after the lines that it has read. Call it from `take`.
+  void Abandon() { is_abandoned_ = true; }
+
   // Returns the whole input. If `stop` receives a signal before its end, returns what was read so
   // far; at_end() then returns false. Returns MESSAGE_TOO_LARGE if the input is longer than the
   // longest line, and INVALID_REQUEST if reading fails.
@@ -57,6 +60,7 @@ class LineInput {
   LineSplitter splitter_;
   uint64_t lines_ = 0;
   bool at_end_ = false;
+  bool is_abandoned_ = false;
 };
 
 }  // namespace conclave::tools

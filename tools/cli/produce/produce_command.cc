@@ -56,6 +56,35 @@ std::function<void()> AddInputOptions(Command& produce, ProduceArguments& argume
   };
 }
 
+// Adds the options for a transaction. Returns a function that checks them.
+std::function<void()> AddTransactionOptions(Command& produce, ProduceArguments& arguments) {
+  produce.AddFlag("--atomic", arguments.atomic,
+                  "Store the whole input or nothing, in one transaction. An invalid line or a "
+                  "signal aborts it");
+  const Option* id =
+      produce
+          .AddOption("--transactional-id", arguments.transactional_id,
+                     "With --atomic: the transactional id. The command aborts an open transaction "
+                     "with this id (default: conclave-produce- and a random number)")
+          ->Check(NotEmpty())
+          ->Check(Utf8Text());
+  const Option* timeout =
+      produce
+          .AddOption(
+              "--transaction-timeout", arguments.transaction_timeout_seconds,
+              "With --atomic: time limit for the whole input, in seconds or with a unit such as "
+              "5m. If the command is killed, consumers of the topic may wait this long")
+          ->Transform(DurationToSeconds())
+          ->Check(Range(1, 2'000'000))
+          ->ShowDefault();
+  return [&arguments, id, timeout] {
+    if (!arguments.atomic && id->count() + timeout->count() > 0)
+      throw WrongUsage("--transactional-id and --transaction-timeout are for --atomic");
+    if (arguments.atomic && (arguments.acks != "all" || arguments.no_idempotence))
+      throw WrongUsage("--atomic needs --acks all, and does not work with --no-idempotence");
+  };
+}
+
 }  // namespace
 
 void AddProduceCommand(Command& app, const Globals& globals, Run& run) {
@@ -101,8 +130,10 @@ void AddProduceCommand(Command& app, const Globals& globals, Run& run) {
           ->Excludes(partition);
   produce->AddFlag("--no-idempotence", arguments->no_idempotence,
                    "Allow a retry to store a record twice");
-  produce->OnParsed([&globals, &run, arguments, check_input, keep_partitions] {
+  const std::function<void()> check_transaction = AddTransactionOptions(*produce, *arguments);
+  produce->OnParsed([&globals, &run, arguments, check_input, check_transaction, keep_partitions] {
     check_input();
+    check_transaction();
     if (keep_partitions->count() > 0 && arguments->format != "json") {
       throw WrongUsage("--keep-partitions is for --format json");
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
@@ -11,6 +12,7 @@
 #include "common/executor/mutex.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/produce/failed_lines.h"
+#include "tools/cli/produce/input_transaction.h"
 #include "tools/cli/produce/line_input.h"
 #include "tools/cli/produce/send_window.h"
 #include "tools/cli/records/record_text.h"
@@ -56,6 +58,17 @@ class Tally {
       return;
     }
     failed_.Add(line, status);
+    if (!first_failure_.ok()) return;
+    first_failure_ =
+        has_lines_ ? MakeError(ErrorCodeOf(status),
+                               absl::StrCat("line ", line, ": ", std::string(status.message())))
+                   : status;
+  }
+
+  // Returns the first error of a record, with its line. Returns OK if none has failed.
+  absl::Status FirstFailure() {
+    const MutexLock lock(mutex_);
+    return first_failure_;
   }
 
   std::string Line() {
@@ -116,6 +129,7 @@ class Tally {
   uint64_t passed_ ABSL_GUARDED_BY(mutex_) = 0;
   uint64_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   FailedLines failed_ ABSL_GUARDED_BY(mutex_);
+  absl::Status first_failure_ ABSL_GUARDED_BY(mutex_);
 };
 
 size_t ContentBytes(const client::ProducerRecord& record) {
@@ -165,7 +179,42 @@ class ProduceRun {
     return exit_code == kDone ? ExitCodeForSignal(stop_.received()) : exit_code;
   }
 
+  // Sends the input in a transaction that has begun, and ends the transaction.
+  int RunIn(InputTransaction& transaction, const Globals& globals) {
+    const MonotonicTime begun = session_.clock().Now();
+    std::optional<Progress> progress;
+    progress.emplace(input_.fd(), [this] { return tally_.Line(); });
+    absl::Status status = IsRaw() ? SendWholeInput() : SendLines();
+    // A signal may also have ended the program that writes the input, before it was complete.
+    const int signal = stop_.received();
+    status.Update(tally_.FirstFailure());
+    if (status.ok() && signal == 0) {
+      status = transaction.Commit();
+      progress.reset();
+      if (status.ok()) return tally_.Show(globals, session_.clock().Now() - begun);
+      Report(status);
+      return HasNoEffect(ErrorCodeOf(status)) ? kRefused : kUnreachable;
+    }
+    progress.reset();
+    transaction.Abort();
+    if (signal != 0) {
+      std::cerr << "conclave: stopped by " << SignalName(signal) << "; nothing was stored"
+                << std::endl;
+      return ExitCodeForSignal(signal);
+    }
+    Report(MakeError(
+        ErrorCodeOf(status),
+        absl::StrCat(std::string(status.message()), ". Nothing was stored", TimeoutAdvice(begun))));
+    return kRefused;
+  }
+
  private:
+  std::string TimeoutAdvice(MonotonicTime begun) const {
+    if (session_.clock().Now() - begun < Duration::Seconds(arguments_.transaction_timeout_seconds))
+      return "";
+    return ". The input took longer than --transaction-timeout allows";
+  }
+
   // Returns true if the whole input is one record.
   bool IsRaw() const { return arguments_.format == "raw"; }
 
@@ -179,6 +228,7 @@ class ProduceRun {
 
   absl::Status SendLines() {
     return input_.ForEachLine(stop_, [this](uint64_t number, absl::StatusOr<std::string> line) {
+      if (arguments_.atomic && !tally_.FirstFailure().ok()) return input_.Abandon();
       SendLine(number, std::move(line));
     });
   }
@@ -228,6 +278,7 @@ class ProduceRun {
   // Returns true if a signal was received and the time for sending the remaining lines is over.
   bool IsOutOfTime() {
     if (stop_.received() == 0) return false;
+    if (arguments_.atomic) return true;
     const MonotonicTime now = session_.clock().Now();
     if (!give_up_at_) give_up_at_ = now + session_.timeout();
     return now >= *give_up_at_;
@@ -261,6 +312,11 @@ int ProduceRecords(const Globals& globals, const ProduceArguments& arguments) {
     options.compression = *CompressionFromText(arguments.compression);
     options.idempotent = !arguments.no_idempotence;
     BoundDelivery(Duration::Seconds(globals.timeout_seconds), options);
+    if (arguments.atomic) {
+      InputTransaction transaction(session, arguments, std::move(options));
+      if (const absl::Status begun = transaction.Begin(); !begun.ok()) return Report(begun);
+      return ProduceRun(session, arguments, **input).RunIn(transaction, globals);
+    }
     session.MakeProducer(std::move(options));
     return ProduceRun(session, arguments, **input).Run(globals);
   });

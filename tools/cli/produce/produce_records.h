@@ -26,6 +26,11 @@ struct ProduceArguments {
   int32_t partition = -1;
   bool keep_partitions = false;
   bool no_idempotence = false;
+  // Sends the input in one transaction. The next two members are used only then.
+  bool atomic = false;
+  // Empty for a random id.
+  std::string transactional_id;
+  int transaction_timeout_seconds = 60;
 };
 
 // Sends the input to the topic and prints how many records were stored. Returns the exit code.

@@ -14,6 +14,9 @@ AdminSession::AdminSession(ClusterAccess access, Duration timeout)
   groups_ = std::make_unique<client::GroupAdmin>(
       client::GroupAdmin::Options{.bootstrap = access_.bootstrap, .timeout = timeout}, *transport_,
       executor_, Random(EntropySeed()));
+  transactions_ = std::make_unique<client::TransactionAdmin>(
+      client::TransactionAdmin::Options{.bootstrap = access_.bootstrap, .timeout = timeout},
+      *transport_, executor_, Random(EntropySeed()));
 }
 
 absl::StatusOr<v1::GroupDescription> AdminSession::DescribeGroup(const std::string& group) {
@@ -66,6 +69,7 @@ AdminSession::~AdminSession() {
   // Ends the clients' retries before the transport is destroyed.
   std::promise<void> gone;
   executor_.Post([&] {
+    transactions_.reset();
     groups_.reset();
     client_.reset();
     gone.set_value();

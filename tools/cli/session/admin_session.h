@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "client/admin/admin_client.h"
 #include "client/group/group_admin.h"
+#include "client/transaction/transaction_admin.h"
 #include "common/clock/system_clock.h"
 #include "common/executor/thread_executor.h"
 #include "common/transport/grpc_transport.h"
@@ -37,6 +38,17 @@ class AdminSession {
     return answer.get_future().get();
   }
 
+  template <class Request, class Response>
+  absl::StatusOr<Response> Call(
+      void (client::TransactionAdmin::*method)(Request, client::TransactionAdmin::Done<Response>),
+      Request request) {
+    std::promise<absl::StatusOr<Response>> answer;
+    ((*transactions_).*method)(std::move(request), [&answer](absl::StatusOr<Response> response) {
+      answer.set_value(std::move(response));
+    });
+    return answer.get_future().get();
+  }
+
   absl::StatusOr<v1::GroupDescription> DescribeGroup(const std::string& group);
   absl::StatusOr<client::GroupAdmin::AvailableGroups> ListGroups(
       const v1::ListGroupsRequest& request);
@@ -52,6 +64,7 @@ class AdminSession {
   std::unique_ptr<GrpcTransport> transport_;
   std::unique_ptr<client::AdminClient> client_;
   std::unique_ptr<client::GroupAdmin> groups_;
+  std::unique_ptr<client::TransactionAdmin> transactions_;
 };
 
 // Calls `use` with a session and returns its exit code. If FindCluster() fails, reports that

@@ -43,6 +43,7 @@ DataSession::DataSession(ClusterAccess access, Duration timeout)
 DataSession::~DataSession() {
   Run([this] {
     producer_.reset();
+    transactional_producer_.reset();
     consumer_.reset();
     group_consumer_.reset();
   });
@@ -59,8 +60,19 @@ client::Producer& DataSession::MakeProducer(client::ProducerOptions options) {
   return *producer_;
 }
 
-client::Consumer& DataSession::MakeConsumer(client::ResetPolicy reset, Duration metadata_max_age) {
+client::TransactionalProducer& DataSession::MakeTransactionalProducer(
+    client::TransactionOptions options) {
+  options.producer.bootstrap = access_.bootstrap;
+  producer_buffer_ = options.producer.buffer_bytes;
+  transactional_producer_ = std::make_unique<client::TransactionalProducer>(
+      std::move(options), *transport_, executor_, Random(EntropySeed()));
+  return *transactional_producer_;
+}
+
+client::Consumer& DataSession::MakeConsumer(client::ResetPolicy reset, Duration metadata_max_age,
+                                            bool read_committed) {
   client::ConsumerOptions options;
+  options.read_committed = read_committed;
   options.reset = reset;
   options.metadata_max_age = metadata_max_age;
   // Some brokers may not know a new topic yet.
@@ -87,14 +99,17 @@ absl::Status DataSession::Send(const client::ProducerRecord& record, client::Del
   // before Send().
   const size_t bytes =
       client::BufferBytes(record) + producer_buffer_ - std::min(window, producer_buffer_);
-  if (producer_->buffered_bytes() + bytes > producer_buffer_) {
-    const auto room = std::make_shared<std::promise<void>>();
-    producer_->WhenRoom(bytes, [room] { room->set_value(); });
-    if (!WaitUnless(room->get_future(), gives_up)) {
-      return MakeError(v1::NOT_READY, "the command was stopped before this record could be sent");
+  const auto send = [&](auto& producer) {
+    if (producer.buffered_bytes() + bytes > producer_buffer_) {
+      const auto room = std::make_shared<std::promise<void>>();
+      producer.WhenRoom(bytes, [room] { room->set_value(); });
+      if (!WaitUnless(room->get_future(), gives_up)) {
+        return MakeError(v1::NOT_READY, "the command was stopped before this record could be sent");
+      }
     }
-  }
-  return producer_->Send(record, std::move(done));
+    return producer.Send(record, std::move(done));
+  };
+  return transactional_producer_ != nullptr ? send(*transactional_producer_) : send(*producer_);
 }
 
 void DataSession::FlushProducer(const GivesUp& gives_up) {

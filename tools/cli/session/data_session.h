@@ -18,6 +18,7 @@
 #include "client/consumer/consumer.h"
 #include "client/group/group_consumer.h"
 #include "client/producer/producer.h"
+#include "client/transaction/transactional_producer.h"
 #include "common/clock/system_clock.h"
 #include "common/executor/thread_executor.h"
 #include "common/transport/grpc_transport.h"
@@ -54,9 +55,12 @@ class DataSession {
 
   // Each of these methods may be called once. They set the bootstrap addresses in `options`.
   client::Producer& MakeProducer(client::ProducerOptions options);
+  // Send() then uses this producer.
+  client::TransactionalProducer& MakeTransactionalProducer(client::TransactionOptions options);
   client::Consumer& MakeConsumer(
       client::ResetPolicy reset,
-      Duration metadata_max_age = client::ConsumerOptions().metadata_max_age);
+      Duration metadata_max_age = client::ConsumerOptions().metadata_max_age,
+      bool read_committed = true);
   client::GroupConsumer& MakeGroupConsumer(client::GroupConsumerOptions options);
   // MakeConsumer() must have been called. Use the consumer only on the executor.
   client::Consumer& consumer() { return *consumer_; }
@@ -140,6 +144,7 @@ class DataSession {
   std::unique_ptr<GrpcTransport> transport_;
   size_t producer_buffer_ = 0;
   std::unique_ptr<client::Producer> producer_;
+  std::unique_ptr<client::TransactionalProducer> transactional_producer_;
   std::unique_ptr<client::Consumer> consumer_;
   std::unique_ptr<client::GroupConsumer> group_consumer_;
 };

@@ -1,0 +1,13 @@
+#ifndef CONCLAVE_TRANSACTION_COMMANDS_H_
+#define CONCLAVE_TRANSACTION_COMMANDS_H_
+
+#include "tools/cli/base/cli.h"
+
+namespace conclave::tools {
+
+// Adds the command group 'transaction' to the program.
+void AddTransactionCommands(Command& app, const Globals& globals, Run& run);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TRANSACTION_COMMANDS_H_
