@@ -89,7 +89,7 @@ class ExamplesTest(unittest.TestCase):
             finally:
                 process.send_signal(signal.SIGTERM)
         self.assertEqual(process.returncode, 0)
-        self.assertEqual(copied.stdout, "HELLO, LOG\n" * 2)
+        self.assertEqual(copied, "HELLO, LOG\n" * 2)
         self.assertEqual(self.cluster.json("group", "describe", "upper")["groups"][0]["lag"], 0)
 
     def check_grpc_is_unchanged(self, program):
