@@ -67,7 +67,7 @@ public class MakeVectors {
     if (c == byte.class || c == Byte.class) return (byte) -n;
     if (c == short.class) return (short) n;
     if (c == int.class || c == Integer.class) return type == Type.UINT16 ? 40000 + n : 0x1020300 + n;
-    if (c == long.class) return 1000L * (0x10203000 + n);
+    if (c == long.class || c == Long.class) return 1000L * (0x10203000 + n);
     if (c == double.class) return n + 0.5;
     if (c == String.class) return "\u00e9" + n;
     if (c == Uuid.class) return new Uuid(0x8102030405060700L + n, 0x090a0b0c0d0e0f00L + n);
