@@ -38,6 +38,7 @@ bool HasNeededFeatures(uint64_t seed) {
       {"lost_disks", swarm.loses_disks},
       {"one_shard", swarm.cluster.max_shards == 1},
       {"order", swarm.checks_order},
+      {"transactions", swarm.has_transactions},
       {"upgrade", swarm.upgrades},
   };
   return std::ranges::all_of(g_needs, [&](const std::string& need) { return features.at(need); });

@@ -1,18 +1,30 @@
 #include "tests/simulation/cluster/compacted_history.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_filter.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::cluster_sim {
 
 std::string CompactedHistory::Add(const Buffer& batch, MonotonicTime now) {
+  const BatchHeader header = *ParseBatchHeader(batch, 0);
+  if (const auto marker = MarkerOf(header)) {
+    for (const Offset offset : std::exchange(open_[header.producer_id], {})) {
+      Record& record = records_.at(offset);
+      record.counts = marker->is_commit;
+      if (record.counts) latest_[record.key] = std::max(latest_[record.key], offset);
+    }
+    return "";
+  }
   const absl::Status read = VisitRecords(batch, [&](const RecordView& record) {
     const std::string key(record.key.value());
     records_[record.offset] = {key, std::optional<std::string>(record.value), record.timestamp_ms,
-                               now};
+                               now, !header.is_transactional()};
+    if (header.is_transactional()) return open_[header.producer_id].push_back(record.offset);
     latest_[key] = record.offset;
   });
   return read.ok() ? "" : Describe(read);
@@ -33,9 +45,16 @@ bool CompactedHistory::Contains(const RecordView& record) const {
 std::string CompactedHistory::ReadLatest(const log::PartitionLog& log, Offset& end,
                                          Latest& latest) const {
   std::string broken;
+  bool is_transactional = false;
   const auto add = [&](const RecordView& record) {
-    if (!Contains(record)) broken = "two histories: another record at " + ToString(record.offset);
-    if (record.offset >= log.log_start()) latest[std::string(record.key.value())] = record.offset;
+    if (!Contains(record)) {
+      broken = "two histories: another record at " + ToString(record.offset);
+    } else if (!records_.at(record.offset).counts) {
+      if (!is_transactional)
+        broken = "an uncommitted record became visible at " + ToString(record.offset);
+    } else if (record.offset >= log.log_start()) {
+      latest[std::string(record.key.value())] = record.offset;
+    }
   };
   for (Offset at = log.log_start(); at < end;) {
     const auto read = log.Read(at, size_t{1} << 20, end);
@@ -43,6 +62,8 @@ std::string CompactedHistory::ReadLatest(const log::PartitionLog& log, Offset& e
     const auto run = CheckBatchRun(read->batches);
     if (!run.ok()) return Describe(run.status());
     for (const PlacedBatch& placed : *run) {
+      if (placed.header.is_control()) continue;
+      is_transactional = placed.header.is_transactional();
       const auto size = static_cast<size_t>(placed.header.size_bytes());
       const absl::Status visited = VisitRecords(read->batches.Sub(placed.position, size), add);
       if (!visited.ok()) return Describe(visited);

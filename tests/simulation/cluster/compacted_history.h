@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "broker/log/partition_log.h"
 #include "common/buffer/buffer.h"
@@ -19,6 +20,7 @@ namespace conclave::cluster_sim {
 // - All replicas have the same content at each offset that they still have.
 // - A replica has the latest record of each key, unless that is a tombstone.
 // - A tombstone stays for delete.retention.ms, and no value of its key stays longer.
+// - A record of a transaction counts only after its commit, and keeps its mark until then.
 class CompactedHistory {
  public:
   struct Record {
@@ -26,6 +28,8 @@ class CompactedHistory {
     std::optional<std::string> value;
     int64_t timestamp_ms = 0;
     MonotonicTime committed_at;
+    // False for a record of an open or aborted transaction.
+    bool counts = true;
   };
 
   // Adds the records of a batch that has just been committed.
@@ -52,6 +56,8 @@ class CompactedHistory {
 
   std::map<Offset, Record> records_;
   Latest latest_;
+  // The records of the open transactions.
+  std::map<ProducerId, std::vector<Offset>> open_;
   Offset log_start_;
   Duration delete_retention_ = Duration::Infinite();
   uint64_t removed_tombstones_ = 0;

@@ -170,7 +170,9 @@ std::string DataInvariants::VerifyBatch(const PartitionId& id, const BatchHeader
   std::map<Offset, Committed>& history = history_[id];
   const auto compacted = compacted_.find(id);
   const auto known = history.find(header.base_offset);
-  if (compacted != compacted_.end() && header.count <= header.last_offset_delta) {
+  const bool has_lost_bit =
+      known != history.end() && known->second.is_transactional && !header.is_transactional();
+  if (compacted != compacted_.end() && (header.count <= header.last_offset_delta || has_lost_bit)) {
     seen.has_compacted_batches = true;
     if (known != history.end()) {
       const Committed& last = std::prev(history.upper_bound(header.last_offset()))->second;
@@ -185,7 +187,8 @@ std::string DataInvariants::VerifyBatch(const PartitionId& id, const BatchHeader
     if (!history.empty() && history.rbegin()->second.next != header.base_offset) {
       return "committed batches are not consecutive at " + ToString(header.base_offset);
     }
-    history[header.base_offset] = {header.crc, header.leader_epoch, header.next_offset()};
+    history[header.base_offset] = {header.crc, header.leader_epoch, header.next_offset(),
+                                   header.is_transactional()};
     ++counters_.batches_committed;
     if (compacted == compacted_.end()) return "";
     return compacted->second.Add(batch, plane_.scheduler().now());

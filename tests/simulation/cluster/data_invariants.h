@@ -87,6 +87,7 @@ class DataInvariants {
     uint32_t crc = 0;
     LeaderEpoch epoch;
     Offset next;
+    bool is_transactional = false;
   };
   struct Seen {
     // Identifies the process, and the replica within the process.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <sstream>
@@ -29,6 +30,7 @@
 #include "tests/simulation/cluster/reassignment_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
+#include "tests/simulation/cluster/transactions/transaction_workload.h"
 #include "tests/simulation/controllers/quorum_workload.h"
 #include "tests/simulation/controllers/upgrade_workload.h"
 
@@ -70,6 +72,7 @@ class Run : private control_sim::ControlPlane::Observer {
     }
     if (created.empty() && swarm_.checks_order)
       created = cluster_.CreateTopic(OrderWorkload::kTopic, OrderWorkload::kPartitions, 3);
+    if (created.empty() && swarm_.has_transactions) created = CreateTransactionTopics();
     if (!created.empty()) {
       cluster_.Break(created);
     } else {
@@ -89,8 +92,10 @@ class Run : private control_sim::ControlPlane::Observer {
       directories.End();
       if (order_) order_->Stop();
       nemesis.End();
+      if (transactions_) transactions_->Calm();
       if (moves_) moves_->Stop();
       if (changelog_moves_) changelog_moves_->Stop();
+      if (transaction_moves_) transaction_moves_->Stop();
       if (swarm_.changes_quorum) Finish(quorum);
       if (swarm_.upgrades && cluster_.violation().empty()) Finish(upgrade);
       if (cluster_.violation().empty()) Recover();
@@ -116,6 +121,36 @@ class Run : private control_sim::ControlPlane::Observer {
     recorder_.Observe(node, image, kTopic);
   }
   void OnActive(int controller, Term term) override { recorder_.ObserveActive(controller, term); }
+
+  std::string CreateTransactionTopics() {
+    std::map<std::string, std::string> settings = swarm_.changelog_settings;
+    settings.erase("retention.bytes");
+    settings["cleanup.policy"] = swarm_.changelog_settings.empty() ? "delete" : "compact";
+    settings["segment.bytes"] = "1024";
+    const std::string created = cluster_.CreateTopic(TransactionContext::kTopic,
+                                                     TransactionContext::kPartitions, 3, settings);
+    return !created.empty() ? created
+                            : cluster_.CreateTopic(TransactionContext::kCopies,
+                                                   TransactionContext::kPartitions, 3);
+  }
+
+  void StartTransactions() {
+    transactions_.emplace(cluster_, random_.Fork("transactions"), result_.coverage);
+    for (const std::string& name : transactions_->Names()) clients_.push_back(name);
+    if (!swarm_.between_moves) return;
+    transaction_moves_.emplace(cluster_, random_.Fork("transaction moves"),
+                               TransactionContext::kTopic, TransactionContext::kPartitions, 2);
+    transaction_moves_->Start(*swarm_.between_moves);
+  }
+
+  // Returns true if the simulation can continue.
+  bool FinishTransactions() {
+    transactions_->Finish(
+        [this](Duration limit, const std::string& what, const std::function<bool()>& done) {
+          return AwaitNowAndThen(limit, what, done);
+        });
+    return cluster_.violation().empty();
+  }
 
   void StartClients() {
     for (int i = 0; i < swarm_.producers; ++i) {
@@ -157,6 +192,7 @@ class Run : private control_sim::ControlPlane::Observer {
       moves_->Start(*swarm_.between_moves);
     }
     if (swarm_.checks_order) order_.emplace(cluster_, random_.Fork("order"), result_.coverage);
+    if (swarm_.has_transactions) StartTransactions();
     if (swarm_.admin) cluster_.plane().admin().Start(swarm_.between_admin_requests);
     if (!swarm_.changelog_settings.empty()) StartCompaction();
   }
@@ -174,8 +210,10 @@ class Run : private control_sim::ControlPlane::Observer {
     }
     // By then the first request of a group has usually created the topic.
     cluster_.executor().PostAfter(Duration::Seconds(2), [this] {
-      cluster_.AlterLater(kConsumerOffsetsTopic,
-                          {{"segment.bytes", "1024"}, {"delete.retention.ms", "500"}});
+      for (const char* topic : kInternalTopics) {
+        if (topic == std::string_view(kTransactionStateTopic) && !swarm_.has_transactions) continue;
+        cluster_.AlterLater(topic, {{"segment.bytes", "1024"}, {"delete.retention.ms", "500"}});
+      }
     });
   }
 
@@ -381,7 +419,8 @@ class Run : private control_sim::ControlPlane::Observer {
     cluster_.plane().admin().Stop();
     const bool quiet =
         Await(kQuietWithin, "requests had no outcome", [&] { return IsIdle(); }) &&
-        (!kafka_ || FinishKafkaClients()) && (!changelog_ || CheckChangelog()) &&
+        (!kafka_ || FinishKafkaClients()) && (!transactions_ || FinishTransactions()) &&
+        (!changelog_ || CheckChangelog()) &&
         AwaitNowAndThen(kWholeWithin, "the last records are not committed",
                         [&] { return IsAllCommitted(); }) &&
         AwaitNowAndThen(kReadWithin, "the consumer has not read everything",
@@ -497,6 +536,8 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<RemovalWorkload> changelog_removals_;
   std::unique_ptr<GroupWorkload> group_;
   std::optional<KafkaWorkload> kafka_;
+  std::optional<TransactionWorkload> transactions_;
+  std::optional<ReassignmentWorkload> transaction_moves_;
   std::vector<std::string> clients_;
 };
 

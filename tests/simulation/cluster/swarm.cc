@@ -65,6 +65,13 @@ void DrawShards(Random random, Swarm& swarm) {
                       !swarm.topic_settings.contains("min.insync.replicas");
 }
 
+void DrawTransactions(Random random, Swarm& swarm) {
+  swarm.has_transactions = random.Chance(swarm.cluster.has_kafka_listeners ? 0.5 : 0.15);
+  if (random.Chance(0.5))
+    swarm.cluster.first_producer_epoch =
+        ProducerEpoch(static_cast<int16_t>(random.Between(32'755, 32'766)));
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random) {
@@ -129,6 +136,7 @@ Swarm Swarm::Draw(Random random) {
     swarm.cluster.release = control_sim::UpgradeWorkload::NewRelease();
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.cluster.has_kafka_listeners = !swarm.retention && random.Fork("kafka").Chance(0.35);
+  DrawTransactions(random.Fork("transactions"), swarm);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -138,7 +146,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
   offsets = admin = upgrades = checks_order = changes_quorum = has_lasting_fault = false;
-  cluster.has_kafka_listeners = false;
+  cluster.has_kafka_listeners = has_transactions = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

@@ -42,6 +42,8 @@ struct Swarm {
   bool loses_disks = false;
   // Whether a client checks the order of its requests; see OrderWorkload.
   bool checks_order = false;
+  // Whether clients run transactions; see TransactionWorkload.
+  bool has_transactions = false;
   // Whether one more fault follows and lasts until the clients have made progress; see
   // LastingFault.
   bool has_lasting_fault = false;

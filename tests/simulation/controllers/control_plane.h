@@ -80,6 +80,8 @@ class ControlPlane {
     // before it. The defaults are small, so that controllers and brokers often need snapshots.
     uint64_t snapshot_bytes = 2000;
     uint64_t retained_entries = 5;
+    // The epoch of each new transactional producer id.
+    ProducerEpoch first_producer_epoch{};
     bool has_kafka_listeners = false;
     // The nodes check certificates and permissions; see sim_certificates.h.
     bool is_secured = false;

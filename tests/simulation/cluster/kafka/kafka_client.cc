@@ -52,10 +52,11 @@ kafka::Future<bool> KafkaClient::RefreshMetadata() {
   co_return true;
 }
 
-kafka::Future<std::string> KafkaClient::FindCoordinator(std::string group) {
+kafka::Future<std::string> KafkaClient::FindCoordinator(std::string key, bool is_transactional_id) {
   co_await Pause(300);
   kafka::FindCoordinatorRequest request;
-  request.key = group;
+  request.key = key;
+  request.key_type = is_transactional_id ? 1 : 0;
   const auto response = co_await AnySocket().Call(3, std::move(request), kTimeout);
   if (!response) co_return "";
   if (response->error_code == kafka::ErrorCode::kNone) {

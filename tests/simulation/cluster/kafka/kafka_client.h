@@ -41,7 +41,7 @@ class KafkaClient {
   // Waits a little, and asks a random broker for the leaders.
   kafka::Future<bool> RefreshMetadata();
   // Waits a little, and asks a random broker. The result is empty if there is no answer.
-  kafka::Future<std::string> FindCoordinator(std::string group);
+  kafka::Future<std::string> FindCoordinator(std::string key, bool is_transactional_id = false);
   // Waits for a random time of at most `max_ms`.
   kafka::Future<bool> Pause(int64_t max_ms);
 

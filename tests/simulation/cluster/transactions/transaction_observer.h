@@ -1,0 +1,48 @@
+#ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_TRANSACTIONS_TRANSACTION_OBSERVER_H_
+#define CONCLAVE_TESTS_SIMULATION_CLUSTER_TRANSACTIONS_TRANSACTION_OBSERVER_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/kafka/exchange/future.h"
+#include "client/consumer/consumer.h"
+#include "client/group/coordinator_caller.h"
+#include "client/transaction/transaction_admin.h"
+#include "common/random/random.h"
+#include "tests/simulation/cluster/transactions/transaction_context.h"
+
+namespace conclave::cluster_sim {
+
+// Reads last stable offsets and the stable offsets of groups. Now and then it aborts a transaction,
+// as an operator would. Stop the cluster's executor before you destroy it.
+class TransactionObserver {
+ public:
+  TransactionObserver(TransactionContext& context, const Random& random,
+                      std::vector<std::string> transactional_ids);
+
+  // The offset of each transactional id, from reads that began after the last Forget().
+  const std::map<std::string, int64_t>& offsets() const { return offsets_; }
+  void Forget();
+
+ private:
+  kafka::Future<bool> Run();
+  kafka::Future<bool> ReadStableOffset(int partition);
+  kafka::Future<bool> ReadOffset(std::string id);
+  MonotonicTime Deadline() { return context_.cluster.scheduler().now() + Duration::Seconds(2); }
+
+  TransactionContext& context_;
+  Random random_;
+  const std::vector<std::string> ids_;
+  client::Consumer consumer_;
+  client::TransactionAdmin admin_;
+  std::map<std::string, client::CoordinatorCaller> groups_;
+  std::map<std::string, int64_t> offsets_;
+  int round_ = 0;
+  kafka::Future<bool> running_;
+};
+
+}  // namespace conclave::cluster_sim
+
+#endif  // CONCLAVE_TESTS_SIMULATION_CLUSTER_TRANSACTIONS_TRANSACTION_OBSERVER_H_

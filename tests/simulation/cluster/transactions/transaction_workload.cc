@@ -1,0 +1,131 @@
+#include "tests/simulation/cluster/transactions/transaction_workload.h"
+
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/str_cat.h"
+#include "broker/partition/replica/replica.h"
+
+namespace conclave::cluster_sim {
+namespace {
+
+// Enough for the longest timeout, and for the retries of all clients and coordinators.
+constexpr Duration kTransactionsWithin =
+    TransactionContext::kLongestTimeout + Duration::Seconds(60);
+
+}  // namespace
+
+TransactionWorkload::TransactionWorkload(Cluster& cluster, const Random& random, Coverage& coverage)
+    : context_{cluster, coverage},
+      random_(random),
+      ids_{"native"},
+      input_(context_, random.Fork("input"), TransactionContext::kTopic),
+      copies_(context_, random.Fork("copies"), TransactionContext::kCopies) {
+  natives_.emplace_back(context_, random, "transactor-0", "native");
+  if (random.Fork("zombie").Chance(0.5))
+    natives_.emplace_back(context_, random, "transactor-1", "native");
+  for (int version = 1; version <= 2 && cluster.plane().options().has_kafka_listeners; ++version) {
+    ids_.push_back(KafkaTransactor::IdOf(version));
+    kafka_transactors_.emplace_back(
+        context_,
+        kafka_clients_.emplace_back(cluster, random, ids_.back(), TransactionContext::kTopic),
+        version);
+  }
+  for (const char* name : {"copy-0", "copy-1"})
+    copy_jobs_.emplace_back(context_, random, name, name);
+  observer_.emplace(context_, random.Fork("observer"), ids_);
+}
+
+TransactionWorkload::~TransactionWorkload() {
+  for (KafkaClient& client : kafka_clients_) client.host().executor().Stop();
+}
+
+std::vector<std::string> TransactionWorkload::Names() {
+  std::vector<std::string> names;
+  for (const auto& client : natives_) names.push_back(client.name());
+  for (const auto& client : copy_jobs_) names.push_back(client.name());
+  for (KafkaClient& client : kafka_clients_) names.push_back(client.host().name());
+  return names;
+}
+
+void TransactionWorkload::Calm() {
+  context_.is_calm = true;
+  if (natives_.size() > 1) natives_.back().Kill();
+}
+
+std::string TransactionWorkload::WhyNotStable(const std::string& topic) {
+  Cluster& cluster = context_.cluster;
+  if (std::string why = cluster.WhyNotWhole(topic); !why.empty()) return why;
+  for (int i = 0; i < TransactionContext::kPartitions; ++i) {
+    const PartitionId id = cluster.IdOf(topic, i);
+    const broker::Replica& leader = *cluster.plane().FindReplica(cluster.LeaderOf(topic, i), id);
+    if (leader.last_stable_offset() != leader.log().log_end())
+      return absl::StrCat("(g): ", leader.name(), " has an open transaction at ",
+                          leader.last_stable_offset().value());
+    for (const PartitionReplica& member : cluster.StateOf(topic, i)->replicas) {
+      const auto& known =
+          cluster.plane().FindReplica(member.broker.value(), id)->log().transactions().contents();
+      // Each replica compacts at its own time.
+      const bool differs = !leader.config().compaction &&
+                           known.aborted != leader.log().transactions().contents().aborted;
+      if (differs || !known.open.empty())
+        return absl::StrCat("(i): broker ", member.broker.value(),
+                            " disagrees about the transactions of ", leader.name());
+    }
+  }
+  return "";
+}
+
+bool TransactionWorkload::AwaitStable(const std::string& topic, const Await& await) {
+  Cluster& cluster = context_.cluster;
+  const MonotonicTime until = cluster.scheduler().now() + kTransactionsWithin;
+  await(kTransactionsWithin * 2, "",
+        [&] { return WhyNotStable(topic).empty() || cluster.scheduler().now() >= until; });
+  if (const std::string why = WhyNotStable(topic); !why.empty())
+    cluster.Break("transactions, rule " + why);
+  return cluster.violation().empty();
+}
+
+void TransactionWorkload::Finish(const Await& await) {
+  for (const std::string& id : ids_) {
+    const std::string commits = "commits of " + id;
+    const uint64_t before = context_.coverage[commits];
+    if (!await(kTransactionsWithin, "a whole cluster committed no transaction of " + id,
+               [&] { return context_.coverage[commits] > before; }))
+      return;
+  }
+  natives_.front().Kill();
+  for (KafkaClient& client : kafka_clients_) client.host().executor().Stop();
+  // The last requests may still begin a transaction.
+  context_.cluster.RunFor(Duration::Seconds(10));
+  if (!AwaitStable(TransactionContext::kTopic, await)) return;
+  const auto is_copied = [this] {
+    return input_.IsAtEnd() &&
+           std::ssize(copies_.values()) >=
+               std::ranges::count_if(input_.values(),
+                                     std::not_fn(history::TransactionChecker::MayBeReplaced));
+  };
+  if (!await(kTransactionsWithin, "transactions, rule (f): the copy is not complete", is_copied))
+    return;
+  for (auto& job : copy_jobs_) job.Kill();
+  context_.cluster.RunFor(Duration::Seconds(1));
+  if (AwaitStable(TransactionContext::kCopies, await)) CheckFinal(await);
+}
+
+void TransactionWorkload::CheckFinal(const Await& await) {
+  observer_->Forget();
+  if (!await(kTransactionsWithin, "transactions, rule (g): an offset is still pending",
+             [this] { return observer_->offsets().size() == ids_.size(); }))
+    return;
+  final_input_.emplace(context_, random_.Fork("final input"), TransactionContext::kTopic);
+  final_copies_.emplace(context_, random_.Fork("final copies"), TransactionContext::kCopies);
+  if (!await(kTransactionsWithin, "the committed records cannot be read",
+             [this] { return final_input_->IsAtEnd() && final_copies_->IsAtEnd(); }))
+    return;
+  context_.checker.CheckFinal(final_input_->values(), observer_->offsets(),
+                              final_copies_->values());
+  context_.coverage.Count("records copied exactly once", final_copies_->values().size());
+  if (!context_.checker.violation().empty()) context_.cluster.Break(context_.checker.violation());
+}
+
+}  // namespace conclave::cluster_sim
