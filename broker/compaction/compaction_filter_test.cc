@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "broker/log/testing/keyed_records.h"
+#include "common/record/batch_check.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::compaction {
 namespace {
@@ -48,6 +50,36 @@ TEST(CompactionFilter, KeepsTheLastCommittedSequenceIfAllLaterBatchesMayBeTrunca
   EXPECT_FALSE(batches[0].header.has_producer());
   EXPECT_EQ(batches[1].header.count, 0);
   EXPECT_EQ(batches[1].header.base_sequence, 1);
+}
+
+StoredBatch InTransaction(StoredBatch batch) {
+  batch.header.attributes |= kTransactionalAttribute;
+  const Buffer bytes = WithHeader(batch.bytes, batch.header).bytes;
+  return {log_testing::HeaderOf(bytes), bytes};
+}
+
+StoredBatch MarkerAt(int offset, bool commit) {
+  const Buffer bytes = PatchBatch(
+      MarkerBatch({ProducerId(7), ProducerEpoch(0), offset, commit}, LeaderEpoch(0), WallTime()),
+      Offset(offset), LeaderEpoch(1));
+  return {log_testing::HeaderOf(bytes), bytes};
+}
+
+TEST(CompactionFilter, RemovesAbortedRecordsAndExpiredMarkersExceptTheLast) {
+  std::vector<StoredBatch> batches = {InTransaction(Batch(0, "a=1", 7)), MarkerAt(1, true),
+                                      InTransaction(Batch(2, "a=2", 7)), MarkerAt(3, false)};
+  log::ProducerState producers;
+  for (const StoredBatch& batch : batches) producers.AddBatch(batch.header);
+  CompactionFilter::Options options{Offset(0), Offset(4), Offset(4), 1024};
+  options.aborted.Add(ProducerId(7), Offset(2), Offset(3));
+  CompactionFilter filter(options, producers.producers());
+  for (const StoredBatch& batch : batches) ASSERT_TRUE(filter.AddKeys(batch).value());
+  for (StoredBatch& batch : batches) ASSERT_TRUE(filter.Apply(batch).ok());
+  EXPECT_EQ(RecordsOf(batches[0].bytes), "0:a=1");
+  EXPECT_FALSE(batches[0].header.is_transactional());
+  EXPECT_FALSE(batches[1].header.is_control());
+  EXPECT_EQ(batches[2].header.count, 0);
+  EXPECT_TRUE(batches[3].header.is_control());
 }
 
 }  // namespace

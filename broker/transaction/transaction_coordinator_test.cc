@@ -1,0 +1,143 @@
+#include "broker/transaction/transaction_coordinator.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "common/error/error.h"
+
+namespace conclave::transaction {
+namespace {
+
+class TransactionCoordinatorTest : public testing::Test {
+ protected:
+  TransactionCoordinatorTest() { coordinator_.Load({}, Offset(0), now_); }
+
+  // Executes the actions, and commits the appends, until nothing is left to do.
+  void Drive() {
+    for (auto actions = coordinator_.TakeActions(); !actions.empty();
+         actions = coordinator_.TakeActions()) {
+      for (auto& action : actions) Execute(action);
+    }
+  }
+  void Execute(RuntimeTypes::Action& action) {
+    if (const auto* append = std::get_if<coordinator::Append>(&action)) {
+      largest_batch_ = std::max(largest_batch_, append->records.size());
+      if (fails_)
+        return coordinator_.AppendFailed(append->ticket,
+                                         MakeError(v1::COORDINATOR_NOT_AVAILABLE, "full"), now_);
+      coordinator_.Appended(append->ticket, ++end_);
+      if (commits_) coordinator_.HighWatermark(end_, now_);
+    }
+    if (const auto* check = std::get_if<coordinator::ConfirmLeadership>(&action))
+      coordinator_.LeadershipConfirmed(check->round);
+    if (const auto* reply = std::get_if<Reply>(&action))
+      replies_.push_back(ErrorCodeOf(reply->status));
+    if (const auto* markers = std::get_if<WriteMarkers>(&action))
+      markers_.push_back(markers->marker);
+  }
+  void Pass(Duration time) {
+    now_ = {now_.mono + time,
+            WallTime::FromUnixMillis(now_.wall.unix_millis() + time.milliseconds())};
+    coordinator_.Tick(now_);
+    Drive();
+  }
+  template <class Request>
+  void Send(Request request, const std::string& id = "id") {
+    request.set_transactional_id(id);
+    if (const Transaction* known = coordinator_.speculative().Find(id)) {
+      request.set_producer_id(known->producer.id.value());
+      request.set_producer_epoch(known->producer.epoch.value());
+    }
+    replies_.clear();
+    coordinator_.Handle(++last_request_, TransactionCoordinator::Change(request), now_);
+    Drive();
+  }
+  void Init(const std::string& id = "id") {
+    v1::InitTransactionsRequest request;
+    request.set_timeout_ms(5'000);
+    Send(request, id);
+  }
+  void Add() {
+    v1::VerifyTransactionRequest request;
+    request.add_groups("g");
+    request.set_adds(true);
+    Send(request);
+  }
+  void Commit() {
+    v1::EndTransactionRequest request;
+    request.set_commit(true);
+    Send(request);
+  }
+
+  using Codes = std::vector<v1::ErrorCode>;
+  TransactionCoordinator::Counters counters_;
+  TransactionCoordinator coordinator_{TransactionConfig(), counters_};
+  Now now_;
+  Offset end_;
+  RequestId last_request_;
+  bool commits_ = true;
+  bool fails_ = false;
+  size_t largest_batch_ = 0;
+  Codes replies_;
+  std::vector<TransactionMarker> markers_;
+};
+
+TEST_F(TransactionCoordinatorTest, AnswersAndWritesMarkersOnlyAfterTheDecisionIsCommitted) {
+  Init();
+  Add();
+  commits_ = false;
+  Commit();
+  Pass(Duration::Seconds(1));
+  EXPECT_TRUE(replies_.empty() && markers_.empty());
+  coordinator_.HighWatermark(end_, now_);
+  Drive();
+  EXPECT_EQ(replies_, Codes{v1::NONE});
+  ASSERT_EQ(markers_.size(), 1u);
+  EXPECT_TRUE(markers_[0].is_commit);
+  EXPECT_EQ(counters_.committed, 1u);
+}
+
+TEST_F(TransactionCoordinatorTest, TheNextTransactionWaitsForTheMarkers) {
+  Init();
+  Add();
+  Commit();
+  Add();
+  Pass(Duration::Seconds(3));
+  EXPECT_EQ(replies_, Codes{v1::CONCURRENT_TRANSACTIONS});
+  Add();
+  EXPECT_TRUE(replies_.empty());
+  coordinator_.MarkersWritten("id", markers_.at(0).number, now_);
+  Drive();
+  EXPECT_EQ(replies_, Codes{v1::NONE});
+}
+
+TEST_F(TransactionCoordinatorTest, AFailedAbortUsesUpNoEpochAndIsRepeated) {
+  Init();
+  Add();
+  fails_ = true;
+  for (int i = 0; i < 3; ++i) Pass(Duration::Seconds(5));
+  EXPECT_TRUE(markers_.empty());
+  fails_ = false;
+  Pass(Duration::Seconds(1));
+  ASSERT_EQ(markers_.size(), 1u);
+  EXPECT_EQ(markers_[0].producer_epoch, ProducerEpoch(1));
+  EXPECT_EQ(counters_.timed_out, 1u);
+}
+
+TEST_F(TransactionCoordinatorTest, IdsExpireInLimitedBatchesAlsoAfterAFailure) {
+  for (int i = 0; i < 1'500; ++i) Init(std::to_string(i));
+  fails_ = true;
+  Pass(TransactionConfig().id_expiration);
+  fails_ = false;
+  Pass(Duration::Seconds(1));
+  Pass(Duration::Seconds(1));
+  EXPECT_TRUE(coordinator_.committed().all().empty());
+  EXPECT_EQ(largest_batch_, 1'000u);
+}
+
+}  // namespace
+
+}  // namespace conclave::transaction

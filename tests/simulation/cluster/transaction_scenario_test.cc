@@ -1,0 +1,230 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/group/coordinator_caller.h"
+#include "common/metadata/offsets_topic.h"
+#include "common/record/batch_builder.h"
+#include "common/rpc/fetch_methods.h"
+#include "common/rpc/produce_methods.h"
+#include "common/rpc/transaction_methods.h"
+#include "tests/simulation/cluster/scenario.h"
+
+namespace conclave::cluster_sim {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+// Sends the single requests of transactions.
+class TransactionScenario : public Scenario {
+ protected:
+  void SetUp() override {
+    ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+    ASSERT_EQ(cluster_.CreateTopic("u", 1, 3), "");
+    v1::InitTransactionsRequest request;
+    request.set_timeout_ms(60'000);
+    producer_ = AskCoordinator(transaction_methods::kInitTransactions, request).value();
+  }
+
+  template <class Request, class Response>
+  absl::StatusOr<Response> AskCoordinator(const Method<Request, Response>& method,
+                                          Request request) {
+    request.set_transactional_id("id");
+    std::optional<absl::StatusOr<Response>> answer;
+    cluster_.executor().Post([&] {
+      coordinator_.Call<Request, Response>(method, request, cluster_.scheduler().now() + kTimeout,
+                                           nullptr, [&](auto result) { answer = result; });
+    });
+    cluster_.RunUntil(kTimeout * 2, [&] { return answer.has_value(); });
+    return answer.value();
+  }
+  template <class Request>
+  Request FromProducer() {
+    Request request;
+    request.set_producer_id(producer_.producer_id());
+    request.set_producer_epoch(producer_.producer_epoch());
+    return request;
+  }
+
+  v1::ErrorCode Write(const std::string& topic, const std::string& value, int sequence = 0,
+                      bool is_added = false) {
+    RecordView record;
+    record.value = value;
+    record.timestamp_ms = cluster_.executor().clock().WallNow().unix_millis();
+    BatchBuilder builder;
+    builder.Add(record);
+    builder.SetProducer(ProducerId(producer_.producer_id()),
+                        ProducerEpoch(static_cast<int16_t>(producer_.producer_epoch())), sequence);
+    builder.SetTransactional();
+    v1::ProduceRequest request;
+    request.set_transactional_id("id");
+    request.set_partitions_are_added(is_added);
+    request.add_partitions()->set_topic(topic);
+    request.mutable_partitions(0)->set_batch(builder.Finish()->ToString());
+    return Ask(cluster_.LeaderOf(topic, 0), produce_methods::kProduce, {request})
+        .value()
+        .partitions(0)
+        .error()
+        .code();
+  }
+  void End(bool commit, bool keeps_epoch = false) {
+    auto request = FromProducer<v1::EndTransactionRequest>();
+    request.set_commit(commit);
+    request.set_keeps_epoch(keeps_epoch);
+    producer_ = AskCoordinator(transaction_methods::kEndTransaction, request).value();
+    cluster_.RunFor(Duration::Seconds(3));
+  }
+  std::vector<std::string> Read(const std::string& topic, bool read_committed = true) {
+    v1::FetchRequest request;
+    request.set_decode(true);
+    request.set_read_committed(read_committed);
+    request.add_partitions()->set_topic(topic);
+    const auto response = Ask(cluster_.LeaderOf(topic, 0), fetch_methods::kFetch, request).value();
+    std::vector<std::string> values;
+    for (const v1::Record& record : response.message.partitions(0).records())
+      values.push_back(record.value());
+    return values;
+  }
+  bool IsStable(const std::string& topic) {
+    const int leader = cluster_.LeaderOf(topic, 0);
+    const broker::Replica* replica =
+        leader < 0 ? nullptr : plane().FindReplica(leader, cluster_.IdOf(topic, 0));
+    return replica != nullptr && replica->last_stable_offset() == replica->log().log_end();
+  }
+
+  client::CoordinatorCaller coordinator_{
+      {.bootstrap = plane().BrokerEndpoints(), .is_for_transactions = true},
+      "id",
+      cluster_.transport(),
+      cluster_.executor(),
+      Random(1)};
+  v1::TransactionalProducer producer_;
+};
+
+TEST_P(TransactionScenario, ATransactionAtOffsetZeroIsHiddenUntilItCommits) {
+  ASSERT_EQ(Write("t", "aborted"), v1::NONE);
+  EXPECT_THAT(Read("t"), ElementsAre());
+  End(false);
+  ASSERT_EQ(Write("t", "committed"), v1::NONE);
+  EXPECT_THAT(Read("t"), ElementsAre());
+  End(true);
+  EXPECT_THAT(Read("t"), ElementsAre("committed"));
+  EXPECT_THAT(Read("t", /*read_committed=*/false), ElementsAre("aborted", "committed"));
+}
+
+TEST_P(TransactionScenario, ALateBatchOfTheFirstVersionOpensNoTransaction) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  End(false, /*keeps_epoch=*/true);
+  EXPECT_EQ(Write("t", "late", 1, /*is_added=*/true), v1::TRANSACTION_ABORTABLE);
+  EXPECT_TRUE(IsStable("t"));
+}
+
+TEST_P(TransactionScenario, ABatchIsRefusedIfItsMarkerArrivesDuringTheVerification) {
+  ASSERT_EQ(Write("u", "opens the transaction"), v1::NONE);
+  auto marker = FromProducer<v1::WriteMarkersRequest>();
+  marker.set_transaction_number(1);
+  marker.add_partitions()->set_topic("t");
+  ASSERT_TRUE(Ask(cluster_.LeaderOf("t", 0), transaction_methods::kWriteMarkers, marker).ok());
+  EXPECT_EQ(Write("t", "verified before the marker"), v1::COORDINATOR_NOT_AVAILABLE);
+  EXPECT_TRUE(IsStable("t"));
+}
+
+TEST_P(TransactionScenario, ARepeatedMarkerSucceedsAndDoesNotEndTheNextTransaction) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  End(true, /*keeps_epoch=*/true);
+  ASSERT_EQ(Write("t", "second", 1), v1::NONE);
+  auto marker = FromProducer<v1::WriteMarkersRequest>();
+  marker.set_transaction_number(1);
+  marker.set_commit(true);
+  marker.add_partitions()->set_topic("t");
+  const auto response = Ask(cluster_.LeaderOf("t", 0), transaction_methods::kWriteMarkers, marker);
+  EXPECT_EQ(response.value().partitions(0).error().code(), v1::NONE);
+  EXPECT_THAT(Read("t"), ElementsAre("first"));
+}
+
+TEST_P(TransactionScenario, TheRestCommitsIfATopicIsDeletedAndCreatedAgain) {
+  ASSERT_EQ(Write("t", "stays"), v1::NONE);
+  ASSERT_EQ(Write("u", "is deleted"), v1::NONE);
+  ASSERT_EQ(cluster_.DeleteTopic("u"), "");
+  ASSERT_EQ(cluster_.CreateTopic("u", 1, 3), "");
+  End(true);
+  EXPECT_THAT(Read("t"), ElementsAre("stays"));
+  EXPECT_EQ(cluster_.EndOf("u", 0), Offset(0));
+  EXPECT_EQ(Write("u", "the next transaction"), v1::NONE);
+}
+
+TEST_P(TransactionScenario, RecordsOfAnOpenTransactionCannotBeDeleted) {
+  ASSERT_EQ(Write("t", "open"), v1::NONE);
+  std::optional<absl::Status> result;
+  cluster_.DeleteRecords("t", 0, Offset(1),
+                         [&](const absl::Status& status, const auto&) { result = status; });
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return result.has_value(); }));
+  EXPECT_THAT(Describe(*result), HasSubstr("transaction"));
+  End(true);
+  EXPECT_THAT(Read("t"), ElementsAre("open"));
+}
+
+TEST_P(TransactionScenario, APartitionThatHasLostAMarkerEndsTheTransactionItself) {
+  ASSERT_EQ(cluster_.CreateTopic("lossy", 1, 2, {{"min.insync.replicas", "1"}}), "");
+  ASSERT_EQ(Write("lossy", "committed"), v1::NONE);
+  const int leader = cluster_.LeaderOf("lossy", 0);
+  const int follower = cluster_.StateOf("lossy", 0)->replicas.at(1).broker.value();
+  plane().Kill(follower);
+  cluster_.RunFor(Duration::Seconds(15));
+  End(true);
+  ASSERT_THAT(Read("lossy"), ElementsAre("committed"));
+  cluster_.ExcuseLoss("lossy", 0);
+  plane().Kill(leader);
+  cluster_.RunFor(Duration::Seconds(15));
+  plane().Start(follower);
+  cluster_.RunFor(Duration::Seconds(15));
+  ASSERT_EQ(cluster_.ElectUncleanly("lossy", 0), "");
+  EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(30), [this] { return IsStable("lossy"); }));
+}
+
+TEST_P(TransactionScenario, HealthNamesATransactionThatWaitsForAPartition) {
+  ASSERT_EQ(cluster_.CreateTopic("single", 1, 1), "");
+  ASSERT_EQ(Write("single", "waits"), v1::NONE);
+  const int leader = cluster_.LeaderOf("single", 0);
+  plane().Kill(leader);
+  End(true);
+  cluster_.RunFor(Duration::Seconds(15));
+  const auto findings = Findings(v1::HEALTH_PROBLEM_TRANSACTION_DELAYED);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_THAT(findings[0].cause(), HasSubstr("single-0"));
+  EXPECT_EQ(ErrorCodeOf(AskCoordinator(transaction_methods::kAbortTransaction,
+                                       v1::AbortTransactionRequest())
+                            .status()),
+            v1::INVALID_TXN_STATE);
+  plane().Start(leader);
+  ASSERT_TRUE(cluster_.RunUntil(Duration::Seconds(30), [this] { return IsStable("single"); }));
+  cluster_.RunFor(Duration::Seconds(1));
+  EXPECT_THAT(Read("single"), ElementsAre("waits"));
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, TransactionScenario, testing::Range(1, 4));
+
+class FirstLevelScenario : public Scenario {
+ protected:
+  FirstLevelScenario() : Scenario(ControlPlane::Options{.release = {"0.1.0"}}) {}
+};
+
+TEST_P(FirstLevelScenario, RefusesTransactionsAndNamesTheUpgrade) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  v1::FindTransactionCoordinatorRequest request;
+  request.set_transactional_id("id");
+  const auto found = Ask(kFirstBroker, transaction_methods::kFindTransactionCoordinator, request);
+  EXPECT_THAT(Describe(found.status()), HasSubstr("conclave cluster upgrade"));
+  cluster_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(cluster_.StateOf(kTransactionStateTopic, 0), nullptr);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, FirstLevelScenario, testing::Values(1));
+
+}  // namespace
+
+}  // namespace conclave::cluster_sim
