@@ -86,6 +86,26 @@ groups:
             These records were deleted before the group had read them. Give the topic a longer
             retention, and see 'A consumer group falls behind' in docs/operations.md.
 
+      # --- Transactions
+      - alert: ConclaveTransactionDelayed
+        expr: conclave_delayed_transactions > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot end {{ $value }} transactions"
+          description: >-
+            Their producers and the consumers of committed records wait. Run
+            'conclave cluster health' to see the partition that must be repaired.
+
+      - alert: ConclaveTransactionOrphaned
+        expr: increase(conclave_orphaned_transactions_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A partition on {{ $labels.instance }} has lost the outcome of a transaction"
+          description: >-
+            The broker has aborted the transaction there, but it may have committed in other
+            partitions. The broker's log names the partition and the producer.
+
       # --- Controllers and brokers
       - alert: ConclaveNoActiveController
         # The second part covers the case that no controller can be scraped.

@@ -505,3 +505,26 @@ tests:
       - expr: *firing
         eval_time: 5m
         exp_samples: [{labels: '{alertname="ConclaveOpenFiles", instance="b1"}', value: 1}]
+
+  # --- Transactions
+  - name: A transaction cannot end for a minute
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_delayed_transactions{job="conclave", instance="b1"}', values: 1x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="ConclaveTransactionDelayed", instance="b1"}', value: 1}]
+
+  - name: A partition has lost a marker
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_orphaned_transactions_total{job="conclave", instance="b1"}', values: 0x3 1x16}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="ConclaveTransactionOrphaned", instance="b1"}', value: 1}]

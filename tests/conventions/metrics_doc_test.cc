@@ -18,6 +18,7 @@
 #include "common/security/node/security_runtime.h"
 #include "common/tls/node/node_tls.h"
 #include "controller/server/controller_metrics.h"
+#include "broker/server/metrics/transaction_metrics.h"
 
 namespace conclave {
 namespace {
@@ -41,7 +42,7 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   std::set<std::string> names;
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::DirectoryMetrics(),
-        broker::GroupMetrics(), broker::PartitionMetrics(), kafka::KafkaMetrics(),
+        broker::GroupMetrics(), broker::PartitionMetrics(), broker::TransactionMetrics(), kafka::KafkaMetrics(),
         controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
         security::SecurityMetrics()}) {
     for (const Metric* metric : metrics) {

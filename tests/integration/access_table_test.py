@@ -20,7 +20,7 @@ NODE_ID = 77
 # The permission that Kafka documents for each API. None: a login is enough.
 KAFKA_RULES = {
     ("topic", "write"): "Produce InitProducerId",
-    ("topic", "read"): "Fetch",
+    ("topic", "read"): "Fetch DescribeProducers",
     ("topic", "describe"): "ListOffsets OffsetForLeaderEpoch Metadata DescribeTopicPartitions",
     ("topic", "create"): "CreateTopics",
     ("topic", "delete"): "DeleteTopics DeleteRecords",
@@ -30,8 +30,10 @@ KAFKA_RULES = {
     ("group", "read"): "JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat OffsetCommit",
     ("group", "describe"): "FindCoordinator OffsetFetch DescribeGroups ConsumerGroupDescribe ListGroups",
     ("group", "delete"): "DeleteGroups OffsetDelete",
+    ("transactional-id", "write"): "AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit EndTxn",
+    ("transactional-id", "describe"): "DescribeTransactions ListTransactions",
     ("cluster", "alter"): "ElectLeaders AlterPartitionReassignments UnregisterBroker CreateAcls "
-                          "DeleteAcls AlterUserScramCredentials",
+                          "DeleteAcls AlterUserScramCredentials WriteTxnMarkers",
     ("cluster", "describe"): "DescribeLogDirs DescribeQuorum ListPartitionReassignments DescribeAcls "
                              "DescribeUserScramCredentials",
     ("cluster", "describe-configs"): "DescribeClientQuotas",
@@ -40,8 +42,9 @@ KAFKA_RULES = {
 }
 BEFORE_LOGIN = {"ApiVersions", "SaslHandshake", "SaslAuthenticate"}
 KAFKA_VALUES = {
-    **dict.fromkeys(["name", "topic", "resource_name", "group_id", "key", "member_id"], NAME),
-    **dict.fromkeys(["topic_names", "groups", "group_ids", "groups_names"], [NAME]),
+    **dict.fromkeys(["name", "topic", "resource_name", "group_id", "key", "member_id", "transactional_id",
+                     "v3_and_below_transactional_id"], NAME),
+    **dict.fromkeys(["topic_names", "groups", "group_ids", "groups_names", "transactional_ids"], [NAME]),
     **dict.fromkeys(["resource_type_filter", "pattern_type_filter", "operation"], 1),
     "partitions": [0], "partition_indexes": [0], "acks": 1, "resource_type": 2, "value": "1",
     "resource_pattern_type": 3, "permission_type": 3, "topic_name": "__cluster_metadata",
@@ -50,6 +53,8 @@ KAFKA_VALUES = {
 KAFKA_SPECIAL = {
     "AlterClientQuotas": {"key": "producer_byte_rate", "value": 0, "remove": True},
     "DescribeLogDirs": {"version": 3},
+    "Produce": {"transactional_id": None},
+    "InitProducerId": {"transactional_id": None},
     "AlterConfigs": {"name": "retention.ms"},
     "IncrementalAlterConfigs": {"name": "retention.ms"},
     "CreateTopics": {"validate_only": True},
@@ -65,7 +70,8 @@ def fill(message):
     """Names one topic or group in every field that can have one, and the node's own id."""
     for field in message.DESCRIPTOR.fields:
         repeated = field.label == field.LABEL_REPEATED
-        if field.name in ("topic", "name", "group", "names", "topics", "groups") and not field.message_type:
+        if field.name in ("topic", "name", "group", "names", "topics", "groups",
+                          "transactional_id") and not field.message_type:
             getattr(message, field.name).append(NAME) if repeated else setattr(message, field.name, NAME)
         elif field.name in ("partitions", "topics", "fetch", "hello", "from") and field.message_type:
             part = getattr(message, field.name)
@@ -177,10 +183,10 @@ class AccessTableTest(unittest.TestCase):
 
         def is_denied(client):
             status, errors, text = ask(client)
-            if method.name == "ListGroups":
+            if method.name in ("ListGroups", "ListTransactions"):
                 return NAME not in text
             if status == "PERMISSION_DENIED":
-                return f"on {resource}" in text.replace("the ", "") or method.name == "InitProducerId"
+                return f"on {resource.replace('-', ' ')}" in text.replace("the ", "") or method.name == "InitProducerId"
             return f"{resource.upper()}_AUTHORIZATION_FAILED" in errors
         self.assertEqual([is_denied(client) for client in
                           ("nobody", f"lacks-{resource}-{operation}", f"has-{resource}-{operation}")], [True, True, False])
@@ -192,6 +198,11 @@ class AccessTableTest(unittest.TestCase):
         wait_until(lambda: self.ask_kafka("admin", "FindCoordinator") == {"NONE"} == self.ask_kafka(
             "admin", "OffsetCommit", name=topic, member_id="", generation_id_or_member_epoch=-1), "a group")
 
+    def create_transactional_id(self):
+        wait_until(lambda: self.ask_kafka("admin", "FindCoordinator", key_type=1) == {"NONE"} == self.ask_kafka(
+            "admin", "InitProducerId", transactional_id=NAME, transaction_timeout_ms=1000, producer_id=-1),
+            "a transactional id")
+
     def test_every_method_of_grpc(self):
         self.tried, known = set(), set()
         for node in self.cluster.nodes:
@@ -201,6 +212,8 @@ class AccessTableTest(unittest.TestCase):
                 known.add(method.name)
                 if method.name == "ListGroups":
                     self.create_group()
+                if method.name == "ListTransactions":
+                    self.create_transactional_id()
                 with self.subTest(node=node.role, method=method.name):
                     self.check_method(node, method, server.message_class)
         self.assertEqual(self.tried, known)
@@ -227,12 +240,14 @@ class AccessTableTest(unittest.TestCase):
     @classmethod
     def ask_kafka(cls, client, api, **values):
         """Returns the names of all error codes in the response."""
-        return {ERRORS[value] for name, value in cls.kafka_fields(client, api, **values) if name == "error_code"}
+        return {ERRORS[value] for name, value in cls.kafka_fields(client, api, **values) if name.endswith("error_code")}
 
     def is_denied_by_kafka(self, client, api, resource):
         if api == "ListGroups":
             return ("group_id", NAME.encode()) not in self.kafka_fields(client, api)
-        code = "CLUSTER" if api == "InitProducerId" else resource.upper()
+        if api == "ListTransactions":
+            return ("transactional_id", NAME.encode()) not in self.kafka_fields(client, api, duration_filter=-1)
+        code = "CLUSTER" if api == "InitProducerId" else resource.upper().replace("-", "_")
         return f"{code}_AUTHORIZATION_FAILED" in self.ask_kafka(client, api)
 
     def test_every_api_of_kafka(self):
@@ -242,6 +257,8 @@ class AccessTableTest(unittest.TestCase):
         for api, rule in rules.items():
             if api == "ListGroups":
                 self.create_group()
+            if api == "ListTransactions":
+                self.create_transactional_id()
             with self.subTest(api=api):
                 for client in (None, "other-cluster", "other-authority", "expired"):
                     self.assertRaises((ConnectionError, ssl.SSLError), self.kafka_fields, client, api)

@@ -134,6 +134,9 @@ class ExamplesTest(unittest.TestCase):
                      "docs/examples/hello.py"):
             with open(runfile(path), encoding="utf-8") as file:
                 self.assertIn(file.read(), text, path)
+        with open(runfile("docs/transactions.md"), encoding="utf-8") as page, \
+                open(runfile(f"{PROJECT}/upper.cc"), encoding="utf-8") as source:
+            self.assertIn(source.read(), page.read())
 
 
 if __name__ == "__main__":

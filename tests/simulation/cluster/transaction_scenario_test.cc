@@ -65,7 +65,7 @@ class TransactionScenario : public Scenario {
     request.set_partitions_are_added(is_added);
     request.add_partitions()->set_topic(topic);
     request.mutable_partitions(0)->set_batch(builder.Finish()->ToString());
-    return Ask(cluster_.LeaderOf(topic, 0), produce_methods::kProduce, {request})
+    return Ask(cluster_.LeaderOf(topic, 0), produce_methods::kProduce, request)
         .value()
         .partitions(0)
         .error()
@@ -85,7 +85,7 @@ class TransactionScenario : public Scenario {
     request.add_partitions()->set_topic(topic);
     const auto response = Ask(cluster_.LeaderOf(topic, 0), fetch_methods::kFetch, request).value();
     std::vector<std::string> values;
-    for (const v1::Record& record : response.message.partitions(0).records())
+    for (const v1::Record& record : response.partitions(0).records())
       values.push_back(record.value());
     return values;
   }
