@@ -11,6 +11,7 @@
 #include "broker/server/metrics/directory_metrics.h"
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/partition_metrics.h"
+#include "broker/server/metrics/transaction_metrics.h"
 #include "common/metrics/metric_samples.h"
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
@@ -18,7 +19,6 @@
 #include "common/security/node/security_runtime.h"
 #include "common/tls/node/node_tls.h"
 #include "controller/server/controller_metrics.h"
-#include "broker/server/metrics/transaction_metrics.h"
 
 namespace conclave {
 namespace {
@@ -42,8 +42,8 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   std::set<std::string> names;
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::DirectoryMetrics(),
-        broker::GroupMetrics(), broker::PartitionMetrics(), broker::TransactionMetrics(), kafka::KafkaMetrics(),
-        controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
+        broker::GroupMetrics(), broker::PartitionMetrics(), broker::TransactionMetrics(),
+        kafka::KafkaMetrics(), controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
         security::SecurityMetrics()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";

@@ -156,13 +156,13 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
       ->Excludes(until);
   consume.AddOption("--count", arguments.count, "Exit after printing this number of records")
       ->Check(WholeNumber(0));
+  consume.AddFlag("--uncommitted", arguments.uncommitted,
+                  "Also print the records of open and aborted transactions. Without this option, "
+                  "each partition ends for now where its oldest open transaction begins");
   return {partition, offset, since, tail, until};
 }
 
 void AddFilterOptions(Command& consume, Given& given) {
-  consume.AddFlag("--uncommitted", arguments.uncommitted,
-                  "Also print the records of open and aborted transactions. Without this option, "
-                  "each partition ends for now where its oldest open transaction begins");
   consume.AddOption("--key", given.key, "Print only records with exactly this key");
   consume
       .AddOption("--header", given.headers,

@@ -1,4 +1,4 @@
-#include "produce/input_transaction.h"
+#include "tools/cli/produce/input_transaction.h"
 
 #include <chrono>
 #include <iostream>

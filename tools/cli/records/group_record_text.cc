@@ -34,6 +34,12 @@ std::optional<Document> KeyToJson(const v1::GroupRecordKey& key) {
                       {"group", key.offset().group()},
                       {"topic_id", IdText(key.offset().topic_id())},
                       {"partition", key.offset().partition()}};
+    case v1::GroupRecordKey::kPending:
+      return Document{{"kind", "pending_offset"},
+                      {"group", key.pending().offset().group()},
+                      {"topic_id", IdText(key.pending().offset().topic_id())},
+                      {"partition", key.pending().offset().partition()},
+                      {"producer_id", std::to_string(key.pending().producer_id())}};
     case v1::GroupRecordKey::KEY_NOT_SET:
       break;
   }
@@ -104,6 +110,14 @@ Document ToJson(const v1::GroupHoldingValue& holding) {
   return {{"member_epoch", holding.member_epoch()}, {"topics", topics}};
 }
 
+Document ToJson(const v1::GroupOffsetValue& offset) {
+  return {{"offset", offset.offset()},
+          {"leader_epoch", offset.leader_epoch()},
+          {"metadata", offset.metadata()},
+          {"topic", offset.topic()},
+          {"committed_unix_ms", offset.committed_unix_ms()}};
+}
+
 std::optional<Document> ValueToJson(const v1::GroupRecordValue& value) {
   Document json = {{"version", value.version()}};
   switch (value.value_case()) {
@@ -127,11 +141,11 @@ std::optional<Document> ValueToJson(const v1::GroupRecordValue& value) {
       json.update(ToJson(value.holding()));
       return json;
     case v1::GroupRecordValue::kOffset:
-      json["offset"] = value.offset().offset();
-      json["leader_epoch"] = value.offset().leader_epoch();
-      json["metadata"] = value.offset().metadata();
-      json["topic"] = value.offset().topic();
-      json["committed_unix_ms"] = value.offset().committed_unix_ms();
+      json.update(ToJson(value.offset()));
+      return json;
+    case v1::GroupRecordValue::kPending:
+      json.update(ToJson(value.pending().offset()));
+      json["transaction_number"] = value.pending().transaction_number();
       return json;
     case v1::GroupRecordValue::VALUE_NOT_SET:
       break;

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_TRANSACTION_COMMANDS_H_
-#define CONCLAVE_TRANSACTION_COMMANDS_H_
+#ifndef CONCLAVE_TOOLS_CLI_TRANSACTION_COMMANDS_H_
+#define CONCLAVE_TOOLS_CLI_TRANSACTION_COMMANDS_H_
 
 #include "tools/cli/base/cli.h"
 
@@ -10,4 +10,4 @@ void AddTransactionCommands(Command& app, const Globals& globals, Run& run);
 
 }  // namespace conclave::tools
 
-#endif  // CONCLAVE_TRANSACTION_COMMANDS_H_
+#endif  // CONCLAVE_TOOLS_CLI_TRANSACTION_COMMANDS_H_
