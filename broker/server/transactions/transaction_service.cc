@@ -112,10 +112,11 @@ void TransactionService::AddCall(MethodTable& table, const Method<Request, Respo
           if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
             return respond(ours);
         }
+        auto done = [respond](absl::StatusOr<Response> r) mutable { respond(std::move(r)); };
         if constexpr (requires { request.transactional_id(); }) {
-          Call<Response>(HostOf(request.transactional_id()), request, respond);
+          Call<Response>(HostOf(request.transactional_id()), request, done);
         } else {
-          Call<Response>(HostOf(ProducerId(request.producer_id())), request, respond);
+          Call<Response>(HostOf(ProducerId(request.producer_id())), request, done);
         }
       });
 }
