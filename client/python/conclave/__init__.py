@@ -6,17 +6,19 @@ from conclave.config import ClientConfig
 from conclave.consumer import Consumer
 from conclave.descriptions import (BrokerDescription, ClusterDescription, GroupDescription,
                                    GroupListing, MemberDescription, PartitionDescription,
-                                   TopicDescription)
+                                   TopicDescription, TransactionDescription)
 from conclave.errors import (AccessError, AuthenticationError, AuthorizationError, ConclaveError,
                              ErrorCode, UnreadableRecordsError)
 from conclave.group_consumer import GroupConsumer
 from conclave.producer import Producer
 from conclave.records import (ConsumerEvent, GroupEvent, Record, RecordMetadata, TopicPartition)
+from conclave.transactional_producer import TransactionalProducer
 
 __all__ = [
     "AccessError", "Admin", "AuthenticationError", "AuthorizationError", "BrokerDescription",
     "ClientConfig", "ClusterDescription", "ConclaveError", "Consumer",
     "ConsumerEvent", "ErrorCode", "GroupConsumer", "GroupDescription", "GroupEvent", "GroupListing",
     "MemberDescription", "PartitionDescription", "Producer", "Record", "RecordMetadata",
-    "TopicDescription", "TopicPartition", "UnreadableRecordsError", "aio",
+    "TopicDescription", "TopicPartition", "TransactionDescription", "TransactionalProducer",
+    "UnreadableRecordsError", "aio",
 ]

@@ -1,4 +1,4 @@
-"""Administers topics, consumer groups and the cluster."""
+"""Administers topics, consumer groups, transactions and the cluster."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
 from conclave.config import ClientConfig
 from conclave.descriptions import (ClusterDescription, GroupDescription, GroupListing,
-                                   TopicDescription)
+                                   TopicDescription, TransactionDescription)
 from conclave.records import Start, TopicPartition
 
 T = TypeVar("T")
@@ -97,12 +97,15 @@ class Admin(Client):
             unset=keys, allow_deletion=arguments.boolean("allow_deletion", allow_deletion)))
 
     @blocking
-    def list_offsets(self, partitions: Iterable[TopicPartition],
-                     start: Start = "latest") -> Step[dict[TopicPartition, int]]:
+    def list_offsets(self, partitions: Iterable[TopicPartition], start: Start = "latest", *,
+                     read_committed: bool = True) -> Step[dict[TopicPartition, int]]:
         """Returns the offset of the first record ("earliest"), after the last one ("latest"), or of
-        the first record that is not older than a datetime."""
+        the first record that is not older than a datetime.
+
+        read_committed: "latest" and searches by time end before the oldest open transaction."""
         names = [arguments.partition(name) for name in arguments.items("partitions", partitions)]
-        return self._call(AdminCore.list_offsets, names, arguments.lookup(start))
+        return self._call(AdminCore.list_offsets, names, arguments.lookup(start),
+                          arguments.boolean("read_committed", read_committed))
 
     # --- Groups
 
@@ -115,6 +118,13 @@ class Admin(Client):
     def describe_group(self, group: str) -> Step[GroupDescription]:
         """Describes a group. Raises GROUP_ID_NOT_FOUND if it does not exist."""
         return self._call(AdminCore.describe_group, arguments.group(group))
+
+    @blocking
+    def group_lag(self, group: str) -> Step[dict[TopicPartition, int]]:
+        """Returns how many records follow the committed offsets of a group, for each partition that
+        has one. The last 1,000 transaction markers of a partition do not count. Records of open and
+        aborted transactions count, and so do records that compaction has removed."""
+        return self._call(AdminCore.group_lag, arguments.group(group))
 
     @blocking
     def delete_group(self, group: str) -> Step[None]:
@@ -137,6 +147,26 @@ class Admin(Client):
         not exist. Changes nothing if an offset is beyond the end of its log. If the coordinator
         refuses an offset, the other offsets are set nevertheless."""
         return self._call(AdminCore.set_offsets, arguments.group(group), arguments.offsets(offsets))
+
+    # --- Transactions
+
+    @blocking
+    def list_transactions(self, *, only_open: bool = True) -> Step[list[TransactionDescription]]:
+        """Lists the transactions of the whole cluster that have not ended, sorted by transactional
+        id. With only_open=False, it lists all transactional ids."""
+        return self._call(AdminCore.list_transactions, arguments.boolean("only_open", only_open))
+
+    @blocking
+    def describe_transaction(self, transactional_id: str) -> Step[TransactionDescription]:
+        """Describes a transactional id. Raises TRANSACTIONAL_ID_NOT_FOUND if it does not exist."""
+        return self._call(AdminCore.describe_transaction,
+                          arguments.transactional_id(transactional_id))
+
+    @blocking
+    def abort_transaction(self, transactional_id: str) -> Step[bool]:
+        """Aborts the open transaction of a transactional id. Returns false if none was open. Raises
+        INVALID_TXN_STATE if its commit has been decided. The producer can begin the next one."""
+        return self._call(AdminCore.abort_transaction, arguments.transactional_id(transactional_id))
 
     # --- Cluster
 

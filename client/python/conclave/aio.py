@@ -14,22 +14,26 @@ import datetime
 import inspect
 from collections import deque
 from concurrent.futures import Future
+from contextlib import AbstractAsyncContextManager
 from types import TracebackType
 from typing import Any, Callable, Concatenate, Generic, ParamSpec, Self, TypeVar
 
-from conclave import admin, consumer, group_consumer, producer
+from conclave import admin, consumer, group_consumer, producer, transactional_producer
 from conclave._base.call import awaitable
 from conclave._base.client import Client, raise_or_log
 from conclave._base.latch import post_to
 from conclave._produce.pending_record import PendingRecord
+from conclave._produce.record_sink import RecordSink
 from conclave._read.record_source import RecordSource
+from conclave._transaction.block import AsyncTransactionBlock
 from conclave.errors import ConclaveError
 from conclave.records import Headers, Record, RecordMetadata
 
-__all__ = ["Admin", "Consumer", "GroupConsumer", "Producer"]
+__all__ = ["Admin", "Consumer", "GroupConsumer", "Producer", "TransactionalProducer"]
 
 C = TypeVar("C", bound=Client)
 R = TypeVar("R", bound=RecordSource)
+S = TypeVar("S", bound=RecordSink)
 P = ParamSpec("P")
 
 
@@ -121,12 +125,11 @@ class _Results:
                 future.exception()  # The producer has logged the failure; asyncio need not.
 
 
-class Producer(_Client[producer.Producer]):
-    """The asyncio form of conclave.Producer."""
+class _RecordSink(_Client[S]):
+    """Accepts records."""
 
-    @_with_arguments_of(producer.Producer)
-    def __init__(self, *arguments: Any, **keywords: Any) -> None:
-        self._client = producer.Producer(*arguments, **keywords)
+    def __init__(self, client: S) -> None:
+        self._client = client
         self._results: _Results | None = None
         # While the buffer is full, the lock keeps the order of the send() calls.
         self._turn = asyncio.Lock()
@@ -154,8 +157,40 @@ class Producer(_Client[producer.Producer]):
             results = self._results = _Results(loop)
         return results.future_of(record)
 
-    flush = awaitable(producer.Producer.flush)
+    flush = awaitable(RecordSink.flush)
+
+
+class Producer(_RecordSink[producer.Producer]):
+    """The asyncio form of conclave.Producer."""
+
+    @_with_arguments_of(producer.Producer)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        super().__init__(producer.Producer(*arguments, **keywords))
+
     close = awaitable(producer.Producer.close)
+
+
+class TransactionalProducer(_RecordSink[transactional_producer.TransactionalProducer]):
+    """The asyncio form of conclave.TransactionalProducer. Its `consumer` is an aio.GroupConsumer.
+
+    A cancelled `async with producer.transaction()` leaves no transaction open. After a cancelled
+    begin(), commit() or abort(), call abort() if the program goes on."""
+
+    @_with_arguments_of(transactional_producer.TransactionalProducer)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        if isinstance(keywords.get("consumer"), GroupConsumer):
+            keywords["consumer"] = keywords["consumer"]._client
+        super().__init__(transactional_producer.TransactionalProducer(*arguments, **keywords))
+
+    def transaction(self) -> AbstractAsyncContextManager[None]:
+        """Returns a context manager that begins a transaction. It commits the transaction at the
+        end of the `async with` statement, or aborts it after an exception."""
+        return AsyncTransactionBlock(self._client._begin, self._client._commit, self._client._abort)
+
+    begin = awaitable(transactional_producer.TransactionalProducer.begin)
+    commit = awaitable(transactional_producer.TransactionalProducer.commit)
+    abort = awaitable(transactional_producer.TransactionalProducer.abort)
+    close = awaitable(transactional_producer.TransactionalProducer.close)
 
 
 class _RecordSource(_Client[R]):
@@ -243,7 +278,11 @@ class Admin(_Client[admin.Admin]):
     list_offsets = awaitable(admin.Admin.list_offsets)
     list_groups = awaitable(admin.Admin.list_groups)
     describe_group = awaitable(admin.Admin.describe_group)
+    group_lag = awaitable(admin.Admin.group_lag)
     delete_group = awaitable(admin.Admin.delete_group)
     delete_offsets = awaitable(admin.Admin.delete_offsets)
     set_offsets = awaitable(admin.Admin.set_offsets)
+    list_transactions = awaitable(admin.Admin.list_transactions)
+    describe_transaction = awaitable(admin.Admin.describe_transaction)
+    abort_transaction = awaitable(admin.Admin.abort_transaction)
     describe_cluster = awaitable(admin.Admin.describe_cluster)

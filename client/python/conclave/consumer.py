@@ -10,7 +10,7 @@ from conclave._base import arguments
 from conclave._base.call import Call, Step, blocking
 from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
-from conclave._group.coordinator import CoordinatorCaller
+from conclave._group.coordinator import GroupCaller
 from conclave._group.offsets import committed_offsets
 from conclave._read.core import ConsumerCore
 from conclave._read.record_source import RecordSource
@@ -31,7 +31,8 @@ class Consumer(RecordSource):
     def __init__(self, bootstrap: str | Iterable[str] | None = None,
                  partitions: Iterable[str | TopicPartition] = (), *,
                  config: ClientConfig | str | os.PathLike[str] | None = None,
-                 start: Start = "latest", reset: ResetPolicy = "latest", timeout: float = 30.0,
+                 start: Start = "latest", reset: ResetPolicy = "latest",
+                 read_committed: bool = True, timeout: float = 30.0,
                  on_event: Callable[[ConsumerEvent], None] | None = None) -> None:
         """Creates a consumer, and assigns partitions as assign() does.
 
@@ -40,6 +41,9 @@ class Consumer(RecordSource):
         config: the credentials, or the path of a credentials file. By default the client reads the
           user's file, if there is one (see ClientConfig.load).
         reset: decides where to continue if the position is beyond the end of the log.
+        read_committed: the consumer gets no records of aborted transactions, and waits for the end
+          of open ones. "latest" and searches by time end before the oldest open transaction. With
+          False, the consumer gets all records at once.
         timeout: the time limit in seconds of all methods except poll().
         on_event: receives changes of positions that the program did not ask for. It runs in a
           separate thread, before the program gets further records."""
@@ -47,8 +51,9 @@ class Consumer(RecordSource):
         addresses, credentials = connection_of(bootstrap, config)
         names, start = arguments.topics_and_partitions(partitions), arguments.start(start)
         create = functools.partial(ConsumerCore, names, start, self._timeout,
-                                   arguments.reset(reset), arguments.callback("on_event", on_event),
-                                   addresses)
+                                   arguments.reset(reset),
+                                   arguments.boolean("read_committed", read_committed),
+                                   arguments.callback("on_event", on_event), addresses)
         super().__init__(EventLoopThread("consumer", create, credentials), self._timeout)
         self._begin()
 
@@ -93,14 +98,14 @@ class Consumer(RecordSource):
 
     @blocking
     def committed(self, group: str) -> Step[dict[TopicPartition, int]]:
-        """Returns the offsets that a consumer group has committed for the assigned partitions."""
+        """Returns the offsets that a consumer group has committed for the assigned partitions.
+        Waits for open transactions that may change them."""
         group = arguments.group(group)
 
         async def ask(core: ConsumerCore) -> dict[TopicPartition, int]:
-            caller = CoordinatorCaller(group, core.reader.metadata, self._loop.channels)
-            offsets = await committed_offsets(caller, self._timeout)
-            return {name: offset for name, offset in offsets.items()
-                    if core.reader.find(name) is not None}
+            caller = GroupCaller(group, core.reader.metadata, self._loop.channels)
+            return await committed_offsets(caller, self._timeout,
+                                           lambda name: core.reader.find(name) is not None)
 
         return Call(self._loop, ask, self._timeout)
 

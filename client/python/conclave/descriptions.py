@@ -1,4 +1,4 @@
-"""What Admin returns about topics, groups and the cluster."""
+"""What Admin returns about topics, groups, transactions and the cluster."""
 
 from __future__ import annotations
 
@@ -78,3 +78,25 @@ class GroupDescription:
     """The committed offsets."""
     type: str = ""
     """consumer, or classic for Kafka's classic protocol. Empty if the group never had a member."""
+
+
+@dataclass(frozen=True)
+class TransactionDescription:
+    transactional_id: str
+    state: str
+    """empty: no transaction has begun since the producer's start. ongoing: a transaction is open.
+    prepare_commit, prepare_abort: the outcome is decided, but not all partitions have its marker.
+    complete_commit, complete_abort: the last transaction has ended."""
+    coordinator: int
+    """The id of the broker that manages the transactional id."""
+    producer_id: int
+    producer_epoch: int
+    timeout: float
+    """The coordinator aborts a transaction that is open for this many seconds."""
+    age: float | None
+    """The seconds since the transaction began; None if no transaction is open."""
+    partitions: tuple[TopicPartition, ...]
+    groups: tuple[str, ...]
+    """Admin.list_transactions() leaves `partitions` and `groups` empty."""
+    marker_error: str
+    """Why the coordinator could not write a marker so far; empty if there was no error."""

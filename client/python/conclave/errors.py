@@ -94,6 +94,16 @@ class ErrorCode(enum.IntEnum):
     RESOURCE_NOT_FOUND = 125
     DUPLICATE_RESOURCE = 126
     UNACCEPTABLE_CREDENTIAL = 127
+    TRANSACTIONAL_ID_AUTHORIZATION_FAILED = 128
+    PRODUCER_FENCED = 140
+    INVALID_PRODUCER_ID_MAPPING = 141
+    INVALID_TXN_STATE = 142
+    INVALID_TRANSACTION_TIMEOUT = 143
+    CONCURRENT_TRANSACTIONS = 144
+    TRANSACTION_ABORTABLE = 145
+    TRANSACTION_ABORTED = 146
+    TRANSACTIONAL_ID_NOT_FOUND = 147
+    UNSTABLE_OFFSET_COMMIT = 148
 
 
 _RETRIABLE = messages.values_with_option("ErrorCode", "retriable")
@@ -154,7 +164,7 @@ class AuthenticationError(AccessError):
 
 
 class AuthorizationError(AccessError):
-    """The user lacks a permission for a topic, a group or the cluster."""
+    """The user lacks a permission for a topic, a group, a transactional id or the cluster."""
 
 
 _CLASSES: dict[ErrorCode, type[ConclaveError]] = {
@@ -162,6 +172,7 @@ _CLASSES: dict[ErrorCode, type[ConclaveError]] = {
     ErrorCode.TOPIC_AUTHORIZATION_FAILED: AuthorizationError,
     ErrorCode.GROUP_AUTHORIZATION_FAILED: AuthorizationError,
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED: AuthorizationError,
+    ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED: AuthorizationError,
 }
 
 

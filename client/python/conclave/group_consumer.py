@@ -41,7 +41,8 @@ class GroupConsumer(RecordSource):
 
     def __init__(self, bootstrap: str | Iterable[str] | None, group: str, topics: Iterable[str], *,
                  config: ClientConfig | str | os.PathLike[str] | None = None,
-                 reset: ResetPolicy = "latest", auto_commit: bool = True,
+                 reset: ResetPolicy = "latest", read_committed: bool = True,
+                 transactional: bool = False, auto_commit: bool = True,
                  auto_commit_interval: float = 5.0, client_id: str = "", instance_id: str = "",
                  assignor: Literal["uniform", "range", "sticky"] = "uniform",
                  session_timeout: float = 10.0, rebalance_timeout: float | None = None,
@@ -55,6 +56,11 @@ class GroupConsumer(RecordSource):
         config: the credentials, or the path of a credentials file. By default the client reads the
           user's file, if there is one (see ClientConfig.load).
         reset: decides where the group starts in a partition without a committed offset.
+        read_committed: the consumer gets no records of aborted transactions, and waits for the end
+          of open ones. "latest" and searches by time end before the oldest open transaction. With
+          False, the consumer gets all records at once.
+        transactional: the member commits nothing itself, and `auto_commit` has no effect. Pass it
+          to a TransactionalProducer, whose transactions commit its offsets.
         auto_commit: commits the offsets of consumed records every `auto_commit_interval`, before
           the member gives up partitions, and in close(). Otherwise only commit() does.
         client_id: a name that 'conclave group describe' shows. Quotas use the one in `config`.
@@ -83,9 +89,11 @@ class GroupConsumer(RecordSource):
             arguments.seconds("session_timeout", session_timeout, *_SESSION_TIMEOUTS),
             arguments.seconds("rebalance_timeout", rebalance_timeout,
                               maximum=_MAX_REBALANCE_TIMEOUT))
+        self._transactional = arguments.boolean("transactional", transactional)
         options = MemberOptions(
-            arguments.group(group), membership, arguments.reset(reset), max_poll_interval,
-            arguments.boolean("auto_commit", auto_commit),
+            arguments.group(group), membership, arguments.reset(reset),
+            arguments.boolean("read_committed", read_committed), transactional, max_poll_interval,
+            arguments.boolean("auto_commit", auto_commit) and not transactional,
             arguments.seconds("auto_commit_interval", auto_commit_interval), self._timeout,
             arguments.callback("on_event", on_event),
             arguments.callback("on_position", on_position))
@@ -139,7 +147,8 @@ class GroupConsumer(RecordSource):
 
     @blocking
     def committed(self) -> Step[dict[TopicPartition, int]]:
-        """Returns all committed offsets of the group."""
+        """Returns all committed offsets of the group. Waits for open transactions that may change
+        them."""
         return Call(self._loop, lambda member: committed_offsets(member.caller, self._timeout),
                     self._timeout)
 

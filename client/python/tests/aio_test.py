@@ -31,7 +31,8 @@ class AioTest(ClusterCase):
                 if not name.startswith("_"):
                     with self.subTest(kind=kind, name=name):
                         form = getattr(getattr(aio, kind), name)
-                        self.assertTrue(inspect.iscoroutinefunction(form))
+                        # transaction() returns an object for `async with`.
+                        self.assertEqual(inspect.iscoroutinefunction(form), name != "transaction")
                         self.assertEqual(inspect.signature(form).parameters,
                                          inspect.signature(method).parameters)
 

@@ -13,7 +13,7 @@ import test_main
 from loopback import unused_address
 
 from conclave import (Admin, ConclaveError, Consumer, ErrorCode, GroupConsumer, Producer,
-                      TopicPartition, aio)
+                      TopicPartition, TransactionalProducer, aio)
 
 PARTITION = TopicPartition("t", 0)
 SECONDS = [-1, float("nan"), float("inf"), 10**400, "5", True, datetime.timedelta(seconds=1)]
@@ -64,14 +64,25 @@ class ArgumentsTest(unittest.TestCase):
                              delivery_timeout=TIMEOUTS, request_timeout=TIMEOUTS)
             self.refuses(Consumer, good, bootstrap=bootstrap, start=STARTS, reset=RESETS,
                          partitions=["t", PARTITION, None, [0], [""], [("t", -1)]],
-                         timeout=TIMEOUTS, on_event=CALLBACKS)
+                         timeout=TIMEOUTS, on_event=CALLBACKS, read_committed=FLAGS)
             self.refuses(GroupConsumer, {**good, "group": "g", "topics": ["t"]},
                          bootstrap=bootstrap, group=[*TEXTS, ""], reset=RESETS, auto_commit=FLAGS,
                          topics=["t", None, *([topic] for topic in TOPICS)],
                          auto_commit_interval=TIMEOUTS, client_id=TEXTS, instance_id=TEXTS,
                          assignor=["roundrobin", None], session_timeout=[*TIMEOUTS, 10000],
                          rebalance_timeout=[*SECONDS, 60000], max_poll_interval=TIMEOUTS,
-                         commit_timeout=TIMEOUTS, on_event=CALLBACKS, on_position=CALLBACKS)
+                         commit_timeout=TIMEOUTS, on_event=CALLBACKS, on_position=CALLBACKS,
+                         read_committed=FLAGS, transactional=FLAGS)
+
+    def test_arguments_of_the_transactional_producer(self):
+        good = {"bootstrap": self.address, "transactional_id": "id"}
+        with GroupConsumer(self.address, "g", ["t"]) as commits_itself:
+            for kind in (TransactionalProducer, aio.TransactionalProducer):
+                self.refuses(kind, good, transactional_id=[*TEXTS, "", "\u00e4" * 128],
+                             consumer=["g", commits_itself], transaction_timeout=TIMEOUTS,
+                             retry_timeout=TIMEOUTS, delivery_timeout=TIMEOUTS)
+        with TransactionalProducer(**good) as producer:
+            self.refuses(producer.close, {}, timeout=SECONDS)
 
     def test_methods_of_the_producer(self):
         with Producer(self.address) as producer:
@@ -126,8 +137,12 @@ class ArgumentsTest(unittest.TestCase):
                          unset=["retention.ms", [1], None], allow_deletion=FLAGS)
             self.refuses(admin.delete_offsets, {"group": "g"}, partitions=["t", [], PARTITION])
             self.refuses(admin.list_offsets, {"partitions": [PARTITION]},
-                         partitions=[PARTITION, ["t"]], start=[*TIMES, int(time.time() * 1000)])
-            for method in (admin.describe_group, admin.delete_group):
+                         partitions=[PARTITION, ["t"]], start=[*TIMES, int(time.time() * 1000)],
+                         read_committed=FLAGS)
+            self.refuses(admin.list_transactions, {}, only_open=FLAGS)
+            for method in (admin.describe_transaction, admin.abort_transaction):
+                self.refuses(method, {}, transactional_id=[*TEXTS, ""])
+            for method in (admin.describe_group, admin.delete_group, admin.group_lag):
                 self.refuses(method, {}, group=[*TEXTS, ""])
             self.refuses(admin.set_offsets, {"group": "g", "offsets": {}}, group=TEXTS,
                          offsets=[*OFFSETS, None])

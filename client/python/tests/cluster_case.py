@@ -21,6 +21,23 @@ from conclave import *
 BOOTSTRAP, TOPIC = sys.argv[1:]
 """
 
+# Raises KeyboardInterrupt every few hundred microseconds, but only inside the package. The test's
+# own statements are never interrupted, so it knows exactly what each call has returned.
+INTERRUPTS = """
+import random
+def interrupt(number, frame):
+    inside = False
+    while frame is not None:
+        if frame.f_code is interrupt.__code__:
+            return
+        inside = inside or frame.f_globals["__name__"].startswith("conclave")
+        frame = frame.f_back
+    if inside and random.random() < 0.3:
+        raise KeyboardInterrupt
+signal.signal(signal.SIGALRM, interrupt)
+signal.setitimer(signal.ITIMER_REAL, 0.0003, 0.0003)
+"""
+
 
 class ClusterCase(unittest.TestCase):
     """Tests that share a cluster. Each one has a topic with its own name."""

@@ -265,6 +265,8 @@ class ClusterTest(ClusterCase):
         with open(os.path.join(installed_package.ROOT, "client/python/README.md"),
                   encoding="utf-8") as file:
             examples = re.findall(r"```python\n(.*?)```", file.read(), re.DOTALL)
+        # tests/integration/transactions_kill_test.py runs the example with transactions.
+        examples = [example for example in examples if "TransactionalProducer" not in example]
         self.assertEqual(len(examples), 4)
         self.admin.create_topic("greetings")
         for example in examples:

@@ -10,28 +10,11 @@ from unittest import mock
 
 import installed_package  # Makes the following modules importable.
 import test_main
-from cluster_case import TIMEOUT_S, ClusterCase
+from cluster_case import INTERRUPTS, TIMEOUT_S, ClusterCase
 from loopback import unused_address
 from waiting import wait_until
 
 from conclave import Admin, ConclaveError, Consumer, ErrorCode, GroupConsumer, Producer
-
-# Raises KeyboardInterrupt every few hundred microseconds, but only inside the package. The test's
-# own statements are never interrupted, so it knows exactly what each call has returned.
-INTERRUPTS = """
-import random
-def interrupt(number, frame):
-    inside = False
-    while frame is not None:
-        if frame.f_code is interrupt.__code__:
-            return
-        inside = inside or frame.f_globals["__name__"].startswith("conclave")
-        frame = frame.f_back
-    if inside and random.random() < 0.3:
-        raise KeyboardInterrupt
-signal.signal(signal.SIGALRM, interrupt)
-signal.setitimer(signal.ITIMER_REAL, 0.0003, 0.0003)
-"""
 
 
 class LifetimeTest(ClusterCase):

@@ -22,7 +22,9 @@ from conclave._produce.partitioner import StickyPartitioner, murmur2, partition_
 from conclave._produce.pending_record import PendingRecord
 from conclave._produce.refusal import sort_out
 from conclave._read.offer import Offer
+from conclave._read.offsets import OffsetAnswer
 from conclave._read.partition import ReadPartition
+from conclave._transaction.transaction import not_committed
 from conclave.records import TopicPartition
 
 
@@ -250,6 +252,14 @@ class ReadPartitionTest(unittest.TestCase):
         self.assertEqual((first.position, second.position), (20, 11))
 
 
+class OffsetAnswerTest(unittest.TestCase):
+
+    def test_the_lag_has_neither_markers_nor_deleted_records(self):
+        answer = OffsetAnswer(20, 10, 20, 22, 1, 20, (4, 12, 19))
+        self.assertEqual([answer.lag_of(offset) for offset in (0, 10, 12, 13, 19, 20, 21)],
+                         [8, 8, 6, 6, 0, 0, 0])
+
+
 class ErrorTest(unittest.TestCase):
 
     def test_the_codes_are_those_of_the_cluster(self):
@@ -262,6 +272,14 @@ class ErrorTest(unittest.TestCase):
                                            (ErrorCode.NOT_READY, True, True)):
             error = ConclaveError(code, "m")
             self.assertEqual((error.retriable, error.no_effect), (retriable, no_effect), code)
+
+    def test_the_error_of_an_aborted_transaction_has_no_effect(self):
+        for why, code in (
+                (ConclaveError(ErrorCode.PRODUCER_FENCED, "m"), ErrorCode.PRODUCER_FENCED),
+                (ConclaveError(ErrorCode.REQUEST_TIMED_OUT, "m"), ErrorCode.TRANSACTION_ABORTABLE),
+                (ConclaveError(ErrorCode.NETWORK_EXCEPTION, "m", not_sent=True),
+                 ErrorCode.TRANSACTION_ABORTABLE)):
+            self.assertEqual((not_committed(why).code, not_committed(why).no_effect), (code, True))
 
     def test_hints_and_unknown_codes(self):
         error = error_from_message(messages.Error(

@@ -13,16 +13,20 @@ from conclave._base.event_loop import EventLoopThread
 from conclave._base.failover import FailoverCaller
 from conclave._base.messages import Method
 from conclave._base.metadata import MetadataCache
-from conclave._group.coordinator import CoordinatorCaller
+from conclave._group.coordinator import GroupCaller
+from conclave._group.offsets import raise_first_error
 from conclave._read.offsets import OffsetLookup
+from conclave._transaction.coordinator import TransactionCaller
 from conclave.descriptions import (BrokerDescription, ClusterDescription, GroupDescription,
                                    GroupListing, MemberDescription, PartitionDescription,
-                                   TopicDescription)
+                                   TopicDescription, TransactionDescription)
 from conclave.errors import AuthorizationError, ConclaveError
 from conclave.records import Start, TopicPartition
 
 _BROKER_STATES = {number: name.removeprefix("BROKER_LIFECYCLE_").lower()
                   for name, number in messages.values("BrokerLifecycle").items()}
+_TRANSACTION_STATES = {number: name.removeprefix("TRANSACTION_STATE_").lower()
+                       for name, number in messages.values("TransactionState").items()}
 _ATTEMPT_TIMEOUT = 5.0
 
 
@@ -35,7 +39,6 @@ class AdminCore:
         self._channels = loop.channels
         self._metadata = MetadataCache(bootstrap, loop)
         self._caller = FailoverCaller(bootstrap, loop.channels, self._metadata.known_endpoints)
-        self._lookup = OffsetLookup(self._metadata, loop.channels)
         self._may_describe_cluster = True
 
     async def close(self) -> None:
@@ -70,9 +73,10 @@ class AdminCore:
         raise_if_error(response.topics[0].error)
         return _topic(response.topics[0])
 
-    async def list_offsets(self, names: list[TopicPartition],
-                           start: Start) -> dict[TopicPartition, int]:
-        answers = await self._lookup.ask_all(names, start, time.monotonic() + self._timeout)
+    async def list_offsets(self, names: list[TopicPartition], start: Start,
+                           read_committed: bool) -> dict[TopicPartition, int]:
+        lookup = OffsetLookup(self._metadata, self._channels, read_committed)
+        answers = await lookup.ask_all(names, start, time.monotonic() + self._timeout)
         return {name: answer.position for name, answer in answers.items()}
 
     # --- Groups
@@ -82,6 +86,14 @@ class AdminCore:
             group, "DescribeGroups", messages.DescribeGroupsRequest(groups=[group]), self._timeout,
             lambda response: raise_if_error(response.groups[0].error))
         return _group(response.groups[0])
+
+    async def group_lag(self, group: str) -> dict[TopicPartition, int]:
+        deadline = time.monotonic() + self._timeout
+        offsets = (await self.describe_group(group)).offsets
+        lookup = OffsetLookup(self._metadata, self._channels, read_committed=False,
+                              with_markers=True)
+        answers = await lookup.ask_all(offsets, "latest", deadline)
+        return {name: answer.lag_of(offsets[name]) for name, answer in answers.items()}
 
     async def delete_group(self, group: str) -> None:
         await self._ask_coordinator(group, "DeleteGroup", messages.DeleteGroupRequest(group=group),
@@ -97,56 +109,44 @@ class AdminCore:
 
     async def set_offsets(self, group: str, offsets: dict[TopicPartition, int]) -> None:
         deadline = time.monotonic() + self._timeout
-        await self._lookup.check_in_log(offsets, deadline)
+        lookup = OffsetLookup(self._metadata, self._channels, read_committed=False)
+        await lookup.check_in_log(offsets, deadline)
         request = messages.CommitOffsetsRequest(group=group, member_epoch=-1)
         for name, offset in offsets.items():
             request.offsets.add(topic=name.topic, partition=name.partition, offset=offset,
                                 leader_epoch=-1)
-
-        def check(response: Any) -> None:
-            for result in response.offsets:
-                raise_if_error(result.error)
-
         await self._ask_coordinator(group, "CommitOffsets", request, deadline - time.monotonic(),
-                                    check)
+                                    raise_first_error)
 
     async def list_groups(self) -> list[GroupListing]:
-        """Asks all brokers. Fails if one does not answer, because an incomplete list would look
-        complete."""
-        deadline = time.monotonic() + self._timeout
-        pause = Backoff(0.05, 0.5)
-        while True:
-            brokers = await self._active_brokers(deadline)
-            answers = await asyncio.gather(*(
-                self._channels.call(broker.endpoint, _group_method("ListGroups"),
-                                    messages.ListGroupsRequest(),
-                                    min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
-                for broker in brokers), return_exceptions=True)
-            groups: dict[str, GroupListing] = {}
-            failed: list[tuple[Any, BaseException]] = []
-            for broker, answer in zip(brokers, answers):
-                if isinstance(answer, BaseException):
-                    failed.append((broker, answer))
-                    continue
-                for group in answer.groups:
-                    groups[group.group] = GroupListing(group.group, group.state, group.members,
-                                                       group.type)
-            if not failed:
-                return [groups[name] for name in sorted(groups)]
-            broker, error = failed[0]
-            wait = pause.next()
-            if not isinstance(error, ConclaveError):
-                raise error
-            if not error.retriable or time.monotonic() + wait >= deadline:
-                raise ConclaveError(error.code, f"broker {broker.broker_id} did not return the "
-                                    f"groups that it coordinates: {error.message}")
-            await asyncio.sleep(wait)
+        answers = await self._ask_all_brokers(_group_method("ListGroups"),
+                                              messages.ListGroupsRequest(), "groups")
+        groups = {group.group: GroupListing(group.group, group.state, group.members, group.type)
+                  for answer in answers for group in answer.groups}
+        return [groups[name] for name in sorted(groups)]
+
+    # --- Transactions
+
+    async def list_transactions(self, only_open: bool) -> list[TransactionDescription]:
+        answers = await self._ask_all_brokers(
+            messages.method("TransactionService", "ListTransactions"),
+            messages.ListTransactionsRequest(only_open=only_open), "transactions")
+        found = {one.transactional_id: one for answer in answers for one in answer.transactions}
+        return [_transaction(found[name]) for name in sorted(found)]
+
+    async def describe_transaction(self, transactional_id: str) -> TransactionDescription:
+        caller = TransactionCaller(transactional_id, self._metadata, self._channels)
+        return _transaction(await caller.ask("DescribeTransaction", self._timeout))
+
+    async def abort_transaction(self, transactional_id: str) -> bool:
+        caller = TransactionCaller(transactional_id, self._metadata, self._channels)
+        return bool((await caller.ask("AbortTransaction", self._timeout)).was_open)
 
     # --- Cluster
 
     async def _active_brokers(self, deadline: float) -> list[Any]:
         """Asks the controller if the user may, because a broker that is cut off may not know all
-        others. A fenced broker leads no partitions, and so it coordinates no groups."""
+        others. A fenced broker leads no partitions, and so it coordinates nothing."""
         if self._may_describe_cluster:
             try:
                 cluster = await self._caller.call(_admin_method("DescribeCluster"),
@@ -172,9 +172,33 @@ class AdminCore:
     async def _ask(self, method: str, request: Any) -> Any:
         return await self._caller.call(_admin_method(method), request, self._timeout)
 
+    async def _ask_all_brokers(self, method: Method, request: Any, things: str) -> list[Any]:
+        """Returns the answers of all brokers about the `things` that they coordinate. Fails if one
+        does not answer, because an incomplete list would look complete."""
+        deadline = time.monotonic() + self._timeout
+        pause = Backoff(0.05, 0.5)
+        while True:
+            brokers = await self._active_brokers(deadline)
+            answers = await asyncio.gather(*(
+                self._channels.call(broker.endpoint, method, request,
+                                    min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
+                for broker in brokers), return_exceptions=True)
+            failed = [(broker, answer) for broker, answer in zip(brokers, answers)
+                      if isinstance(answer, BaseException)]
+            if not failed:
+                return answers
+            broker, error = failed[0]
+            wait = pause.next()
+            if not isinstance(error, ConclaveError):
+                raise error
+            if not error.retriable or time.monotonic() + wait >= deadline:
+                raise ConclaveError(error.code, f"broker {broker.broker_id} did not return the "
+                                    f"{things} that it coordinates: {error.message}")
+            await asyncio.sleep(wait)
+
     async def _ask_coordinator(self, group: str, method: str, request: Any, timeout: float,
                                check: Callable[[Any], None] = lambda response: None) -> Any:
-        caller = CoordinatorCaller(group, self._metadata, self._channels)
+        caller = GroupCaller(group, self._metadata, self._channels)
         return await caller.call(_group_method(method), request, timeout, check)
 
 
@@ -207,3 +231,12 @@ def _group(group: Any) -> GroupDescription:
                if one.HasField("offset")}
     return GroupDescription(group.group, group.state, group.coordinator, members, offsets,
                             group.type)
+
+
+def _transaction(found: Any) -> TransactionDescription:
+    return TransactionDescription(
+        found.transactional_id, _TRANSACTION_STATES.get(found.state, "unknown"), found.coordinator,
+        found.producer_id, found.producer_epoch, found.timeout_ms / 1000,
+        found.age_ms / 1000 if found.HasField("age_ms") else None,
+        tuple(TopicPartition(one.topic, one.partition) for one in found.partitions),
+        tuple(found.groups), found.marker_error)

@@ -133,6 +133,13 @@ def group(value: Any) -> str:
     return name
 
 
+def transactional_id(value: Any) -> str:
+    name = text("transactional_id", value)
+    if not 1 <= (size := len(name.encode())) <= 255:
+        raise ValueError(f"transactional_id must have 1 to 255 bytes in UTF-8, not {size}")
+    return name
+
+
 def partition(value: Any) -> TopicPartition:
     if not isinstance(value, tuple) or len(value) != 2:
         raise _wrong_type("a partition", "a TopicPartition", value)

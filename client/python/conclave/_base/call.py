@@ -79,6 +79,15 @@ class Call(Generic[T]):
             self._end()
         return self._result()
 
+    def start(self) -> None:
+        """Runs the function in the background, before all later calls. Its error is logged."""
+        def log_error() -> None:
+            if (error := self._answer.outcome[1]) is not None:
+                log.warning("%s", error)
+
+        self._answer.when_set(log_error)
+        self._loop.post(self._spawn)
+
     def _begin(self) -> None:
         check_may_wait(self._loop)
         self._loop.start()

@@ -9,13 +9,12 @@ from typing import Any, Mapping
 
 from conclave._base import messages
 from conclave._base.channels import error_from_message
-from conclave._group.coordinator import CoordinatorCaller
+from conclave._group.coordinator import GroupCaller
 from conclave._group.membership import LOSS_OF_MEMBERSHIP, Membership
+from conclave._group.offsets import COMMIT_OFFSETS
 from conclave._read.reader import Reader
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import TopicPartition
-
-_COMMIT_OFFSETS = messages.method("GroupService", "CommitOffsets")
 
 
 @dataclass(eq=False)
@@ -54,6 +53,13 @@ class HeldPartition:
         offset = self.consumed if consumed and self.consumed is not None else self.chosen
         return None if offset == self.committed and self.sought is None else offset
 
+    def after_received(self, position: int | None) -> int | None:
+        """Returns the offset after all received records, for the position of the reader."""
+        # A position that the reset policy chose counts before any record was read.
+        offset = self.last if self.revoked else position
+        # Without a position, the partition has failed, or looks up a new one.
+        return self.received if offset is None else offset
+
     def is_covered_by(self, committed: int | None) -> bool:
         """Returns true if a committed offset contains the last seek() and all received records."""
         if self.sought is not None and self.sought != committed:
@@ -65,9 +71,11 @@ class Committer:
     """Commits the offsets of the partitions that the member owns. One commit runs at a time: of two
     parallel commits the older one could be applied last."""
 
-    def __init__(self, caller: CoordinatorCaller, reader: Reader) -> None:
+    def __init__(self, caller: GroupCaller, reader: Reader) -> None:
         self.held: dict[TopicPartition, HeldPartition] = {}
         self.lock = asyncio.Lock()
+        self.released_early: set[TopicPartition] = set()
+        """The partitions that the member has given up while the program worked on their records."""
         self._caller = caller
         self._reader = reader
         self._generation = 0
@@ -79,6 +87,8 @@ class Committer:
     def release(self, name: TopicPartition) -> None:
         """Forgets a partition, which another member may own from now on."""
         held = self.held.pop(name)
+        if held.outstanding:
+            self.released_early.add(name)
         if not held.is_covered_by(held.committed):
             self._uncommitted[name] = held
 
@@ -142,22 +152,28 @@ class Committer:
                                 f"this member does not own {', '.join(names)}, so no offset was "
                                 "committed; see assignment()")
 
-    async def _send(self, membership: Membership, offsets: Mapping[TopicPartition, int],
-                    timeout: float) -> None:
-        self.require(offsets)
-        generation = self._generation
+    def request_for(self, membership: Membership, offsets: Mapping[TopicPartition, int]) -> Any:
+        """Returns a CommitOffsetsRequest for partitions that the member owns."""
         # The coordinator refuses the commit if the member's epoch is outdated, because the
         # partitions may belong to another member.
         request = messages.CommitOffsetsRequest(group=self._caller.group,
                                                 member_id=membership.member_id,
                                                 member_epoch=membership.member_epoch)
+        for name, offset in offsets.items():
+            request.offsets.add(topic=name.topic, topic_id=self.held[name].id,
+                                partition=name.partition, offset=offset,
+                                leader_epoch=self._epoch_of(name, offset))
+        return request
+
+    async def _send(self, membership: Membership, offsets: Mapping[TopicPartition, int],
+                    timeout: float) -> None:
+        self.require(offsets)
+        generation = self._generation
+        request = self.request_for(membership, offsets)
         sent = {name: (self.held[name], offset, self.held[name].seeks)
                 for name, offset in offsets.items()}
-        for name, (held, offset, _) in sent.items():
-            request.offsets.add(topic=name.topic, topic_id=held.id, partition=name.partition,
-                                offset=offset, leader_epoch=self._epoch_of(name, offset))
         try:
-            response = await self._caller.call(_COMMIT_OFFSETS, request, timeout)
+            response = await self._caller.call(COMMIT_OFFSETS, request, timeout)
         except ConclaveError as error:
             if error.code in LOSS_OF_MEMBERSHIP and generation == self._generation:
                 membership.lost(error)

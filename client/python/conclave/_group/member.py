@@ -13,11 +13,12 @@ from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.metadata import DENIAL_PAUSE
 from conclave._group.commits import Committer, HeldPartition
-from conclave._group.coordinator import CoordinatorCaller
+from conclave._group.coordinator import GroupCaller
 from conclave._group.membership import (LOSS_OF_MEMBERSHIP, GroupPartitions, Membership,
                                         MembershipOptions)
 from conclave._group.missing_topics import MissingTopics
 from conclave._group.rebalance import RebalanceOptions, Rebalancer
+from conclave._group.transactions import MemberTransactions
 from conclave._read.offer import Offer
 from conclave._read.reader import Reader
 from conclave.errors import AccessError, ConclaveError, ErrorCode
@@ -32,6 +33,8 @@ class MemberOptions:
     group: str
     membership: MembershipOptions
     reset: ResetPolicy
+    read_committed: bool
+    transactional: bool
     max_poll_interval: float
     auto_commit: bool
     auto_commit_interval: float
@@ -59,14 +62,17 @@ class GroupMember:
                  loop: EventLoopThread[Any]) -> None:
         self._options = options
         self._loop = loop
-        self.reader = Reader(options.reset, bootstrap, loop, self._position_changed, self._received)
-        self.caller = CoordinatorCaller(options.group, self.reader.metadata, loop.channels)
+        self.reader = Reader(options.reset, options.read_committed, bootstrap, loop,
+                             self._position_changed, self._received)
+        self.caller = GroupCaller(options.group, self.reader.metadata, loop.channels)
         self.membership = Membership(options.membership, self.caller, loop, self)
         self._committer = Committer(self.caller, self.reader)
         self._rebalancer = Rebalancer(
             RebalanceOptions(options.auto_commit, options.commit_timeout,
                              options.membership.rebalance_timeout),
             self.reader, self._committer, self.membership, self.caller, loop, self._report)
+        self.transactions = MemberTransactions(self.reader, self._committer, self._rebalancer,
+                                               self.membership, loop)
         self._state = _State.IDLE
         self._topics: list[str] = []
         self._polls = 0
@@ -135,6 +141,9 @@ class GroupMember:
     async def commit(self, offsets: dict[TopicPartition, int] | None, all_received: bool) -> None:
         """Commits the given offsets, or those of the consumed records. With `all_received`, all
         records that the program has received count as consumed."""
+        if self._options.transactional:
+            raise ConclaveError(ErrorCode.INVALID_REQUEST, "the consumer is transactional, so only "
+                                "a TransactionalProducer can commit its offsets")
         with self._repeat_lost_records_on_failure():
             await self._commit_or_raise(offsets, all_received)
 
@@ -251,17 +260,18 @@ class GroupMember:
                 held.consumed = last.offset
 
     def _count_as_consumed(self) -> None:
-        """Counts all settled records as consumed."""
+        """Counts all settled records as consumed, unless only a transaction may do that."""
+        if self._options.transactional:
+            return
         for name, held in self._held.items():
-            # A position that the reset policy chose counts as consumed before any record was read.
-            position = held.last if held.revoked else self.reader.position(name)
-            if position is None:
-                position = held.received  # The partition has failed, or looks up a new position.
+            position = held.after_received(self.reader.position(name))
             if position is not None:
                 held.consumed = position
             held.outstanding = False
 
     async def _commit(self, timeout: float, consumed: bool) -> None:
+        if self._options.transactional:
+            return  # A late commit of the member could replace the offsets of a later transaction.
         self.reader.settle()
         await self._committer.commit(self.membership, timeout, consumed)
 

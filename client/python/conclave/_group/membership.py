@@ -16,7 +16,7 @@ from conclave._base.channels import Stream
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.signal import Signal
-from conclave._group.coordinator import CoordinatorCaller
+from conclave._group.coordinator import GroupCaller
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
@@ -82,7 +82,7 @@ class Membership:
     The member chooses its id itself, so a retry of a join whose answer was lost does not add a
     second member. Belongs to the thread of the client's loop."""
 
-    def __init__(self, options: MembershipOptions, caller: CoordinatorCaller,
+    def __init__(self, options: MembershipOptions, caller: GroupCaller,
                  loop: EventLoopThread[Any], owner: Owner) -> None:
         self._options = options
         self._caller = caller

@@ -12,7 +12,7 @@ from conclave._base.backoff import Backoff
 from conclave._base.channels import error_from_message
 from conclave._base.event_loop import EventLoopThread
 from conclave._group.commits import Committer, HeldPartition
-from conclave._group.coordinator import CoordinatorCaller
+from conclave._group.coordinator import GroupCaller
 from conclave._group.membership import GroupPartitions, Membership, topics_of
 from conclave._group.offsets import FETCH_OFFSETS
 from conclave._read.reader import Reader
@@ -34,7 +34,7 @@ class Rebalancer:
     thread of the client's loop."""
 
     def __init__(self, options: RebalanceOptions, reader: Reader, committer: Committer,
-                 membership: Membership, caller: CoordinatorCaller, loop: EventLoopThread[Any],
+                 membership: Membership, caller: GroupCaller, loop: EventLoopThread[Any],
                  report: Callable[[GroupEvent], None]) -> None:
         self._options = options
         self._reader = reader
@@ -51,6 +51,8 @@ class Rebalancer:
         self._starting: dict[TopicPartition, tuple[bytes, int]] = {}
         self._last_request = 0
         self._processed: dict[TopicPartition, HeldPartition] = {}
+        # The partitions before rewind(). The reset policy must not choose later positions for them.
+        self._rewound: dict[TopicPartition, HeldPartition] = {}
         self._start_pause = Backoff(0.05, 1.0)
         self._revoking = False
         self._revoke_by: float | None = None
@@ -71,6 +73,22 @@ class Rebalancer:
         self._revoking = False
         self._revoke_by = None
         self._reader.assign({})
+
+    def rewind(self) -> None:
+        """Gives up the revoked partitions at once. Starts the others again, at the committed
+        offsets of the group."""
+        if not self._active:
+            return
+        self._reader.assign({})
+        before = dict(self._committer.held)
+        self._committer.held.clear()
+        self._rewound.update(before)
+        self._revoking = False
+        self._revoke_by = None
+        if revoked := tuple(name for name, held in before.items() if held.revoked):
+            self._membership.report_owned(self._owned())
+            self._report(GroupEvent("revoked", revoked, self._reason))
+        self.reconcile()
 
     def resume_after(self, processed: dict[TopicPartition, HeldPartition]) -> None:
         """Sets the lost partitions whose records the program has finished after the loss. If the
@@ -159,7 +177,8 @@ class Rebalancer:
 
     async def _fetch_offsets(self, new: GroupPartitions, number: int) -> None:
         error: ConclaveError | None = None
-        request = messages.FetchOffsetsRequest(group=self._caller.group, topics=topics_of(new))
+        request = messages.FetchOffsetsRequest(group=self._caller.group, topics=topics_of(new),
+                                               require_stable=True)
         try:
             response = await self._caller.call(FETCH_OFFSETS, request, _FETCH_OFFSETS_TIMEOUT)
             error = self._take_partitions(response, number)
@@ -170,9 +189,12 @@ class Rebalancer:
             return
         # Does not apply the reset policy: the group may have a committed offset that the member
         # could not fetch.
-        self._report(GroupEvent("trouble", missing, error=error or ConclaveError(
+        error = error or ConclaveError(
             ErrorCode.UNKNOWN_SERVER_ERROR,
-            "the coordinator's answer lacks the committed offsets of these partitions")))
+            "the coordinator's answer lacks the committed offsets of these partitions")
+        # The transaction of the previous owner usually ends within milliseconds.
+        if error.code is not ErrorCode.UNSTABLE_OFFSET_COMMIT:
+            self._report(GroupEvent("trouble", missing, error=error))
         if isinstance(error, AccessError):
             self._reader.report_denial(missing[0].topic, error)
         await asyncio.sleep(self._start_pause.next())
@@ -208,6 +230,9 @@ class Rebalancer:
         return error
 
     def _resume(self, name: TopicPartition, held: HeldPartition) -> None:
+        rewound = self._rewound.pop(name, None)
+        if rewound is not None and rewound.id == held.id and held.committed is None:
+            held.start = held.chosen = rewound.chosen
         before = self._processed.pop(name, None)
         if before is not None and (before.id, before.committed) == (held.id, held.committed):
             held.start = held.consumed = before.consumed

@@ -141,6 +141,10 @@ class RecordAccumulator:
         """Adds batches before all others."""
         lane.batches.extendleft(reversed(list(batches)))
 
+    def clear(self) -> None:
+        """Forgets all records and their sequence numbers."""
+        self._topics = {}
+
     def topics(self) -> list[str]:
         return list(self._topics)
 

@@ -19,6 +19,7 @@ _AFTER_CRC = struct.Struct(">hiqqqhii")
 # `length` does not include the base offset and itself.
 _OVERHEAD = 12
 _MAGIC = 2
+_TRANSACTIONAL = 0x10
 _SEQUENCES = 1 << 31
 
 
@@ -79,7 +80,7 @@ class Batch:
         """Returns the sequence number after the last record. 0 follows the greatest number."""
         return (self.base_sequence + len(self.records)) % _SEQUENCES
 
-    def encode(self, codec: Codec = NO_COMPRESSION) -> bytes:
+    def encode(self, codec: Codec = NO_COMPRESSION, transactional: bool = False) -> bytes:
         """Returns the batch in Kafka's v2 format."""
         first = greatest = last = self.records[0].timestamp
         front = b"\0\0"  # The attributes and the timestamp delta of a record.
@@ -94,7 +95,8 @@ class Batch:
         body = codec.compress(b"".join(parts))
         identity = self.identity or NO_IDENTITY
         count = len(self.records)
-        header = _AFTER_CRC.pack(codec.number, count - 1, first, greatest, identity.id,
+        attributes = codec.number | (_TRANSACTIONAL if transactional else 0)
+        header = _AFTER_CRC.pack(attributes, count - 1, first, greatest, identity.id,
                                  identity.epoch, self.base_sequence, count)
         length = _UP_TO_CRC.size + len(header) + len(body) - _OVERHEAD
         crc = crc32c(body, crc32c(header))

@@ -61,7 +61,7 @@ class ProducerCore:
         """Waits until all earlier records have a result, and until their callbacks have returned.
         Raises REQUEST_TIMED_OUT after the timeout."""
         deadline = time.monotonic() + timeout
-        left = await self._wait_for_results(deadline)
+        left = await self.wait_for_results(deadline)
         self._failures.write()
         if left > 0:
             raise ConclaveError(ErrorCode.REQUEST_TIMED_OUT,
@@ -74,7 +74,7 @@ class ProducerCore:
                                 f"returned after {timeout:g} s")
 
     async def close(self) -> None:
-        await self._wait_for_results(float("inf"))
+        await self.wait_for_results(float("inf"))
 
     def abort(self, why: str) -> None:
         self._aborted = True
@@ -85,7 +85,7 @@ class ProducerCore:
         self._failures.write()
         self._inbox.watchers.stop()
 
-    async def _wait_for_results(self, deadline: float) -> int:
+    async def wait_for_results(self, deadline: float) -> int:
         """Returns the number of earlier records that have no result at the deadline."""
         self.take_records()
         records = list(self._inbox.taken)

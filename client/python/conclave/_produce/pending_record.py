@@ -16,6 +16,7 @@ from conclave.records import RecordMetadata
 
 if TYPE_CHECKING:
     from conclave._produce.inbox import Inbox
+    from conclave._transaction.transaction import Transaction
 
 MEMORY_OVERHEAD = 96
 """The bytes that a record counts in addition to its content. This is more than the record and a
@@ -56,6 +57,8 @@ class PendingRecord(Latch, Future[RecordMetadata]):
     is slow, and which would block the producer's thread while a signal handler interrupts the
     lock's owner."""
 
+    transaction: Transaction
+    """Only the records of a TransactionalProducer have this attribute."""
     _callbacks: deque[Callable[[PendingRecord], None]] | None = None
 
     def __init__(self, inbox: Inbox, topic: str, partition: int | None, key: bytes | None,

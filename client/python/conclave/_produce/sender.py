@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from dataclasses import dataclass
-from typing import Any, Callable
+from typing import Any, Callable, Coroutine
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
@@ -13,7 +13,7 @@ from conclave._base.channels import raise_if_error
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.metadata import Leader, MetadataCache
 from conclave._produce.accumulator import Lane, RecordAccumulator
-from conclave._produce.batch import Batch, Remainder
+from conclave._produce.batch import Batch, ProducerIdentity, Remainder
 from conclave._produce.compression import Codec
 from conclave._produce.identity import IdentitySource
 from conclave._produce.pending_record import PendingRecord, Stored
@@ -43,6 +43,7 @@ class SenderOptions:
     delivery_timeout: float
     request_timeout: float
     codec: Codec
+    transactional_id: str = ""
 
 
 class Sender:
@@ -59,18 +60,32 @@ class Sender:
         self._channels = loop.channels
         self._loop = loop
         self._complete = complete
-        self._metadata = MetadataCache(bootstrap, loop, self._route_all)
-        self._identities = IdentitySource(self._metadata, loop)
+        self.metadata = MetadataCache(bootstrap, loop, self._route_all)
+        self._identities = IdentitySource(self.metadata, loop)
+        self.transaction_identity: ProducerIdentity | None = None
+        """The identity for the open transaction; None if the producer has no transactions."""
+        self._tasks: set[asyncio.Task[None]] = set()
 
     def notify(self, news: Lane | str) -> None:
         """Handles the news of the accumulator."""
         if isinstance(news, str):
-            self._loop.spawn(self._find_partitions(news))
+            self._spawn(self._find_partitions(news))
         elif news.active:
             news.hurry.notify()
         else:
             news.active = True
-            self._loop.spawn(self._send_all(news))
+            self._spawn(self._send_all(news))
+
+    def discard(self) -> None:
+        """Stops sending all records, and sets none of their results."""
+        for task in self._tasks:
+            task.cancel()
+        self._accumulator.clear()
+
+    def _spawn(self, coroutine: Coroutine[Any, Any, None]) -> None:
+        task = self._loop.spawn(coroutine)
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
 
     # --- Partitions of topics
 
@@ -79,14 +94,14 @@ class Sender:
             self._route(name)
 
     def _route(self, name: str) -> None:
-        topic = self._metadata.find(name)
+        topic = self.metadata.find(name)
         if topic is None or not topic.partitions:
             return
         count = len(topic.partitions)
         available = [index for index in range(count)
-                     if self._metadata.leader_of(TopicPartition(name, index))]
+                     if self.metadata.leader_of(TopicPartition(name, index))]
         for record in self._accumulator.set_partitions(name, count, available,
-                                                       self._metadata.refreshed_at):
+                                                       self.metadata.refreshed_at):
             self._complete([record], ConclaveError(
                 ErrorCode.INVALID_PARTITIONS,
                 f'topic "{name}" has {count} partitions, numbered from 0; there is no partition '
@@ -94,12 +109,12 @@ class Sender:
 
     async def _find_partitions(self, name: str) -> None:
         """Runs while records wait for the partitions of a topic."""
-        self._metadata.watch(name)
+        self.metadata.watch(name)
         self._route(name)
         while (oldest := self._accumulator.oldest_waiting(name)) is not None:
             now = time.monotonic()
-            topic = self._metadata.find(name)
-            if denial := self._metadata.denial_of(name, oldest):
+            topic = self.metadata.find(name)
+            if denial := self.metadata.denial_of(name, oldest):
                 self._complete(self._accumulator.take_waiting(name, now), denial)
                 continue
             if topic is not None and topic.error and not isinstance(topic.error, AccessError):
@@ -110,15 +125,15 @@ class Sender:
                     continue
             expired = self._accumulator.take_waiting(name, now - self._options.delivery_timeout)
             if expired:
-                last = self._metadata.last_error
+                last = self.metadata.last_error
                 self._complete(expired, ConclaveError(
                     ErrorCode.LEADER_NOT_AVAILABLE,
                     f'no broker returned the metadata of topic "{name}" within '
                     f"{self._options.delivery_timeout:g} s (delivery_timeout): "
                     + (last.message if last else "the topic does not exist")))
                 continue
-            self._metadata.refresh()
-            await self._metadata.changed.wait(
+            self.metadata.refresh()
+            await self.metadata.changed.wait(
                 min(oldest + self._options.delivery_timeout - now, _UNKNOWN_TOPIC_TIMEOUT))
 
     # --- Batches
@@ -174,7 +189,8 @@ class Sender:
         batch.leader_epoch = leader.epoch
         batch.refused_records = ()
         if self._options.idempotent:
-            identity = await self._identities.get(lane.numbering, batch)
+            identity = (self.transaction_identity
+                        or await self._identities.get(lane.numbering, batch))
             if identity is None:
                 last = self._identities.last_error
                 raise ConclaveError(ErrorCode.NOT_READY,
@@ -193,7 +209,7 @@ class Sender:
                 raise_if_error(result.error)
             return result
         except ConclaveError as error:
-            self._metadata.request_failed(leader.endpoint, error)
+            self.metadata.request_failed(leader.endpoint, error)
             if not error.no_effect or not batch.uncertain:
                 batch.last_error = error
             batch.uncertain = batch.uncertain or not error.no_effect
@@ -206,29 +222,30 @@ class Sender:
 
     async def _find_leader(self, partition: TopicPartition, batch: Batch) -> Leader:
         while True:
-            leader = self._metadata.leader_of(partition)
+            leader = self.metadata.leader_of(partition)
             if leader is not None:
                 return leader
-            if denial := self._metadata.denial_of(partition.topic, batch.created):
+            if denial := self.metadata.denial_of(partition.topic, batch.created):
                 raise denial
             left = batch.deadline - time.monotonic()
             if left <= 0:
-                topic = self._metadata.find(partition.topic)
-                raise ((topic.error if topic else None) or self._metadata.last_error
+                topic = self.metadata.find(partition.topic)
+                raise ((topic.error if topic else None) or self.metadata.last_error
                        or ConclaveError(ErrorCode.LEADER_NOT_AVAILABLE,
                                         "the partition has no leader; 'conclave topic describe' "
                                         "shows why"))
-            self._metadata.refresh()
-            await self._metadata.changed.wait(left)
+            self.metadata.refresh()
+            await self.metadata.changed.wait(left)
 
     async def _request(self, partition: TopicPartition, leader: Leader, batch: Batch) -> Any:
-        topic = self._metadata.find(partition.topic)
+        topic = self.metadata.find(partition.topic)
+        encoded = batch.encode(self._options.codec, bool(self._options.transactional_id))
         request = messages.ProduceRequest(
             acks=self._options.acks, timeout_ms=int(self._options.request_timeout * 1000),
-            strict_first_sequence=True,
+            strict_first_sequence=True, transactional_id=self._options.transactional_id,
             partitions=[messages.ProducePartition(
                 topic=partition.topic, topic_id=topic.id if topic else b"",
-                partition=partition.partition, batch=batch.encode(self._options.codec))])
+                partition=partition.partition, batch=encoded)])
         timeout = min(self._options.request_timeout + _ANSWER_GRACE,
                       batch.deadline - time.monotonic())
         call = asyncio.ensure_future(
@@ -239,9 +256,9 @@ class Sender:
                 # The broker may hang, or it may only wait for slow replicas. The metadata shows the
                 # difference: if the broker hangs, another broker becomes the leader.
                 silence = _SILENCE / 2
-                self._metadata.failed(leader.endpoint)
-                self._metadata.refresh()
-                now = self._metadata.leader_of(partition)
+                self.metadata.failed(leader.endpoint)
+                self.metadata.refresh()
+                now = self.metadata.leader_of(partition)
                 if now is not None and now.broker != leader.broker:
                     raise ConclaveError(ErrorCode.NETWORK_EXCEPTION,
                                         f"{leader.endpoint} does not answer, and another broker "
@@ -283,8 +300,9 @@ class Sender:
 
     def _may_retry(self, batch: Batch, error: ConclaveError) -> bool:
         if self._options.idempotent and error.code in _SEQUENCE_ERRORS:
-            # The batch gets new numbers, with which a broker could store it a second time.
-            return not batch.uncertain
+            # The batch gets new numbers, with which a broker could store it a second time. A
+            # transaction cannot get new numbers.
+            return not batch.uncertain and not self._options.transactional_id
         if self._options.acks == _ACKS_NONE and not error.no_effect:
             return False
         return error.retriable
@@ -292,15 +310,15 @@ class Sender:
     async def _wait_for_retry(self, partition: TopicPartition, batch: Batch, error: ConclaveError,
                               pause: Backoff) -> None:
         """Waits before the next attempt, but not longer than until there is another leader."""
-        if self._metadata.learn(partition, error):
+        if self.metadata.learn(partition, error):
             return
         until = min(time.monotonic() + pause.next(), batch.deadline)
         while (left := until - time.monotonic()) > 0:
-            leader = self._metadata.leader_of(partition)
+            leader = self.metadata.leader_of(partition)
             if leader is not None and leader.epoch != batch.leader_epoch:
                 return
-            self._metadata.refresh()
-            await self._metadata.changed.wait(left)
+            self.metadata.refresh()
+            await self.metadata.changed.wait(left)
 
     def _final_error(self, lane: Lane, batch: Batch, error: ConclaveError) -> ConclaveError:
         timeout = f"{self._options.delivery_timeout:g} s (delivery_timeout)"
@@ -323,8 +341,8 @@ class Sender:
     def abort(self, why: str) -> ConclaveError:
         """Fails the records that may have reached a broker, and returns the error for all others.
         The tasks of the loop must have ended."""
-        if self._metadata.last_error is not None:
-            why += f"; the last failure: {self._metadata.last_error.message}"
+        if self.metadata.last_error is not None:
+            why += f"; the last failure: {self.metadata.last_error.message}"
         for lane in self._accumulator.lanes():
             first = lane.in_flight or next(iter(lane.batches), None)
             if first is not None and first.uncertain:

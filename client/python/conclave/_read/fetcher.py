@@ -56,13 +56,14 @@ class Fetcher:
     called for each partition of a request that the broker denies as a whole. `answered` is called
     after each request."""
 
-    def __init__(self, metadata: MetadataCache, loop: EventLoopThread[Any],
+    def __init__(self, metadata: MetadataCache, loop: EventLoopThread[Any], read_committed: bool,
                  handle: Callable[[Wanted, Any], bool],
                  denied: Callable[[ReadPartition, AccessError], None],
                  answered: Callable[[], None]) -> None:
         self._channels = loop.channels
         self._metadata = metadata
         self._loop = loop
+        self._read_committed = read_committed
         self._handle = handle
         self._denied = denied
         self._answered = answered
@@ -88,7 +89,8 @@ class Fetcher:
             running.task.cancel()
         request = self._running[endpoint] = _Request(wanted, now)
         # The positions may change before the task starts, so the message is built now.
-        request.task = self._loop.spawn(self._fetch(endpoint, request, _message(wanted)))
+        message = _message(wanted, self._read_committed)
+        request.task = self._loop.spawn(self._fetch(endpoint, request, message))
         return float("inf")
 
     async def _fetch(self, endpoint: str, request: _Request, message: Any) -> None:
@@ -141,8 +143,9 @@ class Fetcher:
                 call.exception()
 
 
-def _message(wanted: Mapping[TopicPartition, Wanted]) -> Any:
-    request = messages.FetchRequest(decode=True, max_bytes=_RESPONSE_BYTES,
+def _message(wanted: Mapping[TopicPartition, Wanted], read_committed: bool) -> Any:
+    request = messages.FetchRequest(decode=True, read_committed=read_committed,
+                                    max_bytes=_RESPONSE_BYTES,
                                     max_wait_ms=int(_LONGEST_FETCH * 1000))
     # If the response has no room for all partitions, the ones with more records wait.
     for partition, epoch, _ in sorted(wanted.values(), key=lambda one: one.partition.bytes):

@@ -37,9 +37,11 @@ class Offer:
         self.raise_error()
         # The copy comes first, so that an interruption while copying skips no record.
         records = self.records.copy()
+        # Python may switch threads at a call, so none stands between the check and the assignment.
+        count = len(records)
         if self.size == 0:
             return []
-        self.received = len(records)
+        self.received = count
         return records
 
     def raise_error(self) -> None:

@@ -6,7 +6,7 @@ import asyncio
 import datetime
 import time
 from dataclasses import dataclass
-from typing import Iterable, Mapping
+from typing import Iterable, Mapping, Sequence
 
 from conclave._base import arguments, messages
 from conclave._base.backoff import Backoff
@@ -31,18 +31,33 @@ class OffsetAnswer:
     high_watermark: int
     log_end: int
     leader_epoch: int
+    readable_end: int
+    """The last stable offset for a reader of committed records, or else the high watermark."""
+    markers: Sequence[int]
+    """The offsets of the last transaction markers, if the lookup has asked for them."""
 
     @property
     def position(self) -> int:
-        return self.offset if self.offset >= 0 else self.high_watermark
+        return self.offset if self.offset >= 0 else self.readable_end
+
+    def lag_of(self, committed: int) -> int:
+        """Returns the number of offsets from `committed` to the high watermark, without deleted
+        records and transaction markers."""
+        first = max(committed, self.log_start)
+        return max(self.high_watermark - first - sum(one >= first for one in self.markers), 0)
 
 
 class OffsetLookup:
-    """Asks the leader of a partition for offsets. Belongs to the thread of the client's loop."""
+    """Asks the leader of a partition for offsets. Belongs to the thread of the client's loop.
 
-    def __init__(self, metadata: MetadataCache, channels: Channels) -> None:
+    With `read_committed`, "latest" and searches by time end before the oldest open transaction."""
+
+    def __init__(self, metadata: MetadataCache, channels: Channels, read_committed: bool,
+                 with_markers: bool = False) -> None:
         self._metadata = metadata
         self._channels = channels
+        self._read_committed = read_committed
+        self._with_markers = with_markers
 
     async def ask(self, partition: TopicPartition, start: Start,
                   deadline: float = float("inf")) -> OffsetAnswer:
@@ -121,9 +136,12 @@ class OffsetLookup:
         else:
             wanted.spec = _SPECS["OFFSET_SPEC_LATEST" if start == "latest"
                                  else "OFFSET_SPEC_EARLIEST"]
+        request = messages.ListOffsetsRequest(
+            partitions=[wanted], read_committed=self._read_committed,
+            with_markers=self._with_markers)
         try:
             response = await self._channels.call(
-                leader.endpoint, _LIST_OFFSETS, messages.ListOffsetsRequest(partitions=[wanted]),
+                leader.endpoint, _LIST_OFFSETS, request,
                 min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
         except ConclaveError as error:
             self._metadata.request_failed(leader.endpoint, error)
@@ -133,5 +151,8 @@ class OffsetLookup:
                                                              "partition")
         result = response.partitions[0]
         raise_if_error(result.error)
+        is_held_back = self._read_committed and result.HasField("last_stable_offset")
         return OffsetAnswer(result.offset, result.log_start_offset, result.high_watermark,
-                            result.log_end_offset, result.leader_epoch)
+                            result.log_end_offset, result.leader_epoch,
+                            result.last_stable_offset if is_held_back else result.high_watermark,
+                            tuple(result.markers))

@@ -37,17 +37,17 @@ class Reader:
     `on_received` is called when the reader notices that the program has received records: with
     the first and the last of them in each partition, and with true if they came one by one."""
 
-    def __init__(self, reset: ResetPolicy, bootstrap: list[str], loop: EventLoopThread[Any],
-                 on_event: Callable[[ConsumerEvent], None],
+    def __init__(self, reset: ResetPolicy, read_committed: bool, bootstrap: list[str],
+                 loop: EventLoopThread[Any], on_event: Callable[[ConsumerEvent], None],
                  on_received: Callable[[list[tuple[Record, Record]], bool], None] | None = None
                  ) -> None:
         self._on_event = on_event
         self._on_received = on_received
         self._loop = loop
         self.metadata = MetadataCache(bootstrap, loop, self._wake)
-        self.lookup = OffsetLookup(self.metadata, loop.channels)
-        self._fetcher = Fetcher(self.metadata, loop, self._handle_result, self._handle_error,
-                                self._wake)
+        self.lookup = OffsetLookup(self.metadata, loop.channels, read_committed)
+        self._fetcher = Fetcher(self.metadata, loop, read_committed, self._handle_result,
+                                self._handle_error, self._wake)
         self._finder = PositionFinder(reset, self.lookup, self._report)
         self._truncation = TruncationCheck(reset, loop.channels, self._report)
         self._partitions: dict[TopicPartition, ReadPartition] = {}
@@ -56,6 +56,7 @@ class Reader:
         self._work = Signal()
         self._readable = Signal()
         self._first_to_offer = 0
+        self._suspensions = 0
         self._interruption: ConclaveError | None = None
         self._followed: dict[str, int] = {}
         # The denials that poll() has not raised yet, by topic.
@@ -137,6 +138,15 @@ class Reader:
         partition.paused = paused
         self._wake()
 
+    def begin_suspension(self) -> None:
+        """Offers nothing until end_suspension(), so the program receives no further records."""
+        self.withdraw()
+        self._suspensions += 1
+
+    def end_suspension(self) -> None:
+        self._suspensions -= 1
+        self._readable.notify()
+
     async def poll(self, max_records: int, timeout: float, one_by_one: bool) -> Offer:
         """Offers records as soon as there are any, or none after the timeout. Offers the error of a
         partition that needs a decision of the program until the program has received it."""
@@ -176,6 +186,8 @@ class Reader:
 
     def _next_offer(self, max_records: int, one_by_one: bool) -> Offer:
         offer = Offer(one_by_one)
+        if self._suspensions:
+            return offer
         if self._denials:
             offer.error = next(iter(self._denials.values()))
             return offer
