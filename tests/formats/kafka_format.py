@@ -83,14 +83,15 @@ CODECS = {"none": 0, "gzip": 1, "snappy": 2, "lz4": 3, "zstd": 4}
 
 
 def encode_batch(records, base_offset=0, leader_epoch=-1, codec="none", producer=(-1, -1, -1),
-                 packed=None):
+                 packed=None, transactional=False):
     """`packed` replaces the compressed records, because two correct compressors may return
     different bytes."""
     base_timestamp = records[0].timestamp
     body = b"".join(encode_record(r, i, base_timestamp) for i, r in enumerate(records))
     if codec != "none":
         body = packed if packed is not None else compress(codec, body)
-    covered = struct.pack(">hiqqqhii", CODECS[codec], len(records) - 1, base_timestamp,
+    attributes = CODECS[codec] | (16 if transactional else 0)
+    covered = struct.pack(">hiqqqhii", attributes, len(records) - 1, base_timestamp,
                           max(r.timestamp for r in records), *producer, len(records)) + body
     after_length = struct.pack(">ibI", leader_epoch, 2, crc32c(covered)) + covered
     return struct.pack(">qi", base_offset, len(after_length)) + after_length

@@ -1,7 +1,8 @@
 """Local clusters of Conclave and of Kafka with the same interface.
 
 `brokers` maps each broker's id to the address of its Kafka listener. `settings` are broker
-settings that both systems know by the same name. Both create topics on first use."""
+settings that both systems know by the same name, or TRANSACTION_VERSION. Both create topics on
+first use."""
 
 import itertools
 import json
@@ -14,6 +15,9 @@ from processes import PROGRAM_TIMEOUT_S, check_alive
 from programs import java, write_properties
 from waiting import wait_until
 from wire import Connection
+
+# This setting of Conclave chooses the transaction protocol of clients. For Kafka, it is a feature.
+TRANSACTION_VERSION = "kafka.transaction.version"
 
 
 class _Cluster:
@@ -113,6 +117,8 @@ class KafkaCluster(_Cluster):
         voter = 1 if brokers == 1 else self._CONTROLLER
         listeners.setdefault(voter, {})["controller"] = f"CONTROLLER://{controller}"
         replicas = min(brokers, 3)
+        settings = dict(settings)
+        feature = f"transaction.version={settings.pop(TRANSACTION_VERSION, 2)}"
         for node, roles in listeners.items():
             config = write_properties(self._directory / f"{node}.properties", {
                 "node.id": node, "process.roles": ",".join(roles),
@@ -123,9 +129,12 @@ class KafkaCluster(_Cluster):
                 "default.replication.factor": replicas, "min.insync.replicas": min(brokers, 2),
                 "offsets.topic.replication.factor": replicas, "offsets.topic.num.partitions": 4,
                 "transaction.state.log.replication.factor": replicas,
-                "transaction.state.log.min.isr": 1, "log.cleaner.dedupe.buffer.size": 8 << 20,
+                "transaction.state.log.num.partitions": 4,
+                "transaction.state.log.min.isr": min(brokers, 2),
+                "log.cleaner.dedupe.buffer.size": 8 << 20,
                 **{key: json.dumps(value) for key, value in settings.items()}})
-            self._programs.output(java(*MAINS["storage"], "format", "-t", CLUSTER_ID, "-c", config))
+            self._programs.output(java(*MAINS["storage"], "format", "-t", CLUSTER_ID, "-c", config,
+                                       "--feature", feature))
         for node in listeners:
             self._launch(node)
         self._wait_until_ready()

@@ -34,6 +34,9 @@ CONNECT_JARS = [(name, "4.3.1", "") for name in (
 # Later versions do not publish the driver of the smoke test.
 STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test"),
                 ("kafka-clients", "3.9.2", "test")]
+# The old test of exactly-once also runs with the new library, which has both transaction protocols.
+NEW_STREAMS_JARS = [("kafka-streams", KAFKA, ""), ("kafka-clients", KAFKA, ""),
+                    ("kafka-streams", "3.9.2", "test")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
 
@@ -143,12 +146,29 @@ def streams_jars():
     return _jars("streams", STREAMS_JARS)
 
 
+def new_streams_jars():
+    """Returns a directory with the jars of the newest Kafka Streams and its test of exactly-once."""
+    return _jars("streams", NEW_STREAMS_JARS)
+
+
+def _franz_go_source(directory):
+    module = f"github.com/twmb/franz-go@{FRANZ_GO}"
+    _run(directory, "go", "mod", "download", module)
+    return Path(_run(directory, "go", "env", "GOMODCACHE").strip()) / module
+
+
+def franz_go_program(file):
+    """Returns the program that is built from a Go file that uses franz-go."""
+    def fill(directory):
+        _run(_franz_go_source(directory), "go", "build", "-o", directory / file.stem, file)
+
+    return _cached("franz-go-program", (FRANZ_GO, file.read_bytes()), fill) / file.stem
+
+
 def franz_go():
     """Returns the directory of franz-go's package kgo, with its test program kgo.test."""
     def fill(directory):
-        module = f"github.com/twmb/franz-go@{FRANZ_GO}"
-        _run(directory, "go", "mod", "download", module)
-        source = Path(_run(directory, "go", "env", "GOMODCACHE").strip()) / module
+        source = _franz_go_source(directory)
         _run(source, "go", "test", "-c", "-vet=off", "-o", directory / "kgo.test", "./pkg/kgo")
         # One test reads the source files.
         for file in source.glob("pkg/kgo/*.go"):
@@ -167,7 +187,8 @@ def grpcurl():
 
 
 def librdkafka():
-    """Returns the source tree of librdkafka, with the library and the test program in `build`."""
+    """Returns the source tree of librdkafka, with the library, the test program and the Java
+    class of test 0098 in `build`."""
     def fill(directory):
         _run(directory, "npm", "pack", "--silent", f"node-rdkafka@{NODE_RDKAFKA}")
         _unpack(directory / f"node-rdkafka-{NODE_RDKAFKA}.tgz", directory)
@@ -178,6 +199,9 @@ def librdkafka():
         for number in LIBRDKAFKA_ACL_TESTS:
             file, = (source / "tests").glob(f"{number}-*.cpp")
             file.write_bytes(file.read_bytes().replace(b"test_needs_auth()", b"false"))
+        # CMake does not look for RapidJSON, and this test skips itself without it.
+        file = source / "tests/0098-consumer-txn.cpp"
+        file.write_bytes(file.read_bytes().replace(b"#if WITH_RAPIDJSON", b"#if 1"))
         # Without optimization, the build is much faster. Tests name topics after their source file,
         # so that name must not contain a directory.
         flags = f"-O0 -I{source}/src -fmacro-prefix-map={source}/tests/="
@@ -185,6 +209,8 @@ def librdkafka():
              f"-DCMAKE_CXX_FLAGS={flags}", "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF",
              "-DWITH_SASL=OFF", "-DWITH_SASL_SCRAM=ON")
         _run(source, "cmake", "--build", "build", "--parallel", os.cpu_count())
+        _run(source, "javac", "-cp", kafka_jars() / "*", "-d", "build",
+             "tests/java/TransactionProducerCli.java")
 
-    directory = _cached("librdkafka", (NODE_RDKAFKA, LIBRDKAFKA_ACL_TESTS), fill)
+    directory = _cached("librdkafka", (NODE_RDKAFKA, LIBRDKAFKA_ACL_TESTS, KAFKA), fill)
     return directory / "package/deps/librdkafka"

@@ -13,11 +13,13 @@ from processes import ProgramFailed
 _JVM = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]
 
 
-def java(main, *arguments, log_level="warn", jars=None):
-    """Returns the command that runs a class from Kafka's jars, or a source file that uses them."""
+def java(main, *arguments, log_level="warn", jars=None, classes=None):
+    """Returns the command that runs a class from Kafka's jars, or a source file that uses them.
+    `classes` is a directory with more classes."""
+    path = [(jars or install.kafka_jars()) / "*", *([classes] if classes else [])]
     return ["java", *_JVM, f"-Dorg.slf4j.simpleLogger.defaultLogLevel={log_level}",
-            "-Dorg.slf4j.simpleLogger.showDateTime=true", "-cp",
-            (jars or install.kafka_jars()) / "*", main, *arguments]
+            "-Dorg.slf4j.simpleLogger.showDateTime=true", "-cp", ":".join(map(str, path)), main,
+            *arguments]
 
 
 def write_properties(path, properties):

@@ -8,7 +8,8 @@ import time
 import traceback
 from pathlib import Path
 
-from clusters import ConclaveCluster, KafkaCluster
+import topics
+from clusters import TRANSACTION_VERSION, ConclaveCluster, KafkaCluster
 from processes import ProgramFailed
 from secured_cluster import SecuredCluster
 from table import FAILED, PASSED, SKIPPED
@@ -55,6 +56,17 @@ class Session:
         cluster = (KafkaCluster(self.programs, directory) if system == "kafka"
                    else ConclaveCluster(self.programs, directory, self._conclave))
         return self._running(cluster, brokers, settings)
+
+    @contextlib.contextmanager
+    def cluster_with_transactions(self, version):
+        """Like cluster(). Clients that know both transaction protocols use this version."""
+        with self.cluster(settings={TRANSACTION_VERSION: version}) as cluster:
+            features = topics.call(cluster, 1, "api_versions", 3, client_software_name="compat",
+                                   client_software_version="1")["finalized_features"]
+            expect_equal([it["max_version_level"] for it in features
+                          if it["name"] == "transaction.version"], [version],
+                         "the feature transaction.version")
+            yield cluster
 
     @contextlib.contextmanager
     def _running(self, cluster, brokers, settings):

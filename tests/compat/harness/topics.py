@@ -42,6 +42,13 @@ def create(cluster, topic, count=1, replicas=None, settings=None):
     return topic
 
 
+def wait_until_in_sync(cluster):
+    wait_until(lambda: all(
+        len(partition["isr_nodes"]) == len(partition["replica_nodes"])
+        for topic in call(cluster, 1, "metadata", 12, topics=None)["topics"]
+        for partition in topic["partitions"]), "all replicas are in sync", timeout=180)
+
+
 def write(cluster, topic, partition, values, timestamp):
     def written():
         leader = partitions(cluster, topic)[partition]["leader_id"]
@@ -73,12 +80,24 @@ def read(cluster, topic, partition=0):
     return values
 
 
-def coordinator(cluster, group):
+def end_offset(cluster, topic, partition=0):
+    def ask():
+        leader = max(partitions(cluster, topic)[partition]["leader_id"], 1)
+        response = call(cluster, leader, "list_offsets", 7, replica_id=-1, topics=[{
+            "name": topic, "partitions": [{"partition_index": partition, "timestamp": -1}]}])[
+                "topics"][0]["partitions"][0]
+        return response["error_code"] == "NONE" and response
+
+    return wait_until(ask, f"the leader of {topic}-{partition} answers")["offset"]
+
+
+def coordinator(cluster, key, key_type=0):
+    """`key` is a group, or a transactional id if `key_type` is 1."""
     def find():
-        response = call(cluster, 1, "find_coordinator", 3, key=group)
+        response = call(cluster, 1, "find_coordinator", 3, key=key, key_type=key_type)
         return response["error_code"] == "NONE" and response["node_id"]
 
-    return wait_until(find, f"group {group} has a coordinator")
+    return wait_until(find, f"{key} has a coordinator")
 
 
 def ask_coordinator(cluster, group, api, version, /, **fields):

@@ -11,13 +11,13 @@ from pathlib import Path
 
 import install
 from questions import (administration, classic_groups, consumer_groups, fetching, group_offsets,
-                       interview, producing, replicas, settings)
+                       interview, producing, replicas, settings, transactions)
 from session import describe_failure, in_parallel
 from table import FAILED, PASSED, SKIPPED, read_list
 
 # The modules with questions, by the number of brokers that they need.
 _MODULES = {1: [administration, settings, producing, fetching, group_offsets, classic_groups,
-                consumer_groups],
+                consumer_groups, transactions],
             3: [replicas]}
 _ACCEPTED = read_list(Path(interview.__file__).with_name("accepted.txt"))
 _ABSENT = "(absent)"

@@ -63,13 +63,6 @@ class _Output:
         return max(b - a for a, b in itertools.pairwise(times) if b > since) / 1000
 
 
-def _wait_until_in_sync(cluster):
-    wait_until(lambda: all(
-        len(partition["isr_nodes"]) == len(partition["replica_nodes"])
-        for topic in topics.call(cluster, 1, "metadata", 12, topics=None)["topics"]
-        for partition in topic["partitions"]), "all replicas are in sync", _TIMEOUT_S)
-
-
 def _verify(cluster, topic, events):
     expect_equal(events["failed"], [], "the records that the producer gave up")
     stored = {offset: value.decode() for offset, value in topics.read(cluster, topic).items()}
@@ -88,7 +81,7 @@ def _verify(cluster, topic, events):
 def _kill(client, victim, protocol, session, cluster):
     topic = f"{client}-{victim}-{protocol}"
     topics.coordinator(cluster, topic)
-    _wait_until_in_sync(cluster)
+    topics.wait_until_in_sync(cluster)
     coordinator = topics.coordinator(cluster, topic)
     replicas = sorted(cluster.brokers, key=lambda broker: broker == coordinator)
     topics.create(cluster, topic, replicas=replicas)

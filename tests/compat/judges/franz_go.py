@@ -1,7 +1,8 @@
 """Runs the tests of franz-go's package kgo, each in its own process.
 
 A few tests run a second time against a secured cluster, with a client certificate. Their names then
-end with "@tls"."""
+end with "@tls". The test of transactions runs a second time with the first transaction protocol, as
+"TestTxnEtl@v1"."""
 
 import functools
 
@@ -38,7 +39,11 @@ def judge(session):
              for test in session.programs.output([program, "-test.list=^Test"]).split()
              if session.admit(test)}
     if tests:
-        with session.cluster() as cluster:
+        with session.cluster_with_transactions(2) as cluster:
             session.run(tests, cluster, jobs=4)
+    if session.admit("TestTxnEtl@v1"):
+        with session.cluster_with_transactions(1) as cluster:
+            session.run({"TestTxnEtl@v1": functools.partial(_run_test, session, program,
+                                                            "TestTxnEtl")}, cluster)
     session.run_secured({f"{test}@tls": functools.partial(_run_test, session, program, test)
                          for test in _WITH_TLS if session.admit(f"{test}@tls")}, jobs=4)

@@ -56,20 +56,25 @@ def _tests(source, scenario, protocol):
                 **({"SUBTESTS": part_filter} if part else {})}
 
 
-def _write_scripts(directory, cluster):
-    """Some tests call these scripts of a Kafka release."""
-    (directory / "bin").mkdir()
+def _write_script(path, command):
+    path.parent.mkdir(exist_ok=True)
+    path.write_text(f'#!/bin/sh\nexec {shlex.join(map(str, command))} "$@"\n', encoding="utf-8")
+    path.chmod(0o755)
+
+
+def _write_scripts(directory, source, cluster):
+    """Some tests call these scripts of a Kafka release, and test 0098 runs a Java producer."""
     login = ["--command-config", cluster.admin_properties] if cluster.tls else []
     for name, tool in (("topics", "TopicCommand"), ("acls", "AclCommand")):
-        script = directory / f"bin/kafka-{name}.sh"
-        command = shlex.join(map(str, java(f"org.apache.kafka.tools.{tool}", *login)))
-        script.write_text(f'#!/bin/sh\nexec {command} "$@"\n', encoding="utf-8")
-        script.chmod(0o755)
+        _write_script(directory / f"bin/kafka-{name}.sh",
+                      java(f"org.apache.kafka.tools.{tool}", *login))
+    # The test passes the name of the class.
+    _write_script(directory / "java/run-class.sh", java(None, classes=source / "build")[:-1])
 
 
 def _run_test(session, source, scenario, name, env, cluster):
     directory = session.new_directory(name.replace("/", "."))
-    _write_scripts(directory, cluster)
+    _write_scripts(directory, source, cluster)
     write_properties(directory / "test.conf", {
         **(cluster.librdkafka_admin() if cluster.tls else {}),
         "bootstrap.servers": cluster.bootstrap, "test.timeout.multiplier": 3,

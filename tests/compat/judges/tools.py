@@ -7,6 +7,7 @@ import time
 import topics
 from programs import java, write_properties
 from session import expect_equal
+from transactional_producer import TransactionalProducer
 from waiting import wait_until
 
 _GROUPS = "consumer.group.ConsumerGroupCommand"
@@ -166,7 +167,33 @@ def kafka_broker_api_versions(it):
 
 
 def kafka_features(it):
-    it.run("FeatureCommand", "describe")
+    it.run("FeatureCommand", "describe", r"transaction\.version\s.*FinalizedVersionLevel: 2\s")
+
+
+def kafka_transactions(it):
+    def tool(arguments, *patterns):
+        return it.run("TransactionsCommand", arguments, *patterns)
+
+    topic = it.filled_topic("transactions")
+    partition = f"--topic {topic} --partition 0"
+    done, stuck = (TransactionalProducer(it.cluster, name) for name in ("done", "stuck"))
+    done.write(topic, b"committed").end(commit=True)
+    stuck.write(topic, b"aborted")
+    tool("list", rf"^done\s+\d\s+{done.id}\s+CompleteCommit", rf"^stuck\s+\d\s+{stuck.id}\s+Ongoing")
+    tool("describe --transactional-id stuck",
+         rf"^\d\s+stuck\s+{stuck.id}\s+0\s+Ongoing\s+600000\s+\d{{13}}\s+\d+\s+{topic}-0")
+    tool(f"describe-producers {partition}", rf"^{done.id}\s+0\s.*\sNone\s*$",
+         rf"^{stuck.id}\s+0\s.*\s12\s*$")
+    # The transaction is old enough to be suspected, but its coordinator knows it.
+    for place in (partition, f"--broker-id {topics.partitions(it.cluster, topic)[0]['leader_id']}"):
+        tool(f"find-hanging {place} --max-transaction-timeout 0", r"\ATopic\s.*\n\Z")
+    tool(f"abort {partition} --start-offset 12")
+    topics.write(it.cluster, topic, 0, [b"last"], round(time.time() * 1000))
+    it.run("consumer.ConsoleConsumer", f"{partition} --offset 10 --max-messages 2 "
+           "--isolation-level read_committed", r"\Acommitted\nlast\n\Z")
+    done.write(topic, b"terminated")
+    tool("forceTerminateTransaction --transactionalId done")
+    tool(f"describe-producers {partition}", rf"^{done.id}\s.*\sNone\s*$")
 
 
 def console_producer_and_consumer(it):
@@ -245,8 +272,8 @@ def judge(session):
         kafka_delete_records_and_get_offsets, kafka_reassign_partitions,
         kafka_reassign_partitions_with_throttle, kafka_leader_election, kafka_log_dirs,
         kafka_metadata_quorum, kafka_cluster, kafka_broker_api_versions, kafka_features,
-        console_producer_and_consumer, performance_tools, client_compatibility, verifiable_classic,
-        verifiable_848])
+        kafka_transactions, console_producer_and_consumer, performance_tools, client_compatibility,
+        verifiable_classic, verifiable_848])
     if tests:
         with session.cluster() as cluster:
             session.run(tests, _Tools(session, cluster), jobs=2)

@@ -111,6 +111,24 @@ def _denied(resource, protocol, session, cluster):
     expect_equal(topics.read(cluster, it.name), {}, "the records")
 
 
+def _transactional_id(session, cluster):
+    it = _Clients(session, cluster, "transactional").allow("producer")
+    config = write_properties(session.new_directory("transactional") / "producer.properties",
+                              it.settings["producer"])
+    command = java("org.apache.kafka.tools.ProducerPerformance", "--topic", it.name,
+                   "--num-records", 10, "--record-size", 1, "--throughput", -1,
+                   "--transactional-id", it.name, "--command-config", config)
+    log = config.with_name("denied.log")
+    session.programs.run_logged(command, log, 180)
+    assert "TransactionalIdAuthorizationException" in log.read_text(encoding="utf-8"), (
+        f"the producer may use a transactional id without an ACL; see {log}")
+    run_tool(session, cluster, "AclCommand", f"--add --producer --topic {it.name} "
+             f"--transactional-id {it.name} --allow-principal User:{it.name}-producer")
+    cluster.wait_for_changes()
+    report = session.programs.output(command)
+    assert "10 records sent" in report, f"the producer has not sent its records: {report}"
+
+
 def _throttled(session, cluster):
     it = _Clients(session, cluster, "throttled")
     cluster.conclave("quota", "set", "--user", "throttled-producer", "--produce", "128KiB")
@@ -128,6 +146,7 @@ TESTS = {
     **{f"java-denied-{resource}{suffix}": functools.partial(_denied, resource, protocol)
        for resource in ("topic", "group") for protocol, suffix in (("classic", ""),
                                                                    ("consumer", "@848"))},
+    "java-transactional-id": _transactional_id,
     "java-throttled": _throttled}
 # These tests need brokers with a short connections.max.reauth.ms.
 REAUTHENTICATION_TESTS = {f"java-reauthentication-{it}": functools.partial(_reauthenticate, it)
