@@ -58,7 +58,8 @@ class Kafka:
         self._classpath = os.path.join(context.kafka, "*")
 
     def command(self, what, *arguments):
-        return [self._java, *JVM, "-cp", self._classpath, self._mains[what],
+        """`what` is a key of MAINS, or the path of a Java source file that uses Kafka's jars."""
+        return [self._java, *JVM, "-cp", self._classpath, self._mains.get(what, what),
                 *map(str, arguments)]
 
     def run(self, what, *arguments):
@@ -66,7 +67,7 @@ class Kafka:
         result = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True, timeout=1800, check=False)
         if result.returncode != 0:
-            raise ProgramFailed(f"Kafka's {self._mains[what]} exited {result.returncode}: "
+            raise ProgramFailed(f"{self._mains.get(what, what)} exited {result.returncode}: "
                                 f"{result.stdout[-2000:]}")
         return result.stdout
 
@@ -117,11 +118,11 @@ def started(context, kafka, certify=None):
         yield ",".join(addresses[3:]), [server.pid for server, _, _ in servers[3:]]
 
 
-def create_topic(kafka, bootstrap, topic, *options):
+def create_topic(kafka, bootstrap, topic, *options, partitions=6):
     def create():
         try:
             return kafka.run("topics", "--bootstrap-server", bootstrap, "--create", "--topic",
-                             topic, "--partitions", 6, "--replication-factor", 3, *options)
+                             topic, "--partitions", partitions, "--replication-factor", 3, *options)
         except ProgramFailed as failure:
             # Some brokers have not registered yet.
             if "INVALID_REPLICATION_FACTOR" in str(failure) or "larger than" in str(failure):

@@ -3,6 +3,7 @@
 import os
 import random
 import re
+import statistics
 import string
 
 import kafka
@@ -10,6 +11,16 @@ from context import MIB, RECORD
 from processes import ProgramFailed, cpu_seconds
 
 BATCHES = {"batches of 512 KiB": ["batch.size=524288", "linger.ms=5"], "default batches": []}
+
+
+def print_table(figures):
+    """`figures` has the values of each figure for "Conclave" and for "Kafka"."""
+    print("| median (lowest to highest) | Conclave | Kafka | ratio |\n| --- | --- | --- | --- |")
+    for name, values in figures.items():
+        cells = [f"{statistics.median(v):.2f} ({min(v):.2f} to {max(v):.2f})"
+                 for v in (values["Conclave"], values["Kafka"])]
+        ratio = statistics.median(values["Conclave"]) / statistics.median(values["Kafka"])
+        print(f"| {name} | {' | '.join(cells)} | {ratio:.2f} |")
 
 
 class System:

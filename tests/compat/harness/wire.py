@@ -17,6 +17,7 @@ import install
 sys.path.insert(0, str(install.protocol_packages()))
 
 from kio.index import load_entity_schema  # noqa: E402
+from kio.schema.describe_transactions.v0.response import TransactionState  # noqa: E402
 from kio.schema.errors import ErrorCode  # noqa: E402
 from kio.serial import entity_reader, entity_writer  # noqa: E402
 from kio.static.constants import EntityType  # noqa: E402
@@ -24,6 +25,9 @@ from kio.static.constants import EntityType  # noqa: E402
 CLOSED = {"connection": "closed"}
 SILENT = {"connection": "no answer"}
 _EMPTY = {"string": "", "bytes": b"", "records": b"", "uuid": None, "bool": False}
+
+# A transactional id without a transaction has the start time -1. kio reads that only as None.
+TransactionState.__dataclass_fields__["transaction_start_time"].type |= None
 
 
 def _element_type(annotation):
