@@ -15,10 +15,12 @@ from questions import (administration, classic_groups, consumer_groups, fetching
 from session import describe_failure, in_parallel
 from table import FAILED, PASSED, SKIPPED, read_list
 
-# The modules with questions, by the number of brokers that they need.
-_MODULES = {1: [administration, settings, producing, fetching, group_offsets, classic_groups,
-                consumer_groups, transactions],
-            3: [replicas]}
+# For each cluster: its brokers, how many scripts run at once, and the modules with the scripts.
+# Kafka verifies the batches of several transactions together, and then mixes up their error codes.
+_CLUSTERS = [(1, 4, [administration, settings, producing, fetching, group_offsets, classic_groups,
+                     consumer_groups]),
+             (1, 1, [transactions]),
+             (3, 1, [replicas])]
 _ACCEPTED = read_list(Path(interview.__file__).with_name("accepted.txt"))
 _ABSENT = "(absent)"
 _SHOWN_FIELDS = 6
@@ -34,20 +36,19 @@ def _interview(script, cluster):
         return {"answers": it.answers, "messages": it.messages, "failure": failure}
 
 
-def _ask(session, system, brokers, scripts):
+def _ask(session, system, brokers, jobs, scripts):
     """Returns the result of each script by its name."""
     with session.cluster(brokers, system=system) as cluster:
-        results = in_parallel(lambda script: _interview(script, cluster), scripts.values(),
-                              jobs=4 if brokers == 1 else 1)
+        results = in_parallel(lambda script: _interview(script, cluster), scripts.values(), jobs)
     return dict(zip(scripts, results))
 
 
-def _answers_of_kafka(session, brokers, scripts):
+def _answers_of_kafka(session, brokers, jobs, scripts):
     files = {name: install.cache_path("answers", (
         install.KAFKA, name, inspect.getsource(interview),
         inspect.getsource(inspect.getmodule(script)))) for name, script in scripts.items()}
     missing = {name: script for name, script in scripts.items() if not files[name].exists()}
-    results = _ask(session, "kafka", brokers, missing) if missing else {}
+    results = _ask(session, "kafka", brokers, jobs, missing) if missing else {}
     for name, file in files.items():
         if name not in results:
             results[name] = json.loads(file.read_text(encoding="utf-8"))
@@ -93,11 +94,11 @@ def _compare(session, script, kafka, tested):
 
 
 def judge(session):
-    for brokers, modules in _MODULES.items():
+    for brokers, jobs, modules in _CLUSTERS:
         named = {f"{module.__name__.partition('.')[2]}.{it.__name__}".replace("_", "-"): it
                  for module in modules for it in module.SCRIPTS}
         scripts = {name: it for name, it in named.items() if session.may_admit(name + "/")}
         if scripts:
-            kafka = _answers_of_kafka(session, brokers, scripts)
-            for name, result in _ask(session, session.against, brokers, scripts).items():
+            kafka = _answers_of_kafka(session, brokers, jobs, scripts)
+            for name, result in _ask(session, session.against, brokers, jobs, scripts).items():
                 _compare(session, name, kafka[name], result)

@@ -10,9 +10,7 @@ def coordinators(it):
         it.ask(f"v{version}", "find_coordinator", version, key=group)
     it.ask("several", "find_coordinator", 4, coordinator_keys=[group, "", group])
     listed = it.call("metadata", 12, topics=None)["topics"]
-    # The topic of transactions exists only after another script has used it.
-    it.note("internal topics", {"names": [
-        one["name"] for one in listed if one["is_internal"] and one["name"] != "__transaction_state"]})
+    it.note("internal topics", {"names": [one["name"] for one in listed if one["is_internal"]]})
     it.ask("produce to internal topic", "produce", 12,
            **produce_request(it, "__consumer_offsets", batch()))
     it.ask("none", "find_coordinator", 4)
