@@ -34,8 +34,9 @@ CONNECT_JARS = [(name, "4.3.1", "") for name in (
 # Later versions do not publish the driver of the smoke test.
 STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test"),
                 ("kafka-clients", "3.9.2", "test")]
-# The old test of exactly-once also runs with the new library, which has both transaction protocols.
-NEW_STREAMS_JARS = [("kafka-streams", KAFKA, ""), ("kafka-clients", KAFKA, ""),
+# Version 3.9 has only the first transaction protocol. Its test of exactly-once also runs with newer
+# libraries, up to 4.3.
+NEW_STREAMS_JARS = [("kafka-streams", "4.3.1", ""), ("kafka-clients", "4.3.1", ""),
                     ("kafka-streams", "3.9.2", "test")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
@@ -147,7 +148,7 @@ def streams_jars():
 
 
 def new_streams_jars():
-    """Returns a directory with the jars of the newest Kafka Streams and its test of exactly-once."""
+    """Returns a directory with the jars of Kafka Streams 4 and the test of exactly-once."""
     return _jars("streams", NEW_STREAMS_JARS)
 
 
