@@ -54,8 +54,7 @@ bool IsInternalTopicName(std::string_view name) {
 
 bool IsReservedTopicName(std::string_view name) {
   const std::string canonical = CanonicalTopicName(name);
-  return IsInternalTopicName(canonical) || canonical == "__transaction_state" ||
-         canonical == "__share_group_state";
+  return IsInternalTopicName(canonical) || canonical == "__share_group_state";
 }
 
 std::string CanonicalTopicName(std::string_view name) {
