@@ -157,7 +157,7 @@ void TransactionService::AbortProducer(const v1::AbortProducerTransactionRequest
                                                                " has no transactional id")));
   }
   peers_.Call(peers_.CoordinatorOf(producer), transaction_methods::kAbortAtCoordinator, request,
-              std::move(respond));
+              [respond](const auto& result) mutable { respond(result); });
 }
 
 void TransactionService::Describe(const v1::DescribeTransactionRequest& request,
