@@ -395,7 +395,8 @@ void GroupCoordinator::MarkUnstable(const v1::FetchOffsetsRequest& fetch,
     offset.set_leader_epoch(-1);
     *offset.mutable_error() = ErrorFromStatus(
         MakeError(v1::UNSTABLE_OFFSET_COMMIT,
-                  "a transaction that has not ended yet may change this offset; try again"));
+                  "an open transaction may change this offset. Try again after its end; "
+                  "'conclave transaction list' shows it"));
   }
 }
 

@@ -117,6 +117,9 @@ void TransactionCoordinator::Execute(Deferred deferred, Now now) {
     AddAction(coordinator::LogLine{absl::StrCat("aborts the transaction of the transactional id ",
                                                 id, " after its timeout of ",
                                                 decided.timeout.milliseconds(), " ms")});
+  } else if (decided.previous && decided.epoch_cause == v1::EPOCH_CAUSE_OPERATOR) {
+    AddAction(coordinator::LogLine{absl::StrCat("aborts the transaction of the transactional id ",
+                                                id, " at the request of an operator")});
   }
   Advance(id, now);
 }

@@ -176,14 +176,15 @@ void GroupConsumer::RetryStarting(uint64_t token, const absl::Status& why) {
     if (taking.token == token) names.push_back(name);
   }
   if (names.empty()) return;
-  executor_.PostAfter(start_pause_.Next(random_), lifetime_.Guard([this, token] {
+  const Duration pause = start_pause_.Next(random_);
+  executor_.PostAfter(pause, lifetime_.Guard([this, token] {
     for (auto it = starting_.begin(); it != starting_.end();) {
       it = it->second.token == token ? starting_.erase(it) : std::next(it);
     }
     Reconcile();
   }));
-  // The previous owner's transaction usually ends within milliseconds.
-  if (ErrorCodeOf(why) == v1::UNSTABLE_OFFSET_COMMIT) return;
+  // The previous owner's transaction usually ends within milliseconds, while the pauses are short.
+  if (ErrorCodeOf(why) == v1::UNSTABLE_OFFSET_COMMIT && pause < Duration::Milliseconds(500)) return;
   // Does not apply the reset policy: the group may have a committed offset that the member could
   // not fetch.
   Report({GroupEvent::Kind::kTrouble, std::move(names), "",

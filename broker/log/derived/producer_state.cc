@@ -65,9 +65,10 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
   }
   const ProducerEpoch epoch = found->second.epoch();
   if (header.producer_epoch < epoch && header.is_transactional()) {
-    return Refuse(Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,
-                  "its transaction has ended. It has timed out, or a newer instance has replaced "
-                  "the producer");
+    return Refuse(
+        Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,
+        "its transaction has ended. It was open for longer than its timeout, an operator has "
+        "aborted it, or a newer instance has replaced the producer");
   }
   if (header.producer_epoch < epoch) {
     return Refuse(Kind::kFenced, v1::INVALID_PRODUCER_EPOCH, header,

@@ -22,6 +22,8 @@ namespace {
 constexpr int32_t kDefaultDeleteTimeoutMs = 30'000;
 constexpr int32_t kLongestTimeoutMs = 5 * 60 * 1000;
 constexpr int64_t kHighWatermark = -1;
+constexpr Duration kFirstMarkerPause = Duration::Milliseconds(5);
+constexpr Duration kLastMarkerPause = Duration::Milliseconds(640);
 
 absl::Status CheckTopic(const MetadataImage& image, const Replica& replica) {
   const std::string& name = replica.identity().topic;
@@ -75,6 +77,17 @@ absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
                                 "with '--before end' (-1 in a request)"));
 }
 
+bool ReachesIntoTransaction(const ReplicaSet& replicas, const v1::DeleteRecordsPartition& asked) {
+  const auto id =
+      ResolvePartition(replicas.image(), {asked.topic(), asked.topic_id(), asked.partition()});
+  const Replica* replica = id.ok() ? replicas.Find(*id) : nullptr;
+  if (replica == nullptr || replica->leader() == nullptr) return false;
+  const Offset end = replica->high_watermark();
+  const Offset before =
+      asked.before_offset() == kHighWatermark ? end : Offset(asked.before_offset());
+  return replica->last_stable_offset() < std::min(before, end);
+}
+
 }  // namespace
 
 // One request. It exists until the response was sent.
@@ -83,6 +96,28 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
   Request(DeleteRecordsService& service, v1::DeleteRecordsRequest request,
           Responder<v1::DeleteRecordsResponse> respond)
       : service_(service), request_(std::move(request)), respond_(std::move(respond)) {}
+
+  // A commit returns before its markers are written, so a request that follows it may still find
+  // the transaction open. It waits for about a second.
+  void Start(const RequestContext& caller, Duration pause = kFirstMarkerPause) {
+    Executor& executor = service_.executor_;
+    if (pause > kLastMarkerPause ||
+        executor.clock().Now() + pause * 2 > caller.deadline - kDeadlineMargin ||
+        std::ranges::none_of(request_.partitions(), [this](const auto& asked) {
+          return ReachesIntoTransaction(service_.replicas_, asked);
+        })) {
+      return Run(caller.deadline, *caller.guard);
+    }
+    executor.PostAfter(
+        pause, [self = shared_from_this(), caller, pause] { self->Start(caller, pause * 2); });
+  }
+
+ private:
+  struct Wait {
+    PartitionId id;
+    Offset before;
+    std::optional<RemovalId> removal;
+  };
 
   void Run(MonotonicTime deadline, Permissions& permissions) {
     waits_.resize(static_cast<size_t>(request_.partitions_size()));
@@ -107,13 +142,6 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
     timeout_ = end - now;
     timer_ = service_.executor_.PostAt(end, [self = shared_from_this()] { self->TimeOut(); });
   }
-
- private:
-  struct Wait {
-    PartitionId id;
-    Offset before;
-    std::optional<RemovalId> removal;
-  };
 
   absl::Status Begin(const v1::DeleteRecordsPartition& asked, int index, Permissions& permissions) {
     ASSIGN_OR_RETURN(
@@ -221,8 +249,7 @@ void DeleteRecordsService::AddMethods(MethodTable& table) {
                                    absl::StrCat("the request must name 1 to ",
                                                 kMostPartitionsPerRequest, " partitions")));
         }
-        std::make_shared<Request>(*this, std::move(request), std::move(respond))
-            ->Run(context.deadline, *context.guard);
+        std::make_shared<Request>(*this, std::move(request), std::move(respond))->Start(context);
       });
 }
 

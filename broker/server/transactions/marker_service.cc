@@ -24,6 +24,17 @@ absl::Status CheckMarker(const v1::WriteMarkersRequest& request) {
   return MakeError(v1::INVALID_REQUEST, "the marker has an invalid producer or transaction number");
 }
 
+// Kafka's tool asks a broker about all its replicas.
+absl::StatusOr<const Replica*> FindLeaderOrFollower(const ReplicaSet& replicas,
+                                                    const PartitionName& name,
+                                                    Permissions& permissions) {
+  const auto leader = FindLeader(replicas, name, permissions);
+  if (ErrorCodeOf(leader.status()) != v1::NOT_LEADER_OR_FOLLOWER) return leader;
+  const Replica* follower = replicas.Find(*ResolvePartition(replicas.image(), name));
+  if (follower == nullptr) return leader;
+  return follower;
+}
+
 void AddProducers(const log::PartitionLog& log, v1::PartitionProducers& result) {
   for (const auto& [id, producer] : log.producers().producers()) {
     v1::ProducerDescription& described = *result.add_producers();
@@ -101,15 +112,15 @@ absl::StatusOr<v1::DescribeProducersResponse> MarkerService::DescribeProducers(
     result.set_topic(asked.topic());
     result.set_topic_id(asked.topic_id());
     result.set_partition(asked.partition());
-    auto leader =
-        FindLeader(replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, permissions);
+    auto replica = FindLeaderOrFollower(
+        replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, permissions);
     // Otherwise a small request could cause a huge response.
-    if (leader.ok() && !described.insert((*leader)->id()).second)
-      leader = MakeError(v1::INVALID_REQUEST, "the request names the partition more than once");
-    if (leader.ok()) {
-      AddProducers((*leader)->log(), result);
+    if (replica.ok() && !described.insert((*replica)->id()).second)
+      replica = MakeError(v1::INVALID_REQUEST, "the request names the partition more than once");
+    if (replica.ok()) {
+      AddProducers((*replica)->log(), result);
     } else {
-      *result.mutable_error() = ErrorFromStatus(leader.status());
+      *result.mutable_error() = ErrorFromStatus(replica.status());
     }
   }
   return response;

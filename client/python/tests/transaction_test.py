@@ -265,6 +265,24 @@ class TransactionTest(ClusterCase):
         self.assertEqual(self.values(target), numbers(4))
         self.assertEqual(self.admin.describe_group(topic).offsets, {(topic, 0): 4})
 
+    def test_members_say_that_they_wait_for_pending_offsets(self):
+        topic, target = self.create(records=2), self.create(suffix="2")
+        consumer = self.member(topic)
+        producer = self.impatient_producer(consumer=consumer)
+        self.copy(consumer, producer, target, 1)
+        with (broken_connection("EndTransaction", executes=False),
+              self.assertCode(ErrorCode.REQUEST_TIMED_OUT, "unknown")):
+            producer.commit()
+        consumer.close()
+        result = self.cluster.cli("consume", topic, "--group", topic, "--exit-at-end", "--timeout", 5)
+        self.assertNotEqual(result.returncode, 0)
+        self.assertIn("the group waits for its end", result.stderr)
+        events = []
+        member = self.member(topic, on_event=events.append)
+        wait_until(lambda: member.poll(0.1) or events, "the member reports something")
+        self.assertEqual((events[0].kind, events[0].error.code),
+                         ("trouble", ErrorCode.UNSTABLE_OFFSET_COMMIT))
+
     def test_pending_offsets_hold_back_readers_of_offsets(self):
         topic, target = self.create(records=2), self.create(suffix="2")
         consumer = self.member(topic)

@@ -152,9 +152,13 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   const std::string advice =
       acl ? "An ACL denies it; an administrator can see which with 'conclave acl explain"
           : "An administrator can allow it with 'conclave acl add";
+  const char* more =
+      !acl && rule_.name() == "GetMetadata"
+          ? ". A producer needs the operation write instead, and a consumer needs read"
+          : "";
   return Deny(MakeError(DenialCodeOf(request.type),
                         absl::StrCat(client_.login.principal, " lacks the permission ", operation,
-                                     " on ", resource, ". ", advice, arguments, "'")),
+                                     " on ", resource, ". ", advice, arguments, "'", more)),
               {.kind = AuditEvent::Kind::kDenial,
                .operation = operation,
                .resource = absl::StrCat(ResourceTypeName(request.type), ":",

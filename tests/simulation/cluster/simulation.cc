@@ -504,7 +504,8 @@ class Run : private control_sim::ControlPlane::Observer {
     coverage.Count("compactions of offsets", cluster_.counters().offsets_compactions);
     coverage.Count("compacted logs copied again", cluster_.counters().copied_again);
     coverage.Count("damaged replicas replaced", cluster_.counters().replaced);
-    for (int node = control_sim::ControlPlane::kControllers; node < cluster_.plane().nodes(); ++node) {
+    for (int node = control_sim::ControlPlane::kControllers; node < cluster_.plane().nodes();
+         ++node) {
       if (!cluster_.plane().IsUp(node)) continue;
       for (const broker::ReplicaSet* shard : cluster_.plane().ShardsOf(node)) {
         coverage.Count("reads from files", shard->reads().finished());

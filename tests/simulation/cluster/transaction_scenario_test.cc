@@ -116,6 +116,25 @@ TEST_P(TransactionScenario, ATransactionAtOffsetZeroIsHiddenUntilItCommits) {
   EXPECT_THAT(Read("t", /*read_committed=*/false), ElementsAre("aborted", "committed"));
 }
 
+TEST_P(TransactionScenario, RecordsCanBeDeletedAsSoonAsTheirCommitHasReturned) {
+  const auto delete_first = [this] {
+    std::optional<v1::ErrorCode> code;
+    cluster_.executor().Post([&] {
+      cluster_.DeleteRecords("t", 0, Offset(1), [&](const absl::Status& status, const auto&) {
+        code = ErrorCodeOf(status);
+      });
+    });
+    cluster_.RunUntil(kTimeout * 2, [&] { return code.has_value(); });
+    return code;
+  };
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  EXPECT_EQ(delete_first(), v1::OFFSET_OUT_OF_RANGE);
+  auto commit = FromProducer<v1::EndTransactionRequest>();
+  commit.set_commit(true);
+  ASSERT_TRUE(AskCoordinator(transaction_methods::kEndTransaction, commit).ok());
+  EXPECT_EQ(delete_first(), v1::NONE);
+}
+
 TEST_P(TransactionScenario, ALateBatchOfTheFirstVersionOpensNoTransaction) {
   ASSERT_EQ(Write("t", "first"), v1::NONE);
   End(false, /*keeps_epoch=*/true);

@@ -128,7 +128,8 @@ int ShowHealth(const Globals& globals, bool wait) {
       std::cout << "The oldest open transaction began "
                 << health->oldest_transaction().age_ms() / 1000
                 << " s ago. Its transactional id is "
-                << Printable(health->oldest_transaction().transactional_id()) << ".\n";
+                << Printable(health->oldest_transaction().transactional_id())
+                << "; 'conclave transaction describe' shows its partitions.\n";
     }
     if (healthy) {
       std::cout << (health->brokers() == 0

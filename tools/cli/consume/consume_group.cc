@@ -40,17 +40,32 @@ constexpr Duration kNotJoinedReportDelay = Duration::Seconds(5);
 // A rebalance waits half of this time for a slow reader of the output.
 constexpr Duration kRebalanceTimeout = Duration::Seconds(600);
 
+// What the events of the group consumer have shown. Thread-safe.
+struct MemberEvents {
+  void Add(const client::GroupEvent& event) {
+    if (event.kind == client::GroupEvent::Kind::kTrouble) {
+      waits_for_transaction = ErrorCodeOf(event.status) == v1::UNSTABLE_OFFSET_COMMIT;
+      return;
+    }
+    waits_for_transaction = false;
+    if (!event.status.ok()) has_lost_partitions = true;
+  }
+
+  std::atomic<bool> has_lost_partitions = false;
+  std::atomic<bool> waits_for_transaction = false;
+};
+
 class MemberCommand {
  public:
   MemberCommand(DataSession& session, client::GroupConsumer& consumer,
                 const ConsumeArguments& arguments, std::vector<std::string> topics,
-                const StopSignal& stop, std::atomic<bool>& lost)
+                const StopSignal& stop, MemberEvents& events)
       : session_(session),
         consumer_(consumer),
         arguments_(arguments),
         topics_(std::move(topics)),
         stop_(stop),
-        lost_(lost),
+        events_(events),
         output_(arguments.text),
         left_(arguments.count.value_or(INT64_MAX)) {
     // With --exit-at-end the group reads only what exists now.
@@ -123,6 +138,7 @@ class MemberCommand {
       AddNewTopics();
       RETURN_IF_ERROR(CheckTopicsIfIdle());
       ReportIfNotJoined();
+      RETURN_IF_ERROR(CheckPendingOffsets());
       // The member commits every record that it polls, so it must not poll more than it may print.
       const auto most = static_cast<size_t>(std::min<int64_t>(left_, kGroupPollRecords));
       const auto records = session_.Await<client::Consumer::PollResult>([&](auto done) {
@@ -199,7 +215,7 @@ class MemberCommand {
   // Reports printed records that were not committed. The last commit then concerns only the records
   // after them.
   void ReportRepeatedRecords() {
-    if (!lost_.exchange(false)) return;
+    if (!events_.has_lost_partitions.exchange(false)) return;
     const absl::Status committed = Commit();
     if (committed.ok()) return;
     output_.EndProgress();
@@ -223,6 +239,21 @@ class MemberCommand {
     output_.EndProgress();
     std::cerr << "conclave: cannot join group \"" << Printable(arguments_.group)
               << "\" yet, and goes on trying: " << Describe(offsets.status()) << std::endl;
+  }
+
+  // Reports once that the member waits for a transaction. With --exit-at-end, returns an error
+  // after --timeout.
+  absl::Status CheckPendingOffsets() {
+    if (!events_.waits_for_transaction) return absl::OkStatus();
+    const std::string why =
+        absl::StrCat("an open transaction may change the offsets of group \"", arguments_.group,
+                     "\", so the group waits for its end; see 'conclave transaction list'");
+    if (arguments_.exit_at_end && session_.clock().Now() >= last_record_at_ + timeout_)
+      return MakeError(v1::UNSTABLE_OFFSET_COMMIT, why);
+    if (std::exchange(has_reported_transaction_, true)) return absl::OkStatus();
+    output_.EndProgress();
+    std::cerr << "conclave: " << Printable(why) << std::endl;
+    return absl::OkStatus();
   }
 
   // Returns an error if the member could not join the group within --timeout. Used only with
@@ -299,8 +330,8 @@ class MemberCommand {
   std::optional<TopicFinder> finder_;
   MonotonicTime find_topics_at_;
   const StopSignal& stop_;
-  // Set on the executor when the member gives up partitions without a commit.
-  std::atomic<bool>& lost_;
+  MemberEvents& events_;
+  bool has_reported_transaction_ = false;
   RecordOutput output_;
   int64_t left_;
   Duration timeout_;
@@ -339,12 +370,10 @@ int ConsumeAsMember(const Globals& globals, const ConsumeArguments& arguments) {
                                     ? Duration::Milliseconds(*arguments.max_poll_interval_ms)
                                     : Duration::Infinite();
     options.rebalance_timeout = kRebalanceTimeout;
-    const auto lost = std::make_shared<std::atomic<bool>>(false);
-    options.on_event = [lost](const client::GroupEvent& event) {
-      if (event.kind != client::GroupEvent::Kind::kTrouble && !event.status.ok()) *lost = true;
-    };
+    const auto events = std::make_shared<MemberEvents>();
+    options.on_event = [events](const client::GroupEvent& event) { events->Add(event); };
     client::GroupConsumer& consumer = session.MakeGroupConsumer(std::move(options));
-    MemberCommand command(session, consumer, arguments, *std::move(topics), stop, *lost);
+    MemberCommand command(session, consumer, arguments, *std::move(topics), stop, *events);
     return command.Run(globals);
   });
 }

@@ -77,6 +77,7 @@ class ConsumeRun {
       exit_code = std::max(exit_code, Report(missing));
     }
     ReportUnread(globals_, unread_, "its records are missing here");
+    if (done_ && left_ > 0 && !arguments_.until_ms) ReportOpenTransactions();
     if (exit_code == kDone && !unread_.empty()) exit_code = kRefused;
     // If the command has no end of its own, a signal is its normal end.
     const bool has_end = arguments_.exit_at_end || arguments_.count;
@@ -286,6 +287,19 @@ class ConsumeRun {
         return consumer_.HasFailed(assignment.partition);
       });
     });
+  }
+
+  // Otherwise a partition whose records wait for a transaction would look empty.
+  void ReportOpenTransactions() {
+    const auto marks = session_.Run([this] { return marks_.known(); });
+    for (const auto& [partition, mark] : marks) {
+      if (mark.end >= mark.high_watermark) continue;
+      std::cerr << "conclave: " << ToString(partition) << " has more records from offset "
+                << mark.end.value()
+                << ", but they wait for an open transaction; see 'conclave transaction list'"
+                << std::endl;
+      return;
+    }
   }
 
   // Reports once which partitions could not be reached at the start of the command. Their records

@@ -11,12 +11,17 @@
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {
+namespace {
+
+constexpr char kRandomIdPrefix[] = "conclave-produce-";
+
+}  // namespace
 
 InputTransaction::InputTransaction(DataSession& session, const ProduceArguments& arguments,
                                    client::ProducerOptions options)
     : session_(session),
       id_(arguments.transactional_id.empty()
-              ? absl::StrCat("conclave-produce-", absl::Hex(EntropySeed()))
+              ? absl::StrCat(kRandomIdPrefix, absl::Hex(EntropySeed()))
               : arguments.transactional_id),
       timeout_(Duration::Seconds(arguments.transaction_timeout_seconds)),
       producer_(session.MakeTransactionalProducer({.producer = std::move(options),
@@ -25,7 +30,14 @@ InputTransaction::InputTransaction(DataSession& session, const ProduceArguments&
                                                    .retry_timeout = session.timeout()})) {}
 
 absl::Status InputTransaction::Begin() {
-  return session_.Await<absl::Status>([this](auto done) { producer_.Begin(std::move(done)); });
+  const auto status =
+      session_.Await<absl::Status>([this](auto done) { producer_.Begin(std::move(done)); });
+  const v1::ErrorCode code = ErrorCodeOf(status);
+  if (code != v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED || !id_.starts_with(kRandomIdPrefix))
+    return status;
+  return MakeError(code, absl::StrCat(std::string(status.message()),
+                                      ". This id is random, so first choose a lasting one with "
+                                      "--transactional-id"));
 }
 
 absl::Status InputTransaction::Commit() {

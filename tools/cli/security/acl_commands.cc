@@ -240,7 +240,8 @@ Option* AddOperationOption(Command& command, AclOptions& options) {
 std::vector<Option*> AddPermissionOptions(Command& command, AclOptions& options) {
   return {AddOperationOption(command, options),
           command.AddFlag("--producer", options.producer,
-                          "The operations write, describe and create on the topics"),
+                          "The operations write, describe and create on the topics, and write and "
+                          "describe on the transactional ids"),
           command.AddFlag("--consumer", options.consumer,
                           "The operations read and describe on the topics, and read on the groups"),
           command.AddFlag("--admin", options.admin, "All operations on all resources"),

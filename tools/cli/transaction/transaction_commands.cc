@@ -81,8 +81,9 @@ int ListTransactions(const Globals& globals, bool all) {
         transactions.Add(SummaryJson(transaction));
       PrintJson({{"transactions", transactions}});
     } else if (listed->transactions().empty()) {
-      std::cout << (all ? "There are no transactional ids.\n"
-                        : "No transaction is open. --all lists all transactional ids.\n");
+      std::cout << (all ? "There is no transactional id that you may describe.\n"
+                        : "There is no open transaction that you may describe. --all lists all "
+                          "transactional ids.\n");
     } else {
       PrintSummaries({listed->transactions().begin(), listed->transactions().end()});
     }
@@ -174,7 +175,8 @@ void AddTransactionCommands(Command& app, const Globals& globals, Run& run) {
       DescribeTransaction);
   add("abort",
       "Abort an open transaction before its timeout, so that consumers can go on. A transaction "
-      "whose commit is decided cannot be aborted",
+      "whose commit is decided cannot be aborted. A producer that uses librdkafka must be "
+      "restarted afterwards",
       AbortTransaction);
 }
 

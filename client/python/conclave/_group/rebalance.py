@@ -192,12 +192,14 @@ class Rebalancer:
         error = error or ConclaveError(
             ErrorCode.UNKNOWN_SERVER_ERROR,
             "the coordinator's answer lacks the committed offsets of these partitions")
-        # The transaction of the previous owner usually ends within milliseconds.
-        if error.code is not ErrorCode.UNSTABLE_OFFSET_COMMIT:
+        pause = self._start_pause.next()
+        # The previous owner's transaction usually ends within milliseconds, while the pauses are
+        # short.
+        if error.code is not ErrorCode.UNSTABLE_OFFSET_COMMIT or pause >= 0.5:
             self._report(GroupEvent("trouble", missing, error=error))
         if isinstance(error, AccessError):
             self._reader.report_denial(missing[0].topic, error)
-        await asyncio.sleep(self._start_pause.next())
+        await asyncio.sleep(pause)
         self._starting = {name: start for name, start in self._starting.items()
                           if start[1] != number}
         self.reconcile()
