@@ -176,7 +176,8 @@ absl::StatusOr<std::optional<TimestampedOffset>> SegmentView::FindTimestamp(int6
     }
     const BatchHeader& header = batch->header;
     if (header.base_offset >= limit) return std::nullopt;
-    if (header.max_timestamp_ms < timestamp_ms) continue;
+    // A marker has the time of its commit, which may be far later than that of the next records.
+    if (header.max_timestamp_ms < timestamp_ms || header.is_control()) continue;
     const auto found = FindTimestampIn(*batch, timestamp_ms, from, limit);
     if (!found.ok() || *found) return found;
   }

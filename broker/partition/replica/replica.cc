@@ -9,9 +9,19 @@
 #include "broker/partition/replica/remembered_producers.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/metadata/topic_name.h"
 #include "common/record/batch_check.h"
 
 namespace conclave::broker {
+namespace {
+
+// Coordinators may use a full disk's reserve like compaction. They must be able to end a
+// transaction, because its records can be deleted only after that.
+bool MayUseReserve(const Replica& replica, const FreeSpace& space) {
+  return IsInternalTopicName(replica.identity().topic) && space.HasRoomForCompaction();
+}
+
+}  // namespace
 
 using replication::FollowerReplica;
 using replication::LeaderReplica;
@@ -202,8 +212,10 @@ void Replica::FailWaitingAppends(const absl::Status& why) {
 absl::StatusOr<log::AppendResult> Replica::Append(const Buffer& batch, const BatchHeader& header) {
   CHECK(leader_ != nullptr);
   options_.space->AboutToWrite(batch.size());
-  if (const absl::Status& space = options_.space->Check(); !space.ok() && !header.is_control())
+  if (const absl::Status& space = options_.space->Check();
+      !space.ok() && !header.is_control() && !MayUseReserve(*this, *options_.space)) {
     return space;
+  }
   auto appended = log_->AppendAsLeader(batch, header, leader_->leader_epoch(), TakeAppendTime());
   if (!appended.ok() || !appended->duplicate) AfterAppend(appended.status());
   if (appended.ok() && !appended->duplicate) {
@@ -252,7 +264,11 @@ RemovalId Replica::RemoveRecords(Offset before, Callback done) {
 
 void Replica::ApplyRetention() {
   CHECK(leader_ != nullptr);
-  RemoveBefore(log_->RetentionStart(clock_.WallNow(), last_stable_offset()));
+  // An open transaction may have filled the disks, so that its marker cannot be replicated.
+  // Retention must not wait for it then.
+  const bool accepts_records = options_.space->Check().ok() && leader_->CheckAppendToAll().ok();
+  RemoveBefore(log_->RetentionStart(clock_.WallNow(),
+                                    accepts_records ? last_stable_offset() : high_watermark()));
 }
 
 void Replica::CompleteCommits() {
@@ -486,7 +502,10 @@ absl::Status Replica::Append(const Buffer& batches) {
       is_being_added_ ? options_.space->CheckForNewReplica() : options_.space->Check();
   ASSIGN_OR_RETURN(const auto checked, CheckBatchRun(batches));
   const auto is_marker = [](const PlacedBatch& batch) { return batch.header.is_control(); };
-  if (!space.ok() && !std::ranges::all_of(checked, is_marker)) return space;
+  if (!space.ok() && !std::ranges::all_of(checked, is_marker) &&
+      (is_being_added_ || !MayUseReserve(*this, *options_.space))) {
+    return space;
+  }
   absl::Status appended = log_->AppendAsFollower(batches, checked, TakeAppendTime());
   AfterAppend(appended);
   return appended;

@@ -34,9 +34,13 @@ absl::Status MissingFirstBatch(const Replica& replica, const BatchHeader& header
                    std::string(UnknownProducer(replica, header).message()));
 }
 
-bool HasOpenTransaction(const Replica& replica, const BatchHeader& header) {
+// The permission is checked for the transactional id, so the producer id must belong to that.
+// Otherwise a user could write into the transaction of another.
+bool ContinuesTransaction(const Replica& replica, const BatchHeader& header,
+                          const std::string& transactional_id, const VerificationQueue& queue) {
   const auto* open = replica.log().transactions().FindOpen(header.producer_id);
-  return open != nullptr && open->epoch == header.producer_epoch;
+  return open != nullptr && open->epoch == header.producer_epoch &&
+         queue.IsOwner(transactional_id, header.producer_id);
 }
 
 ProduceLimits LimitsOf(const Replica& replica, WallTime now) {
@@ -163,7 +167,7 @@ absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBat
   // A batch that is refused or is a duplicate is not appended, so it needs no verification.
   const bool is_new = replica.log().Classify(batch.header).kind == log::Classification::Kind::kNew;
   VerificationQueue& queue = *context_.verifications;
-  if ((!is_new || HasOpenTransaction(replica, batch.header)) &&
+  if ((!is_new || ContinuesTransaction(replica, batch.header, id, queue)) &&
       !queue.Has(id, batch.header.producer_id, replica.id())) {
     return Store(replica, batch, index);
   }
@@ -203,7 +207,8 @@ absl::Status ProduceCall::CheckTransaction(const Replica& replica, const BatchHe
   const std::optional<int32_t> number = waits_[static_cast<size_t>(index)].transaction_number;
   if (number
           ? !replica.log().producers().HasEnded(header.producer_id, header.producer_epoch, *number)
-          : HasOpenTransaction(replica, header)) {
+          : ContinuesTransaction(replica, header, request_.transactional_id(),
+                                 *context_.verifications)) {
     return absl::OkStatus();
   }
   return MakeError(

@@ -8,6 +8,7 @@ namespace {
 constexpr int64_t kMaxUnverifiedBytes = int64_t{64} << 20;
 // The approximate memory that a waiting batch needs in addition to its bytes.
 constexpr int64_t kBytesOfWait = 1'000;
+constexpr size_t kMaxOwners = 20'000;
 
 bool CanShareRequest(const VerificationQueue::Batch& a, const VerificationQueue::Batch& b) {
   return a.header.producer_epoch == b.header.producer_epoch && a.adds == b.adds;
@@ -20,6 +21,11 @@ bool VerificationQueue::Has(const std::string& transactional_id, ProducerId prod
   if (producers_.empty()) return false;
   const auto found = producers_.find({transactional_id, producer});
   return found != producers_.end() && found->second.partitions.contains(partition);
+}
+
+bool VerificationQueue::IsOwner(const std::string& transactional_id, ProducerId producer) const {
+  const auto found = owners_.find(producer);
+  return found != owners_.end() && found->second == transactional_id;
 }
 
 absl::Status VerificationQueue::Add(const std::string& transactional_id, Batch batch) {
@@ -58,6 +64,10 @@ void VerificationQueue::Ask(const Key& key) {
 }
 
 void VerificationQueue::Finish(const Key& key, size_t asked, const Result& result) {
+  if (result.ok()) {
+    if (owners_.size() >= kMaxOwners) owners_.clear();
+    owners_.try_emplace(key.second, key.first);
+  }
   Producer& producer = producers_.at(key);
   const ProducerEpoch epoch = producer.batches.front().header.producer_epoch;
   std::set<PartitionId> verified;

@@ -44,6 +44,9 @@ class VerificationQueue {
   // Returns true if a batch of the producer waits for this partition. Later ones must wait, too.
   bool Has(const std::string& transactional_id, ProducerId producer,
            const PartitionId& partition) const;
+  // Returns true if a coordinator has confirmed that the producer id belongs to the transactional
+  // id. That never changes, but the queue remembers only a limited number of producers.
+  bool IsOwner(const std::string& transactional_id, ProducerId producer) const;
   // Calls `batch.done` in a later task. Returns OVERLOADED instead if too many bytes wait.
   absl::Status Add(const std::string& transactional_id, Batch batch);
 
@@ -62,6 +65,7 @@ class VerificationQueue {
   Executor& executor_;
   // Each of these producers has one request that runs or is about to start.
   std::map<Key, Producer> producers_;
+  std::map<ProducerId, std::string> owners_;
   int64_t bytes_ = 0;
 };
 

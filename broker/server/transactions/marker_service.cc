@@ -10,6 +10,7 @@
 #include "broker/server/transactions/marker_append.h"
 #include "broker/transaction/transaction.h"
 #include "common/error/error.h"
+#include "common/metadata/topic_name.h"
 #include "common/rpc/transaction_methods.h"
 
 namespace conclave::broker {
@@ -94,6 +95,11 @@ void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request,
         replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, of_broker);
     if (!leader.ok()) {
       done(leader.status());
+      continue;
+    }
+    // No transaction has records there, so there is nothing to end.
+    if (IsInternalTopicName((*leader)->identity().topic)) {
+      done(absl::OkStatus());
       continue;
     }
     AppendMarker(**leader, marker, LeaderEpoch(request.coordinator_epoch()),

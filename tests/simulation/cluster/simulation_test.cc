@@ -38,6 +38,12 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"Kafka commits acknowledged", 400},
     {"classic assignments", 30},
     {"partitions assigned by heartbeats", 20},
+    {"commits of native", 40},
+    {"commits of kafka-v1", 20},
+    {"commits of kafka-v2", 20},
+    {"late transactional requests", 20},
+    {"transactional producer ids replaced", 3},
+    {"records copied exactly once", 200},
     // Faults of processes and disks.
     {"broker crashes", 60},
     {"leader crashes", 38},

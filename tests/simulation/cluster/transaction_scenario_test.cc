@@ -22,6 +22,16 @@ using testing::HasSubstr;
 // Sends the single requests of transactions.
 class TransactionScenario : public Scenario {
  protected:
+  static constexpr uint64_t kReservedBytes = uint64_t{64} << 20;
+
+  TransactionScenario() : Scenario(OptionsWithReserve()) {}
+
+  static ControlPlane::Options OptionsWithReserve() {
+    ControlPlane::Options options = OptionsOf(3, /*has_journal=*/true);
+    options.free_bytes_min = kReservedBytes;
+    return options;
+  }
+
   void SetUp() override {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
     ASSERT_EQ(cluster_.CreateTopic("u", 1, 3), "");
@@ -61,7 +71,7 @@ class TransactionScenario : public Scenario {
                         ProducerEpoch(static_cast<int16_t>(producer_.producer_epoch())), sequence);
     builder.SetTransactional();
     v1::ProduceRequest request;
-    request.set_transactional_id("id");
+    request.set_transactional_id(writer_);
     request.set_partitions_are_added(is_added);
     request.add_partitions()->set_topic(topic);
     request.mutable_partitions(0)->set_batch(builder.Finish()->ToString());
@@ -103,6 +113,8 @@ class TransactionScenario : public Scenario {
       cluster_.executor(),
       Random(1)};
   v1::TransactionalProducer producer_;
+  // The transactional id that Write() names.
+  std::string writer_ = "id";
 };
 
 TEST_P(TransactionScenario, ATransactionAtOffsetZeroIsHiddenUntilItCommits) {
@@ -133,6 +145,38 @@ TEST_P(TransactionScenario, RecordsCanBeDeletedAsSoonAsTheirCommitHasReturned) {
   commit.set_commit(true);
   ASSERT_TRUE(AskCoordinator(transaction_methods::kEndTransaction, commit).ok());
   EXPECT_EQ(delete_first(), v1::NONE);
+}
+
+TEST_P(TransactionScenario, NoOtherTransactionalIdCanWriteIntoAnOpenTransaction) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  writer_ = "intruder";
+  EXPECT_EQ(Write("t", "forged", 1), v1::INVALID_PRODUCER_ID_MAPPING);
+  writer_ = "id";
+  ASSERT_EQ(Write("t", "second", 1), v1::NONE);
+  End(true);
+  EXPECT_THAT(Read("t"), ElementsAre("first", "second"));
+}
+
+TEST_P(TransactionScenario, ATransactionEndsAlthoughAllDisksAreFull) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  for (int broker = kFirstBroker; broker < kFirstBroker + 3; ++broker)
+    plane().DiskOf(broker).SetCapacity(plane().DiskOf(broker).used_bytes() + kReservedBytes / 2);
+  cluster_.RunFor(Duration::Seconds(10));
+  ASSERT_EQ(Write("t", "second", 1), v1::OUT_OF_RESOURCES);
+  EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(60), [this] { return IsStable("t"); }));
+}
+
+TEST_P(TransactionScenario, ASearchByTimeDoesNotFindAMarker) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  cluster_.RunFor(Duration::Seconds(30));
+  v1::ListOffsetsRequest request;
+  v1::ListOffsetsPartition& asked = *request.add_partitions();
+  asked.set_topic("t");
+  asked.set_spec(v1::OFFSET_SPEC_TIMESTAMP);
+  asked.set_timestamp_ms(cluster_.executor().clock().WallNow().unix_millis() - 15'000);
+  End(true);
+  const auto found = Ask(cluster_.LeaderOf("t", 0), fetch_methods::kListOffsets, request).value();
+  EXPECT_EQ(found.partitions(0).offset(), -1);
 }
 
 TEST_P(TransactionScenario, ALateBatchOfTheFirstVersionOpensNoTransaction) {

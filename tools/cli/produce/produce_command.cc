@@ -58,10 +58,11 @@ std::function<void()> AddInputOptions(Command& produce, ProduceArguments& argume
 
 // Adds the options for a transaction. Returns a function that checks them.
 std::function<void()> AddTransactionOptions(Command& produce, ProduceArguments& arguments) {
-  produce.AddFlag("--atomic", arguments.atomic,
-                  "Store the whole input or nothing, in one transaction. An invalid line or a "
-                  "signal aborts it. Consumers with read_uncommitted, the default of Kafka's Java "
-                  "client, also get aborted records");
+  produce.AddFlag(
+      "--atomic", arguments.atomic,
+      "Store the whole input or nothing, in one transaction. An invalid line, SIGINT or "
+      "SIGTERM aborts it. Consumers with read_uncommitted, the default of Kafka's Java "
+      "client, also get aborted records");
   const Option* id =
       produce
           .AddOption("--transactional-id", arguments.transactional_id,

@@ -192,7 +192,8 @@ class ProduceRun {
       status = transaction.Commit();
       progress.reset();
       if (status.ok()) return tally_.Show(globals, session_.clock().Now() - begun);
-      Report(status);
+      Report(MakeError(ErrorCodeOf(status),
+                       absl::StrCat(std::string(status.message()), TimeoutAdvice(begun))));
       return HasNoEffect(ErrorCodeOf(status)) ? kRefused : kUnreachable;
     }
     progress.reset();
@@ -228,8 +229,9 @@ class ProduceRun {
 
   absl::Status SendLines() {
     return input_.ForEachLine(stop_, [this](uint64_t number, absl::StatusOr<std::string> line) {
-      if (arguments_.atomic && !tally_.FirstFailure().ok()) return input_.Abandon();
-      SendLine(number, std::move(line));
+      const auto is_doomed = [this] { return arguments_.atomic && !tally_.FirstFailure().ok(); };
+      if (!is_doomed()) SendLine(number, std::move(line));
+      if (is_doomed()) input_.Abandon();
     });
   }
 
