@@ -104,7 +104,8 @@ groups:
           summary: "A partition on {{ $labels.instance }} has lost the outcome of a transaction"
           description: >-
             The broker has aborted the transaction there, but it may have committed in other
-            partitions. The broker's log names the partition and the producer.
+            partitions. The broker's log names the partition and the producer. 'conclave transaction
+            list --all' shows its transactional id.
 
       # --- Controllers and brokers
       - alert: ConclaveNoActiveController
