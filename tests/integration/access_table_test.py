@@ -114,6 +114,9 @@ class AccessTableTest(unittest.TestCase):
             has, lacks = (f"{kind}-{resource}-{operation}" for kind in ("has", "lacks"))
             cls.add_user(lacks, ["--operation", "all", *named], ["--deny", "--operation", operation, *named])
             cls.add_user(has, ["--operation", operation, *named])
+        # TxnOffsetCommit needs the group, too.
+        cluster.must("acl", "add", "--user", "has-transactional-id-write", "--user", "lacks-transactional-id-write",
+                     "--operation", "read", "--group", NAME)
         cls.add_user("last", ["--operation", "describe", "--cluster"])
         wait_until(lambda: cls.ask_kafka("last", "DescribeLogDirs") == {"NONE"}, "the broker has the ACLs")
 
@@ -186,8 +189,8 @@ class AccessTableTest(unittest.TestCase):
             if method.name in ("ListGroups", "ListTransactions"):
                 return NAME not in text
             if status == "PERMISSION_DENIED":
-                return f"on {resource.replace('-', ' ')}" in text.replace("the ", "") or method.name == "InitProducerId"
-            return f"{resource.upper()}_AUTHORIZATION_FAILED" in errors
+                return f"on {resource}" in text.replace("the ", "") or method.name == "InitProducerId"
+            return f"{resource.upper().replace('-', '_')}_AUTHORIZATION_FAILED" in errors
         self.assertEqual([is_denied(client) for client in
                           ("nobody", f"lacks-{resource}-{operation}", f"has-{resource}-{operation}")], [True, True, False])
 
@@ -247,6 +250,8 @@ class AccessTableTest(unittest.TestCase):
             return ("group_id", NAME.encode()) not in self.kafka_fields(client, api)
         if api == "ListTransactions":
             return ("transactional_id", NAME.encode()) not in self.kafka_fields(client, api, duration_filter=-1)
+        if (api, client) == ("TxnOffsetCommit", "nobody"):
+            resource = "group"
         code = "CLUSTER" if api == "InitProducerId" else resource.upper().replace("-", "_")
         return f"{code}_AUTHORIZATION_FAILED" in self.ask_kafka(client, api)
 

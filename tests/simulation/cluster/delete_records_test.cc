@@ -69,7 +69,8 @@ class DeleteRecords : public Scenario {
   v1::FetchPartitionResult FetchAt(int64_t offset) {
     v1::FetchRequest request;
     request.set_decode(true);
-    request.set_max_wait_ms(1);
+    // A new leader may not know its high watermark yet.
+    request.set_max_wait_ms(2'000);
     v1::FetchPartition* asked = request.add_partitions();
     asked->set_topic("t");
     asked->set_offset(offset);

@@ -21,6 +21,7 @@
 #include "common/rpc/produce_methods.h"
 #include "common/rpc/security_methods.h"
 #include "common/rpc/server.h"
+#include "common/rpc/transaction_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {
@@ -73,8 +74,8 @@ class Operations : public Scenario {
     broker_ = cluster_.LeaderOf("t", 0);
     plane().BrokerAt(broker_).AddMethods(table_);
     v1::CreateAclsRequest acls;
-    for (const auto type :
-         {v1::RESOURCE_TYPE_TOPIC, v1::RESOURCE_TYPE_GROUP, v1::RESOURCE_TYPE_CLUSTER}) {
+    for (const auto type : {v1::RESOURCE_TYPE_TOPIC, v1::RESOURCE_TYPE_GROUP,
+                            v1::RESOURCE_TYPE_CLUSTER, v1::RESOURCE_TYPE_TRANSACTIONAL_ID}) {
       *acls.add_acls() =
           metadata_testing::AclFor("alice", v1::ACL_OPERATION_ALL, type,
                                    type == v1::RESOURCE_TYPE_CLUSTER ? kClusterResource : "*");
@@ -303,6 +304,53 @@ class Operations : public Scenario {
     EXPECT_EQ(Try(security_methods::kDescribeQuotas, v1::DescribeQuotasRequest()).quotas_size(), 0);
   }
 
+  // Returns a transactional id that this broker coordinates.
+  std::string FindOwnTransactionalId() {
+    v1::FindTransactionCoordinatorRequest find;
+    find.set_transactional_id("id");
+    // The first request creates the coordinators' topic.
+    EXPECT_FALSE(CallAs(kAlice, transaction_methods::kFindTransactionCoordinator, find).ok());
+    cluster_.RunFor(Duration::Seconds(3));
+    for (int i = 0; i < 100; ++i) {
+      find.set_transactional_id("id-" + std::to_string(i));
+      if (Try(transaction_methods::kFindTransactionCoordinator, find).broker_id() == broker_) break;
+    }
+    return find.transactional_id();
+  }
+
+  void TryTransactions() {
+    namespace methods = transaction_methods;
+    const std::string id = FindOwnTransactionalId();
+    const auto with_id = [&id](auto request) {
+      request.set_transactional_id(id);
+      return request;
+    };
+    auto init = with_id(v1::InitTransactionsRequest());
+    init.set_timeout_ms(60'000);
+    const v1::TransactionalProducer producer = Try(methods::kInitTransactions, init);
+    const auto with_producer = [&producer](auto request) {
+      request.set_producer_id(producer.producer_id());
+      request.set_producer_epoch(producer.producer_epoch());
+      return request;
+    };
+    auto add = with_producer(with_id(v1::AddToTransactionRequest()));
+    add.add_partitions()->set_topic("t");
+    EXPECT_EQ(Try(methods::kAddToTransaction, add).partitions_size(), 0);
+    EXPECT_EQ(Try(methods::kDescribeTransaction, with_id(v1::DescribeTransactionRequest())).state(),
+              v1::TRANSACTION_STATE_ONGOING);
+    EXPECT_EQ(Try(methods::kListTransactions, v1::ListTransactionsRequest()).transactions_size(),
+              1);
+    v1::DescribeProducersRequest describe;
+    describe.add_partitions()->set_topic("t");
+    EXPECT_EQ(Try(methods::kDescribeProducers, describe).partitions_size(), 1);
+    EXPECT_TRUE(Try(methods::kAbortProducerTransaction,
+                    with_producer(v1::AbortProducerTransactionRequest()))
+                    .was_open());
+    EXPECT_FALSE(
+        Try(methods::kAbortTransaction, with_id(v1::AbortTransactionRequest())).was_open());
+    Try(methods::kEndTransaction, with_producer(with_id(v1::EndTransactionRequest())));
+  }
+
   // Operations whose success would need a group without members, or a broker that is gone: here the
   // answer of the service itself is enough.
   template <class Request, class Response>
@@ -325,6 +373,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   TryKafkaGroups();
   TryAdministration();
   TrySecurity();
+  TryTransactions();
   v1::DeleteGroupRequest no_group;
   no_group.set_group("nobody's");
   TryRefusal(group_methods::kDeleteGroup, no_group);
@@ -337,6 +386,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   // The test must cover all operations except those that brokers call on each other.
   for (const std::string& name : table_.Names()) {
     if (name.find("ReplicationService") != std::string::npos) continue;
+    if (name.find("TransactionPeerService") != std::string::npos) continue;
     EXPECT_TRUE(tried_.contains(name)) << name;
   }
 }
