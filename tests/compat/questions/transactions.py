@@ -102,13 +102,19 @@ class _Producer:
             "describe_transactions", 0, transactional_ids=[self.name])["transaction_states"][0])
 
 
+def _topic(it, partitions=1):
+    """Markers are years newer than the records here. Kafka would start a segment for them, and its
+    fetches end with a segment."""
+    return it.topic(partitions=partitions, settings={"segment.ms": str(2**62)})
+
+
 def _log(it, topic):
     """Returns the batches of partition 0. Markers have the time at which they were written."""
     return it.call("fetch", 12, **fetch_request(it, topic, {0: 0}))["responses"][0]["partitions"][0]
 
 
 def initialization(it):
-    topic, producer = it.topic(), _Producer(it, 1)
+    topic, producer = _topic(it), _Producer(it, 1)
     it.ask("coordinator", "find_coordinator", 4, key_type=1, coordinator_keys=[producer.name])
     listed = it.call("metadata", 12, topics=[{"name": "__transaction_state"}])["topics"][0]
     it.note("internal topic", {"is_internal": listed["is_internal"]})
@@ -135,7 +141,7 @@ def initialization(it):
 
 
 def adding(it):
-    topic, group, producer = it.topic(partitions=2), it.group(), _Producer(it, 1)
+    topic, group, producer = _topic(it, 2), it.group(), _Producer(it, 1)
     it.note("unknown partition", producer.add(topic, [0, 7]))
     it.note("unknown topic", producer.add(it.name("none")))
     it.note("internal topic", producer.add("__transaction_state"))
@@ -163,7 +169,7 @@ def adding(it):
 
 
 def _endings(it, protocol):
-    topic, producer = it.topic(), _Producer(it, protocol)
+    topic, producer = _topic(it), _Producer(it, protocol)
     it.note("commit of nothing", producer.end(True))
     it.note("abort of nothing", producer.end(False))
     for number, (name, commit) in enumerate((("commit", True), ("abort", False))):
@@ -190,7 +196,7 @@ def endings_v2(it):
 
 
 def batches(it):
-    topic, producer = it.topic(), _Producer(it, 2)
+    topic, producer = _topic(it), _Producer(it, 2)
     it.note("without name", producer.send(topic, transactional_id=None))
     it.note("unknown name", producer.send(topic, transactional_id=it.name("none")))
     it.note("future epoch", producer.send(topic, epoch=9))
@@ -217,14 +223,14 @@ def _ask_as_fenced(it, producer, topic, group, epoch):
 
 
 def fencing(it):
-    topic, group, producer = it.topic(), it.group(), _Producer(it, 2)
+    topic, group, producer = _topic(it), it.group(), _Producer(it, 2)
     producer.write(topic)
     producer.init()
     _ask_as_fenced(it, producer, topic, group, 0)
 
 
 def timeouts(it):
-    topic, group, producer = it.topic(), it.group(), _Producer(it, 2, timeout=500)
+    topic, group, producer = _topic(it), it.group(), _Producer(it, 2, timeout=500)
     producer.write(topic)
     producer.wait_while("Ongoing", "Prepare")
     it.note("described", producer.describe())
@@ -242,7 +248,7 @@ def reading(it):
                 it.ask(f"{when} offset {timestamp} {name}", "list_offsets", 7,
                        **offsets_request(topic, timestamp, isolation_level=level))
 
-    topic, first, second = it.topic(), _Producer(it, 2, "first"), _Producer(it, 2, "second")
+    topic, first, second = _topic(it), _Producer(it, 2, "first"), _Producer(it, 2, "second")
     first.write(topic)
     produce(it, topic, batch())
     second.write(topic)
@@ -261,7 +267,7 @@ def _offsets(it, protocol):
         return it.call("offset_fetch", version, require_stable=require_stable, group_id=group,
                        topics=topics, groups=[{"group_id": group, "topics": topics}])
 
-    topic, group, producer = it.topic(partitions=2), it.group(), _Producer(it, protocol)
+    topic, group, producer = _topic(it, 2), it.group(), _Producer(it, protocol)
     it.note("first", producer.commit_offset(group, topic, 5))
     it.note("pending", {"v7": fetch(version=7), "v9": fetch(), "not stable": fetch(False)})
     producer.end(True)
@@ -312,7 +318,7 @@ def descriptions(it):
             {"name": topic, "partition_indexes": [0, 1, 7]},
             {"name": it.name("none"), "partition_indexes": [0]}])))
 
-    topic, producer = it.topic(partitions=2), _Producer(it, 2, "open")
+    topic, producer = _topic(it, 2), _Producer(it, 2, "open")
     _Producer(it, 2, "empty")
     producer.write(topic)
     listed("all")

@@ -294,7 +294,7 @@ class Operations : public Scenario {
     EXPECT_EQ(Try(security_methods::kDescribeUsers, v1::DescribeUsersRequest()).users_size(), 0);
     Try(security_methods::kCreateAcls, v1::CreateAclsRequest());
     Try(security_methods::kDeleteAcls, v1::DeleteAclsRequest());
-    EXPECT_EQ(Try(security_methods::kDescribeAcls, v1::DescribeAclsRequest()).acls_size(), 3);
+    EXPECT_EQ(Try(security_methods::kDescribeAcls, v1::DescribeAclsRequest()).acls_size(), 4);
     v1::ExplainAccessRequest explain;
     explain.set_principal(kAlice);
     explain.set_resource_type(v1::RESOURCE_TYPE_CLUSTER);
