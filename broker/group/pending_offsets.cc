@@ -9,7 +9,8 @@ namespace {
 
 using PendingOffsets = std::map<PendingKey, PendingOffset>;
 
-// Returns a copy, because each new record changes the image.
+// Returns the pending offsets of a group for one partition. They are a copy, so that the caller can
+// write records while it iterates over them.
 PendingOffsets PendingOf(const RecordWriter& writer, const std::string& name,
                          const PartitionId& partition) {
   const Group* group = writer.image().Find(name);

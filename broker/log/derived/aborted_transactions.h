@@ -10,8 +10,8 @@
 
 namespace conclave::log {
 
-// Some aborted transactions of a log, for one read or one pass of compaction. It is a copy, so any
-// thread can use it.
+// The aborted transactions in the part of a log that one read or one compaction covers. The object
+// does not refer to the log, so any thread can use it.
 class AbortedTransactions {
  public:
   void Add(ProducerId producer, Offset first_offset, Offset marker) {

@@ -40,7 +40,7 @@ class TransactionIndex {
     Offset stable_before;
     friend bool operator==(const Marker&, const Marker&) = default;
   };
-  // The lists are in the order of their markers.
+  // The whole state of the index. `aborted` and `markers` are sorted by the offset of the marker.
   struct Contents {
     std::map<ProducerId, Open> open;
     std::deque<Aborted> aborted;

@@ -20,7 +20,8 @@ namespace conclave::cluster_sim {
 // - All replicas have the same content at each offset that they still have.
 // - A replica has the latest record of each key, unless that is a tombstone.
 // - A tombstone stays for delete.retention.ms, and no value of its key stays longer.
-// - A record of a transaction counts only after its commit, and keeps its mark until then.
+// - A record of a transaction replaces older values only after the transaction has committed. Its
+//   batch keeps the transactional bit until then.
 class CompactedHistory {
  public:
   struct Record {

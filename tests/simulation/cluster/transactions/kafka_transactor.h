@@ -41,7 +41,8 @@ class KafkaTransactor {
   kafka::Future<bool> Send(client::ProducerRecord record);
   kafka::Future<bool> SendOffset(Number number);
 
-  // Retries until a final answer; returns nullopt if it gives up.
+  // Sends the request until the response has no retriable error. Returns nullopt after too many
+  // attempts.
   template <class Request>
   kafka::Future<std::optional<typename Request::Response>> Call(Target target, int16_t version,
                                                                 Request request);
