@@ -64,7 +64,8 @@ void IsrChanges::Propose(const PartitionId& id, LeaderEpoch leader_epoch,
   }
   for (const replication::IsrMember& member : proposal.isr) {
     v1::IsrMember* proto = alteration.add_new_isr();
-    proto->set_broker_id(member.broker.value());
+    proto->set_broker_id(BrokerOf(member.broker).value());
+    proto->set_is_future(IsFutureId(member.broker));
     proto->set_broker_epoch(member.epoch.value());
   }
   proposals_[id] = std::move(alteration);

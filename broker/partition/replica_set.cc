@@ -21,11 +21,14 @@ std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const Metad
                                                                      const Partition* partition) {
   std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers;
   for (const auto& [id, broker] : image.brokers()) {
-    const BrokerDirectory* directory =
-        partition == nullptr ? nullptr : broker.FindDirectory(partition->DirectoryOn(id));
-    const bool is_online = directory != nullptr && !directory->offline;
-    brokers[id] = {broker.epoch, broker.IsEligible() && is_online,
-                   is_online && directory->cannot_write};
+    for (const BrokerId member : {id, FutureIdOf(id)}) {
+      const BrokerDirectory* directory =
+          partition == nullptr ? nullptr : broker.FindDirectory(partition->DirectoryOn(member));
+      if (member != id && directory == nullptr) continue;
+      const bool is_online = directory != nullptr && !directory->offline;
+      brokers[member] = {broker.epoch, broker.IsEligible() && is_online,
+                         is_online && directory->cannot_write};
+    }
   }
   return brokers;
 }
@@ -180,7 +183,7 @@ bool ReplicaSet::SkipUnassignedLog(const DataDirectory::Found& found) {
   // log needs.
   remover_.RemoveAllUnassigned();
   const PartitionId id{found.identity.topic_id, found.identity.partition};
-  if (options_.shard.IsAssigned(id, image_.FindPartition(id))) return false;
+  if (options_.shard.Holds(id, image_.FindPartition(id))) return false;
   logs_.MoveAway(id, found.directory, remover_.FolderAtStart(id));
   return true;
 }
@@ -280,9 +283,8 @@ void ReplicaSet::DeletePartitionsOf(TopicId topic) {
 
 void ReplicaSet::ApplyBrokers() {
   std::map<BrokerId, ReplicationReceiver::Address> addresses;
-  for (const auto& [id, broker] : image_.brokers()) {
-    if (id != self()) addresses[id] = {broker.endpoint, broker.epoch};
-  }
+  // A future replica may follow its own broker.
+  for (const auto& [id, broker] : image_.brokers()) addresses[id] = {broker.endpoint, broker.epoch};
   receiver_.SetBrokers(std::move(addresses));
   partitions_.ForEachReplica([this](Replica& replica) {
     if (replica.leader() == nullptr) return;
@@ -296,7 +298,7 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
   const Topic* topic = image_.FindTopic(id.topic);
   const Partition* partition = image_.FindPartition(id);
   if (topic == nullptr || partition == nullptr || run_state_.has_failed()) return;
-  if (!options_.shard.IsAssigned(id, partition)) return remover_.RemoveUnassigned(id);
+  if (!options_.shard.Holds(id, partition)) return remover_.RemoveUnassigned(id);
   if (partitions_.FindDamagedLog(id) != nullptr) repair_.Repair(id, *partition);
   if (partitions_.FindDamagedLog(id) != nullptr || run_state_.has_failed()) return;
   const ReplicaHandle replica = FindForUpdate(id);
@@ -311,10 +313,13 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
 }
 
 void ReplicaSet::ApplyRole(const Topic& topic, const Partition& partition, Replica& replica) {
-  replica.SetInIsr(partition.InIsr(self()));
-  replica.SetNotCompared(partition.WasNotCompared(self()));
-  replica.SetBeingAdded(partition.IsBeingAdded(self()) && !partition.InIsr(self()));
-  if (partition.leader == self()) {
+  const BrokerId member = options_.shard.MemberIn(partition);
+  replica.SetFuture(IsFutureId(member));
+  replica.SetInIsr(partition.InIsr(member));
+  replica.SetNotCompared(partition.WasNotCompared(member));
+  replica.SetBeingAdded(replica.is_future() ||
+                        (partition.IsBeingAdded(member) && !partition.InIsr(member)));
+  if (partition.leader == member) {
     BecomeLeader(topic, partition, replica);
   } else if (partition.leader == kNoBroker) {
     receiver_.End(replica.id());
@@ -333,6 +338,10 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
   state.isr = partition.isr;
   state.elr = partition.elr;
   state.added = partition.adding;
+  if (const PartitionReplica* future = partition.future()) {
+    state.replicas.push_back(FutureIdOf(future->broker));
+    state.added.push_back(FutureIdOf(future->broker));
+  }
   if (partition.flush_policy == v1::FLUSH_POLICY_REPLICATED) {
     state.flush_policy = replication::FlushPolicy::kReplicated;
   } else {
@@ -379,7 +388,7 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
 std::optional<log::PartitionIdentity> ReplicaSet::IdentityOfNewLog(const PartitionId& id) {
   const LogCreation* creation = partitions_.FindCreation(id);
   if (creation == nullptr) return std::nullopt;
-  if (options_.shard.IsAssigned(id, image_.FindPartition(id))) {
+  if (options_.shard.Holds(id, image_.FindPartition(id))) {
     return log::PartitionIdentity{image_.FindTopic(id.topic)->name, id.topic, id.index};
   }
   if (!creation->error.ok()) logs_.DeleteUnfinishedLog(id);
@@ -433,12 +442,19 @@ void ReplicaSet::EverySecond() {
     });
   }
   recovery_.LogProgress();
+  if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
     RetryFailedCreations();
     journal_.Update();
     if (reporter_.HasDamage()) reporter_.Update();
     if (!logs_.IsMoving()) checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
   }
+}
+
+void ReplicaSet::EndFollowerReads() {
+  partitions_.ForEachReplica([this](Replica& replica) {
+    if (replica.has_readers()) ReplicaHandle(pending_, &replica)->NotifyReaders();
+  });
 }
 
 void ReplicaSet::RefreshSetAside() {

@@ -148,6 +148,11 @@ class ReplicaSet {
   TrafficByTopic& traffic() { return opener_.traffic(); }
   ReadScheduler& reads() { return reads_; }
   const ReadScheduler& reads() const { return reads_; }
+  // Reports that a consumer reads from a follower of this shard.
+  void NoteReader(const Replica& follower) {
+    follower.NoteReader();
+    receiver_.NoteReader();
+  }
   // See ReplicationReceiver::UnreachableLeaders().
   std::map<BrokerId, absl::Status> UnreachableLeaders() const {
     return receiver_.UnreachableLeaders();
@@ -176,6 +181,9 @@ class ReplicaSet {
   void OnLeaseChanged();
   void OnTruncated(const PartitionId& id, const absl::Status& result);
   void RefreshSetAside();
+  // Lets the consumers of followers check them again. Without the controller, the broker would not
+  // notice that it follows a deposed leader.
+  void EndFollowerReads();
   LogCreator::Events CreatorEvents();
 
   // Called for a log that could not be opened because of too few file descriptors or too little

@@ -247,6 +247,11 @@ class LeaderReplica {
   Offset log_end() const { return log_position_.end; }
   const std::vector<BrokerId>& isr() const { return state_.isr; }
   bool InIsr(BrokerId broker) const;
+  // Returns true if the high watermark waits for this replica: it is in the ISR or in a proposed
+  // one.
+  bool IsAwaited(BrokerId broker) const {
+    return InIsr(broker) || (proposed_ && proposed_->contains(broker));
+  }
   bool HasProposalInFlight() const { return proposed_.has_value(); }
 
  private:

@@ -46,6 +46,9 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory, bool with_
     log.set_topic_id(replica.id().topic.ToBytes());
     log.set_partition(replica.id().index.value());
     log.set_directory(directory);
+    log.set_appended_bytes(replica.appended_bytes());
+    log.set_sent_bytes(replica.sent_bytes());
+    log.set_is_future(replica.is_future());
     log.set_size_bytes(replica.log().size_bytes());
     log.set_log_start_offset(replica.log().log_start().value());
     log.set_high_watermark(replica.high_watermark().value());

@@ -282,6 +282,10 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   Forward(table, admin_methods::kCreatePartitions, Repeatable::kYes);
   Forward(table, admin_methods::kReassignPartitions, Repeatable::kYes);
   Forward(table, admin_methods::kUnregisterBroker, Repeatable::kNo);
+  Forward(table, admin_methods::kDecommissionBroker, Repeatable::kYes);
+  Forward(table, admin_methods::kAlterBalance, Repeatable::kYes);
+  Forward(table, admin_methods::kGetBalance, Repeatable::kYes);
+  Forward(table, admin_methods::kAlterBrokerConfigs, Repeatable::kYes);
   Forward(table, admin_methods::kAlterConfigs, Repeatable::kYes);
   Forward(table, admin_methods::kElectLeaders, Repeatable::kYes);
   Forward(table, admin_methods::kDescribeTopics, Repeatable::kYes);
@@ -434,7 +438,9 @@ std::string BrokerNode::WhyNotReady(bool in_sync) const {
   size_t missing = 0;
   std::string first;
   for (const PartitionId& id : image().PartitionsOn(config_.broker_id)) {
-    if (image().FindPartition(id)->InIsr(config_.broker_id)) continue;
+    // A broker that receives a new replica is as ready as before.
+    const Partition& partition = *image().FindPartition(id);
+    if (partition.InIsr(config_.broker_id) || partition.IsBeingAdded(config_.broker_id)) continue;
     if (missing++ == 0)
       first = absl::StrCat(image().FindTopic(id.topic)->name, "-", id.index.value());
   }

@@ -22,6 +22,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/fs/posix_file_system.h"
+#include "common/identity/identity.h"
 #include "common/metrics/monitoring.h"
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
@@ -120,6 +121,17 @@ absl::StatusOr<std::unique_ptr<security::SecurityRuntime>> StartSecurity(
   return security::SecurityRuntime::Start(config, name, online, clock);
 }
 
+// A broker that a decommission has removed ends with success, so that nobody restarts it.
+[[noreturn]] void EndBroker(const std::string& directory, const absl::Status& why) {
+  if (ErrorCodeOf(why) != v1::POLICY_VIOLATION) EndProcess(why);
+  PosixFileSystem fs;
+  const absl::Status written = WriteFileAtomically(fs, JoinPath(directory, kDecommissionedFileName),
+                                                   std::string(why.message()) + "\n");
+  LOG_IF(ERROR, !written.ok()) << Describe(written);
+  google::FlushLogFiles(google::INFO);
+  std::_Exit(0);
+}
+
 absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(auto config, MakeBrokerConfig(settings));
   const PosixFileSystem fs;
@@ -147,20 +159,20 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport(tls->client_security(), static_cast<size_t>(threads.plan().network));
   Listeners* health = nullptr;
-  auto created =
-      BrokerNode::Create(config, name.cluster_id,
-                         {.transport = transport,
-                          .executor = executor,
-                          .shards = threads.shards(),
-                          .random = Random(EntropySeed()),
-                          .on_fatal = [](const absl::Status& why) { EndProcess(why); },
-                          .on_serving = [&health](bool serving) { health->SetServing(serving); },
-                          .gate = guard->gate(),
-                          .describe_security =
-                              [&](v1::NodeSecurity& described) {
-                                tls->Describe(described);
-                                guard->Describe(described);
-                              }});
+  auto created = BrokerNode::Create(
+      config, name.cluster_id,
+      {.transport = transport,
+       .executor = executor,
+       .shards = threads.shards(),
+       .random = Random(EntropySeed()),
+       .on_fatal = [&online](const absl::Status& why) { EndBroker(online.front(), why); },
+       .on_serving = [&health](bool serving) { health->SetServing(serving); },
+       .gate = guard->gate(),
+       .describe_security =
+           [&](v1::NodeSecurity& described) {
+             tls->Describe(described);
+             guard->Describe(described);
+           }});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods;

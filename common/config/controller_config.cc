@@ -73,6 +73,22 @@ const SettingsSchema& ControllerSettings() {
               "leader.balance.interval.ms", 300000, 0, 86400000,
               "How often the controller moves leadership back to the preferred replicas. It skips "
               "brokers that have not been up for this long. 0: never."),
+          MillisecondsSetting("balance.interval.ms", BalanceConfig().interval.milliseconds(), 100,
+                              3600000,
+                              "How often the balancer asks the brokers for their sizes and makes a "
+                              "plan while nothing moves."),
+          MillisecondsSetting("balance.settle.ms", BalanceConfig().settle_time.milliseconds(), 0,
+                              86400000,
+                              "The balancer starts no moves for this long after a broker has "
+                              "stopped or started again, or after the active controller has "
+                              "changed. This pauses it during a rolling restart."),
+          MillisecondsSetting("balance.broker.gone.ms", BalanceConfig().gone_time.milliseconds(),
+                              1000, 31536000000,
+                              "The balancer replaces the replicas of a broker that has been down, "
+                              "or of a directory that has been offline, for this long."),
+          IntegerSetting(
+              "balance.disk.max.percent", BalanceConfig().max_disk_percent, 10, 100,
+              "The balancer fills no disk above this, and moves replicas away from fuller disks."),
       }));
   return *kSchema;
 }
@@ -125,6 +141,10 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
   config.broker_session_grace = settings.Milliseconds("broker.session.grace.ms");
   config.power_loss_election_wait = settings.Milliseconds("power.loss.election.wait.ms");
   config.leader_balance_interval = settings.Milliseconds("leader.balance.interval.ms");
+  config.balance = {settings.Milliseconds("balance.interval.ms"),
+                    settings.Milliseconds("balance.settle.ms"),
+                    settings.Milliseconds("balance.broker.gone.ms"),
+                    static_cast<int>(settings.Integer("balance.disk.max.percent"))};
   config.snapshot_bytes =
       static_cast<uint64_t>(settings.Integer("metadata.log.max.record.bytes.between.snapshots"));
   config.snapshot_interval = settings.Milliseconds("metadata.log.max.snapshot.interval.ms");

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/config/balance_config.h"
 #include "common/config/endpoint.h"
 #include "common/config/security_config.h"
 #include "common/config/setting.h"
@@ -45,6 +46,7 @@ struct ControllerConfig {
   Duration power_loss_election_wait = Duration::Seconds(30);
   // How often the controller moves leaderships back to the preferred replicas. Zero: never.
   Duration leader_balance_interval;
+  BalanceConfig balance;
 
   // The controller writes a snapshot when the entries since the last one have this size, or the
   // first of them has this age.

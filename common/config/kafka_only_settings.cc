@@ -30,6 +30,13 @@ SettingDefinition IgnoredInteger(const char* key, int64_t default_value, int64_t
   return definition;
 }
 
+SettingDefinition ThrottledReplicas(const char* key) {
+  auto definition = WithoutEffect(key, SettingType::kText, "", "");
+  definition.documentation =
+      "Set by Kafka's reassignment tool. It limits only moves that a Kafka client starts later.";
+  return definition;
+}
+
 SettingDefinition OnlyFalse(const char* key, const char* why) {
   auto definition = WithoutEffect(key, SettingType::kChoice, "false", why);
   definition.choices = {"false"};
@@ -42,7 +49,6 @@ SettingDefinition OnlyFalse(const char* key, const char* why) {
 std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
   constexpr char kProducerCompresses[] = "only producers compress records";
   constexpr char kNoRemoteStorage[] = "Conclave has no remote storage yet";
-  constexpr char kNoThrottle[] = "replication is not throttled";
   return {
       IgnoredInteger("compression.gzip.level", -1, -1, 9, kProducerCompresses),
       IgnoredInteger("compression.lz4.level", 9, 1, 17, kProducerCompresses),
@@ -51,8 +57,8 @@ std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
       IgnoredInteger("file.delete.delay.ms", 60000, 0, INT64_MAX, "only brokers have this setting"),
       IgnoredInteger("flush.messages", INT64_MAX, 1, INT64_MAX,
                      "flush.policy decides when records are synced"),
-      WithoutEffect("follower.replication.throttled.replicas", SettingType::kText, "", kNoThrottle),
-      WithoutEffect("leader.replication.throttled.replicas", SettingType::kText, "", kNoThrottle),
+      ThrottledReplicas("follower.replication.throttled.replicas"),
+      ThrottledReplicas("leader.replication.throttled.replicas"),
       IgnoredInteger("local.retention.bytes", -2, -2, INT64_MAX, kNoRemoteStorage),
       IgnoredInteger("local.retention.ms", -2, -2, INT64_MAX, kNoRemoteStorage),
       IgnoredInteger("max.decompressed.message.bytes", INT32_MAX - 8, 0, INT32_MAX,

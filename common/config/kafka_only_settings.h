@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_CONFIG_KAFKA_ONLY_SETTINGS_H_
 #define CONCLAVE_COMMON_CONFIG_KAFKA_ONLY_SETTINGS_H_
 
+#include <string_view>
 #include <vector>
 
 #include "common/config/setting.h"
@@ -11,6 +12,11 @@ namespace conclave {
 // accept them, because programs such as Kafka Streams and MirrorMaker set them. A value that would
 // promise a missing feature is refused.
 std::vector<SettingDefinition> KafkaOnlyTopicSettings();
+
+// Returns true for the broker settings in which Kafka's reassignment tool stores its limits.
+inline bool IsThrottleRate(std::string_view key) {
+  return key == "leader.replication.throttled.rate" || key == "follower.replication.throttled.rate";
+}
 
 }  // namespace conclave
 

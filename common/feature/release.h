@@ -16,6 +16,8 @@ using FeatureLevel = int32_t;
 inline constexpr FeatureLevel kFirstLevel = 1;
 // This level adds transactions.
 inline constexpr FeatureLevel kTransactionLevel = 2;
+// This level adds the balancer, decommissions, limits of moves, and moves between directories.
+inline constexpr FeatureLevel kBalanceLevel = 3;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

@@ -27,6 +27,8 @@ struct Identity {
 };
 
 inline constexpr char kIdentityFileName[] = "meta.properties";
+// A broker leaves this file in its first directory when a decommission has removed it.
+inline constexpr char kDecommissionedFileName[] = "decommissioned";
 
 // Writes the identity file atomically and durably.
 absl::Status WriteIdentity(FileSystem& fs, const std::string& directory, const Identity& identity);

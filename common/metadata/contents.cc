@@ -74,6 +74,7 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   for (const auto& [name, user] : security.users->users()) *proto.add_users() = user;
   for (v1::Acl& acl : security.acls->ToList()) *proto.add_acls() = std::move(acl);
   for (v1::Quota& quota : security.quotas->ToList()) *proto.add_quotas() = std::move(quota);
+  if (*balance != BalanceState()) *proto.mutable_balance() = balance->ToRecord();
   proto.mutable_feature_level()->set_feature_level(feature_level);
   proto.mutable_feature_level()->set_required_level(required_level);
   proto.set_next_producer_id(next_producer_id.value());

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/feature/release.h"
+#include "common/metadata/balance_state.h"
 #include "common/metadata/broker.h"
 #include "common/metadata/copy_on_write.h"
 #include "common/metadata/deleted_topics.h"
@@ -38,6 +39,7 @@ struct MetadataContents {
   CopyOnWrite<TopicMap> topics;
   CopyOnWrite<DeletedTopics> deleted_topics;
   SecurityMetadata security;
+  CopyOnWrite<BalanceState> balance;
   FeatureLevel feature_level = kFirstLevel;
   FeatureLevel required_level = kFirstLevel;
 

@@ -110,7 +110,8 @@ void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
     partitions.emplace_back();
     ++partition_count_;
     Index(id, partition);
-  } else if (partition.replicas != partitions[index].replicas) {
+  } else if (partition.replicas != partitions[index].replicas ||
+             partition.IsMoving() != partitions[index].IsMoving()) {
     Unindex(id, partitions[index]);
     Index(id, partition);
   } else if (partition.leader != partitions[index].leader) {
@@ -133,6 +134,7 @@ void MetadataImage::Index(const PartitionId& id, const Partition& partition) {
     partitions_on_[replica.broker].Edit().insert(id);
   }
   partitions_led_by_[partition.leader].Edit().insert(id);
+  if (partition.IsMoving()) moving_.Edit().insert(id);
 }
 
 void MetadataImage::Unindex(const PartitionId& id, const Partition& partition) {
@@ -140,6 +142,7 @@ void MetadataImage::Unindex(const PartitionId& id, const Partition& partition) {
     EraseFrom(partitions_on_, replica.broker, id);
   }
   EraseFrom(partitions_led_by_, partition.leader, id);
+  if (partition.IsMoving()) moving_.Edit().erase(id);
 }
 
 }  // namespace conclave

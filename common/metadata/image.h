@@ -76,6 +76,7 @@ class MetadataImage {
   // The topics that were deleted last. No new topic can get one of their ids.
   const DeletedTopics& deleted_topics() const { return *contents_.deleted_topics; }
   const SecurityMetadata& security() const { return contents_.security; }
+  const BalanceState& balance() const { return *contents_.balance; }
   // Nodes may write everything up to feature_level(). All nodes must support required_level(),
   // which is greater between the two steps of an upgrade.
   FeatureLevel feature_level() const { return contents_.feature_level; }
@@ -100,6 +101,8 @@ class MetadataImage {
   const std::set<PartitionId>& PartitionsOn(BrokerId broker) const;
   // Returns all partitions that `broker` leads. With kNoBroker, returns those without a leader.
   const std::set<PartitionId>& PartitionsLedBy(BrokerId broker) const;
+  // Returns all partitions for which Partition::IsMoving() is true.
+  const std::set<PartitionId>& MovingPartitions() const { return *moving_; }
 
   friend bool operator==(const MetadataImage& a, const MetadataImage& b);
 
@@ -126,6 +129,7 @@ class MetadataImage {
   CopyOnWrite<std::map<std::string, TopicId>> topic_by_canonical_name_;
   std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>> partitions_on_;
   std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>> partitions_led_by_;
+  CopyOnWrite<std::set<PartitionId>> moving_;
   size_t partition_count_ = 0;
 };
 

@@ -55,6 +55,10 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
     *record.mutable_quota() = quota;
     RETURN_IF_ERROR(visit(record));
   }
+  if (proto.has_balance()) {
+    *record.mutable_balance() = proto.balance();
+    RETURN_IF_ERROR(visit(record));
+  }
   if (proto.next_producer_id() != 0) {
     record.mutable_producer_ids()->set_next_producer_id(proto.next_producer_id());
     RETURN_IF_ERROR(visit(record));

@@ -58,6 +58,48 @@ absl::Status CheckReplicas(const Partition& partition) {
   return absl::OkStatus();
 }
 
+absl::Status CheckMove(const Partition& partition) {
+  if (!partition.move) return absl::OkStatus();
+  const PartitionReplica* future = partition.future();
+  if (partition.IsReassigned() == (future != nullptr))
+    return InvalidPartition("a move must change either brokers or a directory");
+  if (future != nullptr && (!partition.HasReplica(future->broker) || future->directory.IsNone() ||
+                            future->directory == partition.DirectoryOn(future->broker))) {
+    return InvalidPartition("a future replica is not in another directory of a replica's broker");
+  }
+  return CheckSubset(partition, partition.move->previous, "the list of previous replicas");
+}
+
+void FillReplica(const PartitionReplica& replica, v1::Replica& proto) {
+  proto.set_broker_id(replica.broker.value());
+  proto.set_directory_id(replica.directory.ToBytes());
+}
+
+absl::StatusOr<PartitionReplica> ReadReplica(const v1::Replica& proto) {
+  const auto directory = DirectoryId::FromBytes(proto.directory_id());
+  if (directory) return PartitionReplica{BrokerId(proto.broker_id()), *directory};
+  return InvalidPartition(absl::StrCat("the directory id of the replica on broker ",
+                                       proto.broker_id(), " has ", proto.directory_id().size(),
+                                       " bytes instead of 16"));
+}
+
+void FillMove(const PartitionMove& move, v1::PartitionMove& proto) {
+  proto.set_reason(move.reason);
+  proto.set_bytes_per_second(move.bytes_per_second);
+  for (const BrokerId broker : move.previous) proto.add_previous(broker.value());
+  proto.set_was_placed_by_hand(move.was_placed_by_hand);
+  if (move.future) FillReplica(*move.future, *proto.mutable_future());
+}
+
+absl::StatusOr<PartitionMove> ReadMove(const v1::PartitionMove& proto) {
+  PartitionMove move{proto.reason(), proto.bytes_per_second(), Typed(proto.previous()),
+                     proto.was_placed_by_hand()};
+  if (proto.has_future()) {
+    ASSIGN_OR_RETURN(move.future, ReadReplica(proto.future()));
+  }
+  return move;
+}
+
 template <class Record>
 void FillState(const PartitionId& id, const Partition& partition, Record& record) {
   record.set_topic_id(id.topic.ToBytes());
@@ -108,7 +150,27 @@ bool Partition::HasReplica(BrokerId broker) const {
                      [broker](const PartitionReplica& r) { return r.broker == broker; });
 }
 
+std::vector<PartitionReplica> Partition::Copies() const {
+  if (future() != nullptr) return {*future()};
+  std::vector<PartitionReplica> copies;
+  for (const BrokerId broker : adding) {
+    if (!InIsr(broker)) copies.push_back({broker, DirectoryOn(broker)});
+  }
+  return copies;
+}
+
+std::vector<PartitionReplica> Partition::Target() const {
+  std::vector<PartitionReplica> target;
+  for (const PartitionReplica& replica : replicas) {
+    if (Contains(removing, replica.broker)) continue;
+    target.push_back(future() != nullptr && future()->broker == replica.broker ? *future()
+                                                                               : replica);
+  }
+  return target;
+}
+
 DirectoryId Partition::DirectoryOn(BrokerId broker) const {
+  if (future() != nullptr && FutureIdOf(future()->broker) == broker) return future()->directory;
   const auto found = std::ranges::find(replicas, broker, &PartitionReplica::broker);
   return found == replicas.end() ? DirectoryId() : found->directory;
 }
@@ -143,6 +205,7 @@ std::vector<BrokerId> Partition::InAssignmentOrder(const std::vector<BrokerId>& 
 
 absl::Status CheckPartition(const Partition& partition) {
   RETURN_IF_ERROR(CheckReplicas(partition));
+  RETURN_IF_ERROR(CheckMove(partition));
   const std::pair<const std::vector<BrokerId>*, const char*> subsets[] = {
       {&partition.isr, "the ISR"},
       {&partition.elr, "the ELR"},
@@ -207,11 +270,10 @@ absl::Status CheckSuccession(const Partition& before, const Partition& after) {
 v1::PartitionRecord ToRecord(const PartitionId& id, const Partition& partition) {
   v1::PartitionRecord record;
   FillState(id, partition, record);
-  for (const PartitionReplica& replica : partition.replicas) {
-    v1::Replica* out = record.add_replicas();
-    out->set_broker_id(replica.broker.value());
-    out->set_directory_id(replica.directory.ToBytes());
-  }
+  for (const PartitionReplica& replica : partition.replicas)
+    FillReplica(replica, *record.add_replicas());
+  if (partition.move) FillMove(*partition.move, *record.mutable_move());
+  record.set_is_placed_by_hand(partition.is_placed_by_hand);
   for (BrokerId broker : partition.adding) record.add_adding(broker.value());
   for (BrokerId broker : partition.removing) record.add_removing(broker.value());
   return record;
@@ -227,7 +289,8 @@ v1::MetadataRecord RecordOfChange(const PartitionId& id, const Partition& before
                                   const Partition& after) {
   v1::MetadataRecord record;
   if (after.replicas == before.replicas && after.adding == before.adding &&
-      after.removing == before.removing) {
+      after.removing == before.removing && after.move == before.move &&
+      after.is_placed_by_hand == before.is_placed_by_hand) {
     *record.mutable_partition_change() = ToChangeRecord(id, after);
   } else {
     *record.mutable_partition() = ToRecord(id, after);
@@ -239,14 +302,12 @@ absl::StatusOr<Partition> PartitionFromRecord(const v1::PartitionRecord& record)
   Partition partition;
   ReadState(record, partition);
   for (const v1::Replica& replica : record.replicas()) {
-    const auto directory = DirectoryId::FromBytes(replica.directory_id());
-    if (!directory) {
-      return InvalidPartition(absl::StrCat("the directory id of the replica on broker ",
-                                           replica.broker_id(), " has ",
-                                           replica.directory_id().size(), " bytes instead of 16"));
-    }
-    partition.replicas.push_back({BrokerId(replica.broker_id()), *directory});
+    ASSIGN_OR_RETURN(partition.replicas.emplace_back(), ReadReplica(replica));
   }
+  if (record.has_move()) {
+    ASSIGN_OR_RETURN(partition.move, ReadMove(record.move()));
+  }
+  partition.is_placed_by_hand = record.is_placed_by_hand();
   partition.adding = Typed(record.adding());
   partition.removing = Typed(record.removing());
   return partition;
@@ -257,6 +318,8 @@ Partition PartitionAfter(const Partition& before, const v1::PartitionChangeRecor
   after.replicas = before.replicas;
   after.adding = before.adding;
   after.removing = before.removing;
+  after.move = before.move;
+  after.is_placed_by_hand = before.is_placed_by_hand;
   ReadState(record, after);
   return after;
 }

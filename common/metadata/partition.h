@@ -32,6 +32,24 @@ struct PartitionReplica {
   friend constexpr bool operator==(const PartitionReplica&, const PartitionReplica&) = default;
 };
 
+// A future replica follows the leader like the replica of a separate broker. These functions
+// convert between the id of a broker and the negative id under which its future replica takes part
+// in replication. The negative ids are neither stored nor sent.
+constexpr BrokerId FutureIdOf(BrokerId broker) { return BrokerId(-2 - broker.value()); }
+constexpr bool IsFutureId(BrokerId id) { return id < kNoBroker; }
+constexpr BrokerId BrokerOf(BrokerId id) { return IsFutureId(id) ? FutureIdOf(id) : id; }
+
+// See v1::PartitionMove.
+struct PartitionMove {
+  v1::MoveReason reason = v1::MOVE_REASON_OPERATOR;
+  uint64_t bytes_per_second = 0;
+  std::vector<BrokerId> previous = {};
+  bool was_placed_by_hand = false;
+  std::optional<PartitionReplica> future = {};
+
+  friend bool operator==(const PartitionMove&, const PartitionMove&) = default;
+};
+
 struct Partition {
   // The replicas in assignment order; the first one is the preferred leader. There is at least one,
   // and at most one on each broker.
@@ -62,15 +80,27 @@ struct Partition {
   std::vector<BrokerId> removing;
   // See PartitionRecord.not_compared. These replicas are not in the ISR.
   std::vector<BrokerId> not_compared;
+  // See PartitionRecord.
+  std::optional<PartitionMove> move;
+  bool is_placed_by_hand = false;
 
+  // Returns true if replicas move to other brokers.
   bool IsReassigned() const { return !adding.empty() || !removing.empty(); }
+  // Returns true if replicas move to other brokers or to another directory.
+  bool IsMoving() const { return IsReassigned() || future() != nullptr; }
+  // Returns nullptr unless a replica moves to another directory of its broker.
+  const PartitionReplica* future() const { return move && move->future ? &*move->future : nullptr; }
+  // Returns the new replicas that are not in sync yet, including the future replica.
+  std::vector<PartitionReplica> Copies() const;
+  // Returns the replicas that remain after the move, with the directories that they will have.
+  std::vector<PartitionReplica> Target() const;
   // Returns the number of replicas that limits the effective min.insync.replicas. Replicas that a
   // reassignment is adding do not count, because they may not have all records yet.
   size_t ReplicasForMinIsr() const { return replicas.size() - adding.size(); }
 
   bool HasReplica(BrokerId broker) const;
   // Returns the directory of the broker's replica. Returns the empty id if the broker has no
-  // replica.
+  // replica. Also accepts the result of FutureIdOf().
   DirectoryId DirectoryOn(BrokerId broker) const;
   bool IsBeingAdded(BrokerId broker) const;
   // Returns true if the broker has a replica and no reassignment is removing it.
@@ -97,8 +127,8 @@ absl::Status CheckSuccession(const Partition& before, const Partition& after);
 
 v1::PartitionRecord ToRecord(const PartitionId& id, const Partition& partition);
 
-// Returns a record with all fields except `replicas`, `adding` and `removing`. Use it only if these
-// three have not changed.
+// Returns a record without `replicas`, `adding`, `removing`, `move` and `is_placed_by_hand`. Use it
+// only if these have not changed.
 v1::PartitionChangeRecord ToChangeRecord(const PartitionId& id, const Partition& partition);
 
 // Returns the record for the change from `before` to `after`: a PartitionChangeRecord if that is

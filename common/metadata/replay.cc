@@ -73,6 +73,8 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.quota());
     case v1::MetadataRecord::kFeatureLevel:
       return Replay(record.feature_level());
+    case v1::MetadataRecord::kBalance:
+      return Replay(record.balance());
     case v1::MetadataRecord::RECORD_NOT_SET:
       break;
   }
@@ -177,6 +179,13 @@ absl::Status MetadataReplay::Replay(const v1::FeatureLevelRecord& record) {
       });
   contents.feature_level = record.feature_level();
   contents.required_level = record.required_level();
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::BalanceRecord& record) {
+  ASSIGN_OR_RETURN(BalanceState state, BalanceState::FromRecord(record));
+  undo_.push_back([this, before = image_.contents_.balance] { image_.contents_.balance = before; });
+  image_.contents_.balance.Edit() = std::move(state);
   return absl::OkStatus();
 }
 

@@ -49,6 +49,7 @@ class MetadataReplay {
   absl::Status Replay(const v1::AclRecord& record);
   absl::Status Replay(const v1::Quota& record);
   absl::Status Replay(const v1::FeatureLevelRecord& record);
+  absl::Status Replay(const v1::BalanceRecord& record);
   // Returns the security metadata for a change, which RollBack() undoes.
   SecurityMetadata& EditSecurity();
 

@@ -26,6 +26,17 @@ struct ShardScope {
   bool IsAssigned(const PartitionId& id, const Partition* partition) const {
     return partition != nullptr && partition->DirectoryOn(broker) == directory && Owns(id);
   }
+  // Like IsAssigned(), but a future replica counts, too.
+  bool Holds(const PartitionId& id, const Partition* partition) const {
+    return partition != nullptr && partition->DirectoryOn(MemberIn(*partition)) == directory &&
+           Owns(id);
+  }
+  // Returns the id under which the log in this directory takes part in the partition's replication.
+  BrokerId MemberIn(const Partition& partition) const {
+    const PartitionReplica* future = partition.future();
+    return future != nullptr && *future == PartitionReplica{broker, directory} ? FutureIdOf(broker)
+                                                                               : broker;
+  }
 };
 
 // Returns which of the `count` shards of a directory serves a partition. The partitions of a topic

@@ -3,6 +3,7 @@
 
 #include "common/rpc/method.h"
 #include "conclave/v1/admin.pb.h"
+#include "conclave/v1/balance.pb.h"
 #include "conclave/v1/health.pb.h"
 
 // The methods of AdminService (proto/conclave/v1/admin_service.proto).
@@ -18,8 +19,16 @@ inline constexpr Method<v1::ReassignPartitionsRequest, v1::ReassignPartitionsRes
     kReassignPartitions{"/conclave.v1.AdminService/ReassignPartitions"};
 inline constexpr Method<v1::UnregisterBrokerRequest, v1::UnregisterBrokerResponse>
     kUnregisterBroker{"/conclave.v1.AdminService/UnregisterBroker"};
+inline constexpr Method<v1::DecommissionBrokerRequest, v1::DecommissionBrokerResponse>
+    kDecommissionBroker{"/conclave.v1.AdminService/DecommissionBroker"};
+inline constexpr Method<v1::AlterBalanceRequest, v1::AlterBalanceResponse> kAlterBalance{
+    "/conclave.v1.AdminService/AlterBalance"};
+inline constexpr Method<v1::GetBalanceRequest, v1::GetBalanceResponse> kGetBalance{
+    "/conclave.v1.AdminService/GetBalance"};
 inline constexpr Method<v1::DescribeTopicsRequest, v1::DescribeTopicsResponse> kDescribeTopics{
     "/conclave.v1.AdminService/DescribeTopics"};
+inline constexpr Method<v1::AlterConfigsRequest, v1::AlterConfigsResponse> kAlterBrokerConfigs{
+    "/conclave.v1.AdminService/AlterBrokerConfigs"};
 inline constexpr Method<v1::AlterConfigsRequest, v1::AlterConfigsResponse> kAlterConfigs{
     "/conclave.v1.AdminService/AlterConfigs"};
 inline constexpr Method<v1::ElectLeadersRequest, v1::ElectLeadersResponse> kElectLeaders{

@@ -34,6 +34,27 @@ absl::StatusOr<const Broker*> FindIncarnation(const MetadataImage& image, Broker
   return broker;
 }
 
+absl::Status UnknownBroker(BrokerId id) {
+  return MakeError(v1::BROKER_ID_NOT_REGISTERED,
+                   absl::StrCat("there is no broker ", id.value(),
+                                "; 'conclave broker list' shows all brokers"));
+}
+
+absl::StatusOr<const BrokerDirectory*> FindDirectory(const MetadataImage& image, BrokerId id,
+                                                     std::string_view path) {
+  const Broker* broker = image.FindBroker(id);
+  if (broker == nullptr) return UnknownBroker(id);
+  while (path.size() > 1 && path.ends_with('/')) path.remove_suffix(1);
+  std::string paths;
+  for (const BrokerDirectory& directory : broker->directories) {
+    if (directory.path == path) return &directory;
+    absl::StrAppend(&paths, paths.empty() ? "" : ", ", directory.path);
+  }
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat("broker ", id.value(), " has no such data directory; it has ", paths));
+}
+
 absl::Status CheckClusterId(const MetadataImage& image, std::string_view bytes) {
   if (image.cluster_id().IsNone()) {
     return MakeError(v1::NOT_READY, "the new cluster is not ready yet; retry in a moment");
@@ -63,6 +84,19 @@ v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced) {
 v1::MetadataRecord StoppingRecord(const Broker& broker) {
   v1::MetadataRecord record = ChangeRecordOf(broker);
   record.mutable_broker_change()->set_stopping(true);
+  return record;
+}
+
+v1::MetadataRecord UnregisterRecord(const Broker& broker) {
+  v1::MetadataRecord record;
+  record.mutable_unregister_broker()->set_broker_id(broker.id.value());
+  record.mutable_unregister_broker()->set_broker_epoch(broker.epoch.value());
+  return record;
+}
+
+v1::MetadataRecord RecordOf(const BalanceState& balance) {
+  v1::MetadataRecord record;
+  *record.mutable_balance() = balance.ToRecord();
   return record;
 }
 

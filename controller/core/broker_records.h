@@ -17,6 +17,14 @@ namespace conclave::controller {
 absl::StatusOr<const Broker*> FindIncarnation(const MetadataImage& image, BrokerId id,
                                               BrokerEpoch epoch);
 
+// Returns a data directory of a broker. The errors BROKER_ID_NOT_REGISTERED and INVALID_REQUEST
+// name what exists instead. The pointer is valid until the image changes.
+absl::StatusOr<const BrokerDirectory*> FindDirectory(const MetadataImage& image, BrokerId id,
+                                                     std::string_view path);
+
+// Returns BROKER_ID_NOT_REGISTERED with a message for an operator.
+absl::Status UnknownBroker(BrokerId id);
+
 // Checks a cluster id from a request. Returns INCONSISTENT_CLUSTER_ID if it differs from the
 // image's, and NOT_READY if the image has no cluster id yet.
 absl::Status CheckClusterId(const MetadataImage& image, std::string_view bytes);
@@ -29,6 +37,8 @@ v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced);
 // Returns the record that marks a broker as stopping.
 v1::MetadataRecord StoppingRecord(const Broker& broker);
 v1::MetadataRecord DirectoryRecord(const Broker& broker, const BrokerDirectory& changed);
+v1::MetadataRecord UnregisterRecord(const Broker& broker);
+v1::MetadataRecord RecordOf(const BalanceState& balance);
 
 }  // namespace conclave::controller
 

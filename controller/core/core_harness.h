@@ -17,7 +17,10 @@ class CoreHarness {
  public:
   static constexpr uint64_t kSeed = 1;
 
-  CoreHarness() : core(ControllerCore::Options(), Random(kSeed)) { Activate(); }
+  explicit CoreHarness(FeatureLevel level = kFirstLevel)
+      : core({.initial_level = level}, Random(kSeed)) {
+    Activate();
+  }
 
   void Activate() {
     term = term + 1;

@@ -53,6 +53,8 @@ void FillPartition(const Topic& topic, PartitionIndex index, const Partition& pa
   out.set_flush_policy(record.flush_policy());
   *out.mutable_adding() = record.adding();
   *out.mutable_removing() = record.removing();
+  if (record.has_move()) *out.mutable_move() = record.move();
+  out.set_is_placed_by_hand(record.is_placed_by_hand());
   out.set_problem(ProblemOf(topic, partition));
 }
 
@@ -125,6 +127,7 @@ v1::DescribeClusterResponse DescribeCluster(const MetadataImage& image) {
     out.set_leads(static_cast<int32_t>(image.PartitionsLedBy(id).size()));
     out.set_replicas(static_cast<int32_t>(image.PartitionsOn(id).size()));
     out.set_rack(broker.rack);
+    out.set_is_decommissioned(image.balance().IsDecommissioned(id));
     *out.mutable_listeners() = ToRegistration(broker).listeners();
     for (const BrokerDirectory& directory : broker.directories)
       out.add_directory_ids(directory.id.ToBytes());

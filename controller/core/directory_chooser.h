@@ -20,8 +20,9 @@ class DirectoryChooser {
   DirectoryChooser(const MetadataImage& image, const ReplicaReports& reports)
       : image_(image), reports_(reports) {}
 
-  // Returns a directory that is online. One that cannot write is chosen only if there is no other.
-  DirectoryId Choose(const Broker& broker);
+  // Returns a directory that is online. One that is decommissioned or cannot write is chosen only
+  // if there is no other. `leads` is true for a preferred leader; these are spread, too.
+  DirectoryId Choose(const Broker& broker, bool leads = false);
 
  private:
   void CountReplicas(BrokerId broker);
@@ -30,6 +31,7 @@ class DirectoryChooser {
   const ReplicaReports& reports_;
   std::set<BrokerId> counted_;
   std::map<DirectoryId, size_t> replicas_;
+  std::map<DirectoryId, int64_t> leaders_;
 };
 
 }  // namespace conclave::controller

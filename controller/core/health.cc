@@ -264,9 +264,8 @@ class HealthAssessment {
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DOWN, "is not active",
         broker.stopping ? "it has been stopped" : cause,
         "If its process has ended, read the end of its log and start it. If the process is paused "
-        "or hangs, continue or restart it; if it runs, read its log. If it will not return, move "
-        "its replicas with "
-        "'conclave topic reassign' and remove it with 'conclave broker unregister'");
+        "or hangs, continue or restart it; if it runs, read its log. If it will not return, remove "
+        "it with 'conclave broker decommission'");
   }
 
   void AddUnreachable(const Broker& broker, const std::string& error) {

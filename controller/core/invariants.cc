@@ -71,6 +71,11 @@ absl::Status CheckElr(const MetadataImage& image, const PartitionId& id,
 // Checks that a reassignment has ended if all of its conditions are met.
 absl::Status CheckReassignment(const MetadataImage& image, const PartitionId& id,
                                const Partition& partition) {
+  if (const PartitionReplica* future = partition.future();
+      future != nullptr &&
+      image.FindBroker(future->broker)->FindDirectory(future->directory) == nullptr) {
+    return Violation(id, "the future replica is in a directory that its broker does not have");
+  }
   if (!partition.IsReassigned() || partition.leader == kNoBroker) return absl::OkStatus();
   bool could_lead = false;
   for (const PartitionReplica& replica : partition.replicas) {
@@ -98,16 +103,18 @@ absl::Status ForEachPartition(const MetadataImage& image, Visit visit) {
 absl::Status CheckIndexes(const MetadataImage& image) {
   std::map<BrokerId, std::set<PartitionId>> on;
   std::map<BrokerId, std::set<PartitionId>> led;
+  std::set<PartitionId> moving;
   size_t count = 0;
   const auto gather = [&](const PartitionId& id, const Partition& partition) {
     ++count;
     for (const PartitionReplica& replica : partition.replicas) on[replica.broker].insert(id);
     led[partition.leader].insert(id);
+    if (partition.IsMoving()) moving.insert(id);
     return absl::OkStatus();
   };
   RETURN_IF_ERROR(ForEachPartition(image, gather));
-  bool agree =
-      count == image.partition_count() && led[kNoBroker] == image.PartitionsLedBy(kNoBroker);
+  bool agree = count == image.partition_count() && moving == image.MovingPartitions() &&
+               led[kNoBroker] == image.PartitionsLedBy(kNoBroker);
   for (const auto& [id, broker] : image.brokers()) {
     agree = agree && on[id] == image.PartitionsOn(id) && led[id] == image.PartitionsLedBy(id);
   }

@@ -12,6 +12,7 @@
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/leadership_plan.h"
+#include "controller/core/moves.h"
 #include "controller/core/reassignment.h"
 
 namespace conclave::controller {
@@ -64,6 +65,8 @@ class IsrChange {
     RETURN_IF_ERROR(CheckMembers());
     Partition after = *before_;
     ChangeIsr(after, ProposedIsr(), Minimum());
+    if (std::ranges::any_of(proposal_.new_isr(), &v1::IsrMember::is_future))
+      FinishDirectoryMove(after);
     if (proposal_.synced() && !IsUnsyncedAcknowledged(image_.FindTopic(id_.topic)->configs)) {
       after.flush_policy = v1::FLUSH_POLICY_FSYNC;
     }
@@ -143,6 +146,10 @@ class IsrChange {
     std::set<BrokerId> seen;
     for (const v1::IsrMember& member : proposal_.new_isr()) {
       const BrokerId id(member.broker_id());
+      if (member.is_future()) {
+        RETURN_IF_ERROR(CheckFuture(id, BrokerEpoch(member.broker_epoch())));
+        continue;
+      }
       if (!seen.insert(id).second || !before_->HasReplica(id)) {
         return MakeError(
             v1::INVALID_REQUEST,
@@ -159,7 +166,16 @@ class IsrChange {
     return absl::OkStatus();
   }
 
-  absl::Status CheckEligible(BrokerId id, BrokerEpoch epoch) const {
+  absl::Status CheckFuture(BrokerId id, BrokerEpoch epoch) const {
+    if (before_->future() != nullptr && before_->future()->broker == id)
+      return CheckEligible(FutureIdOf(id), epoch);
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("broker ", id.value(), " has no future replica of ", name_));
+  }
+
+  // `member` is the id of a broker or of its future replica.
+  absl::Status CheckEligible(BrokerId member, BrokerEpoch epoch) const {
+    const BrokerId id = BrokerOf(member);
     const auto ineligible = [&](std::string why) {
       return MakeError(v1::INELIGIBLE_REPLICA,
                        absl::StrCat("broker ", id.value(), " cannot join the ISR of ", name_, ": ",
@@ -172,10 +188,11 @@ class IsrChange {
                                      ", but its current epoch is ", broker->epoch.value()));
     }
     if (broker->fenced) return ineligible("it is fenced");
-    if (!broker->IsOnline(before_->DirectoryOn(id))) return ineligible("its directory is offline");
+    if (!broker->IsOnline(before_->DirectoryOn(member)))
+      return ineligible("its directory is offline");
     // A member of the ISR may stay while it is stopping. Otherwise a proposal that only removes
     // another member would fail.
-    if (broker->stopping && !before_->InIsr(id)) return ineligible("it is stopping");
+    if (broker->stopping && !before_->InIsr(member)) return ineligible("it is stopping");
     return absl::OkStatus();
   }
 

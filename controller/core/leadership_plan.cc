@@ -9,6 +9,7 @@
 #include "common/config/topic_config.h"
 #include "common/metadata/offsets_topic.h"
 #include "controller/core/broker_names.h"
+#include "controller/core/moves.h"
 #include "controller/core/reassignment.h"
 #include "controller/core/recovered_metadata.h"
 
@@ -548,8 +549,20 @@ void LeadershipPlan::RemoveImpairedFollower(const PartitionId& id, BrokerId brok
   RemoveFromIsr(id, broker);
 }
 
+void LeadershipPlan::CancelDirectoryMoves(BrokerId broker, DirectoryId directory) {
+  for (const PartitionId& id : image_.MovingPartitions()) {
+    const Partition& partition = Current(id);
+    const PartitionReplica* future = partition.future();
+    if (future == nullptr || future->broker != broker) continue;
+    if (future->directory != directory && partition.DirectoryOn(broker) != directory) continue;
+    Edit(id).is_placed_by_hand = partition.move->was_placed_by_hand;
+    Edit(id).move.reset();
+  }
+}
+
 void LeadershipPlan::HandleLostDirectory(BrokerId broker, DirectoryId directory,
                                          const std::function<DirectoryId()>& replacement) {
+  CancelDirectoryMoves(broker, directory);
   for (const PartitionId& id : PartitionsIn(broker, directory))
     MoveLostReplica(id, broker, replacement());
 }
@@ -609,9 +622,7 @@ void LeadershipPlan::AddRecords(BatchBuilder& builder) const {
     if (after.leader != kNoBroker && after.isr.size() >= MinimumOf(id)) ClearElr(after);
     MaybeFinishReassignment(
         before, [&](BrokerId broker) { return IsEligible(broker, after); }, after);
-    if (after == before) continue;
-    after.partition_epoch = before.partition_epoch + 1;
-    builder.Add(RecordOfChange(id, before, after));
+    AddChange(id, before, std::move(after), builder);
   }
 }
 

@@ -186,6 +186,8 @@ class LeadershipPlan {
   void FenceReplica(const PartitionId& id, const Fenced& fenced);
   // Moves a replica from the ISR or the ELR to `stopped_uncleanly`, if the partition may need it.
   void RemoveUncleanReplica(const PartitionId& id, BrokerId broker);
+  // Cancels the moves within the broker that go to the directory or come from it.
+  void CancelDirectoryMoves(BrokerId broker, DirectoryId directory);
   void MoveLostReplica(const PartitionId& id, BrokerId broker, DirectoryId replacement);
 
   const MetadataImage& image_;

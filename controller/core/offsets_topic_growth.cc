@@ -25,7 +25,8 @@ OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image,
   for (int32_t index = 0; index < std::ssize(topic->partitions); ++index) {
     const Partition& partition = topic->partitions[static_cast<size_t>(index)];
     const auto possible = std::ranges::count_if(image.brokers(), [&](const auto& broker) {
-      return broker.second.IsEligible() || partition.HasReplica(broker.first);
+      return partition.HasReplica(broker.first) ||
+             (broker.second.IsEligible() && !image.balance().IsDecommissioned(broker.first));
     });
     const int32_t wanted = std::min(kDefaultReplicationFactor, static_cast<int32_t>(possible));
     if (std::ssize(partition.replicas) >= wanted) continue;
@@ -38,7 +39,7 @@ OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image,
   for (auto& [replicas, request] : by_replicas) {
     request.set_topic(topic->name);
     request.set_replication_factor(replicas);
-    auto change = ReassignPartitions(image, reports, request, random, now);
+    auto change = ReassignPartitions(image, reports, request, random, now, v1::MOVE_REASON_REPAIR);
     CHECK(change.ok()) << "the brokers were counted wrongly: " << change.status();
     for (v1::MetadataBatch& batch : change->batches) growth.batches.push_back(std::move(batch));
   }

@@ -44,12 +44,14 @@ absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t 
 }  // namespace
 
 Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
-                       const ConfigMap& configs, DirectoryChooser& directories) {
+                       bool is_placed_by_hand, const ConfigMap& configs,
+                       DirectoryChooser& directories) {
   Partition partition;
+  partition.is_placed_by_hand = is_placed_by_hand && image.feature_level() >= kBalanceLevel;
   if (IsUnsyncedAcknowledged(configs)) partition.flush_policy = v1::FLUSH_POLICY_REPLICATED;
   for (BrokerId id : brokers) {
     const Broker& broker = *image.FindBroker(id);
-    partition.replicas.push_back({id, directories.Choose(broker)});
+    partition.replicas.push_back({id, directories.Choose(broker, id == brokers.front())});
     if (broker.IsEligible()) partition.isr.push_back(id);
   }
   partition.leader = partition.isr.front();
@@ -74,6 +76,9 @@ absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
     const Broker* broker = image.FindBroker(BrokerId(id));
     if (broker == nullptr) {
       return invalid(absl::StrCat("contains broker ", id, ", which is not registered"));
+    }
+    if (image.balance().IsDecommissioned(broker->id)) {
+      return invalid(absl::StrCat("contains broker ", id, ", which is being decommissioned"));
     }
     if (std::ranges::count(brokers, broker->id) > 0) {
       return invalid(absl::StrCat("contains broker ", id, " twice"));
@@ -122,6 +127,12 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
                      absl::StrCat("the request adds ", added,
                                   " partitions, but has assignments for ", placed.size()));
   }
+  if (placed.empty() && replicas > placement.registered_count()) {
+    return MakeError(v1::INVALID_REPLICATION_FACTOR,
+                     absl::StrCat("the partitions of topic ", topic->name, " have ", replicas,
+                                  " replicas, but only ", placement.registered_count(),
+                                  " brokers are not being decommissioned; start more brokers"));
+  }
   if (request.validate_only()) return change;
   if (placed.empty()) placed = placement.Place(added, replicas, random, topic);
   DirectoryChooser directories(image, reports);
@@ -130,7 +141,8 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
     v1::MetadataRecord record;
     *record.mutable_partition() =
         ToRecord({topic->id, PartitionIndex(static_cast<int32_t>(present + i))},
-                 NewPartition(image, placed[i], topic->configs, directories));
+                 NewPartition(image, placed[i], !request.assignments().empty(), topic->configs,
+                              directories));
     builder.Add(std::move(record));
   }
   change.batches = builder.Take();

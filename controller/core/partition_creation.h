@@ -16,9 +16,10 @@ namespace conclave::controller {
 
 // Returns a new partition with replicas on `brokers`. All of them must be registered, and at least
 // one must be eligible. Replicas on eligible brokers form the ISR, and the first of these is the
-// leader.
+// leader. `is_placed_by_hand` is true if the request has named the brokers.
 Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
-                       const ConfigMap& configs, DirectoryChooser& directories);
+                       bool is_placed_by_hand, const ConfigMap& configs,
+                       DirectoryChooser& directories);
 
 // Checks the brokers that a request gives for partition `index`, which must have `replicas` of
 // them. Returns INVALID_REPLICA_ASSIGNMENT unless NewPartition() accepts them.

@@ -8,6 +8,8 @@
 #include <string>
 #include <tuple>
 
+#include "controller/core/rack_rule.h"
+
 namespace conclave::controller {
 namespace {
 
@@ -30,14 +32,13 @@ auto& Least(Candidates& candidates, KeyOf key_of) {
 }  // namespace
 
 Placement::Placement(const MetadataImage& image) {
-  std::map<std::string, size_t> racks;
+  racks_ = NumberRacks(image.brokers());
   for (const auto& [id, broker] : image.brokers()) {
+    if (image.balance().IsDecommissioned(id)) continue;
     Candidate candidate;
     candidate.broker = id;
     candidate.is_down = !broker.IsEligible();
-    if (!broker.rack.empty()) {
-      candidate.rack = racks.try_emplace(broker.rack, racks.size()).first->second;
-    }
+    candidate.rack = racks_.at(id);
     candidate.leaders = image.PartitionsLedBy(id).size();
     candidate.replicas = image.PartitionsOn(id).size();
     candidates_.push_back(candidate);
@@ -48,20 +49,21 @@ size_t Placement::broker_count() const {
   return static_cast<size_t>(std::ranges::count(candidates_, false, &Candidate::is_down));
 }
 
-bool Placement::IsRackUsed(const Candidate& candidate) const {
-  return std::find(used_racks_.begin(), used_racks_.end(), candidate.rack) != used_racks_.end();
+ptrdiff_t Placement::ReplicasInRack(const Candidate& candidate) const {
+  return std::ranges::count(used_racks_, candidate.rack);
 }
 
 Placement::Candidate& Placement::ChooseLeader(Random& random) {
-  return Least(candidates_, [&random](const Candidate& c) {
-    return std::make_tuple(c.is_down, c.topic_leaders, c.topic_replicas, c.leaders, c.replicas,
-                           random.Next());
+  return Least(candidates_, [this, &random](const Candidate& c) {
+    return std::make_tuple(c.is_down, ReplicasInRack(c), c.topic_leaders, c.topic_replicas,
+                           c.leaders, c.replicas, random.Next());
   });
 }
 
 Placement::Candidate& Placement::ChooseFollower(Random& random) {
   return Least(candidates_, [this, &random](const Candidate& c) {
-    return std::make_tuple(c.is_down, IsRackUsed(c), c.topic_replicas, c.replicas, random.Next());
+    return std::make_tuple(c.is_down, ReplicasInRack(c), c.topic_replicas, c.replicas,
+                           random.Next());
   });
 }
 
@@ -73,7 +75,7 @@ Placement::Candidate* Placement::Find(BrokerId broker) {
 
 void Placement::Assign(Candidate& candidate, bool leads) {
   candidate.chosen = true;
-  if (candidate.rack != kNoRack) used_racks_.push_back(candidate.rack);
+  used_racks_.push_back(candidate.rack);
   candidate.leaders += leads ? 1 : 0;
   candidate.topic_leaders += leads ? 1 : 0;
   ++candidate.replicas;
@@ -135,10 +137,8 @@ std::optional<std::vector<BrokerId>> Placement::Replace(const std::vector<Broker
   for (const BrokerId broker : present) {
     if (gone.contains(broker)) continue;
     ++kept;
-    Candidate* candidate = Find(broker);
-    if (candidate == nullptr) continue;
-    candidate->chosen = true;
-    if (candidate->rack != kNoRack) used_racks_.push_back(candidate->rack);
+    used_racks_.push_back(racks_.at(broker));
+    if (Candidate* candidate = Find(broker)) candidate->chosen = true;
   }
   const auto free = static_cast<size_t>(std::count_if(
       candidates_.begin(), candidates_.end(), [](const Candidate& c) { return !c.chosen; }));

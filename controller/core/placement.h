@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <vector>
@@ -18,13 +19,13 @@ namespace conclave::controller {
 // them, a new partition also gets replicas on registered brokers that are down.
 //
 // Leaders and replicas are balanced first within the topic, then within the cluster; ties are
-// broken at random. Followers go to racks that the partition does not use yet, if possible. A
-// broker without a rack counts as a separate rack.
+// broken at random. Before all that, each replica goes to a rack with the fewest replicas of its
+// partition (see RackRule). Decommissioned brokers get no replicas.
 class Placement {
  public:
   explicit Placement(const MetadataImage& image);
 
-  // The number of eligible brokers, and of all registered brokers.
+  // The number of eligible brokers, and of all registered ones. Decommissioned ones do not count.
   size_t broker_count() const;
   size_t registered_count() const { return candidates_.size(); }
 
@@ -45,13 +46,10 @@ class Placement {
                                                Random& random);
 
  private:
-  static constexpr size_t kNoRack = SIZE_MAX;
-
   struct Candidate {
     BrokerId broker;
     bool is_down = false;
-    // A number for each rack; kNoRack for brokers without one.
-    size_t rack = kNoRack;
+    size_t rack = 0;
     size_t leaders = 0;
     size_t replicas = 0;
     // The numbers of leaders and replicas within the current topic.
@@ -61,7 +59,7 @@ class Placement {
     bool chosen = false;
   };
 
-  bool IsRackUsed(const Candidate& candidate) const;
+  ptrdiff_t ReplicasInRack(const Candidate& candidate) const;
   Candidate* Find(BrokerId broker);
   // Chooses the candidate for the current partition, and increases its load.
   void Assign(Candidate& candidate, bool leads);
@@ -71,6 +69,7 @@ class Placement {
   // Counts the replicas and preferred leaders of an existing topic.
   void Count(const Topic& topic);
 
+  std::map<BrokerId, size_t> racks_;
   std::vector<Candidate> candidates_;
   // The racks that the current partition uses. The list is short, so it is searched linearly.
   std::vector<size_t> used_racks_;

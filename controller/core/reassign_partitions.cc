@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -10,10 +11,13 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "controller/core/batch_builder.h"
+#include "controller/core/broker_records.h"
 #include "controller/core/directory_chooser.h"
+#include "controller/core/kafka_throttle.h"
+#include "controller/core/moves.h"
 #include "controller/core/named_partitions.h"
 #include "controller/core/placement.h"
-#include "controller/core/reassignment.h"
+#include "controller/core/rack_rule.h"
 
 namespace conclave::controller {
 namespace {
@@ -21,18 +25,21 @@ namespace {
 class Reassigner {
  public:
   Reassigner(const MetadataImage& image, const ReplicaReports& reports,
-             const v1::ReassignPartitionsRequest& request, Random& random)
+             const v1::ReassignPartitionsRequest& request, v1::MoveReason reason, Random& random)
       : image_(image),
         request_(request),
+        reason_(reason),
         random_(random),
         directories_(image, reports),
         topic_(*image.FindTopic(request.topic())),
-        placement_(image) {
+        placement_(image),
+        racks_(image) {
     placement_.BeginTopic(&topic_);
     for (const int32_t broker : request.without()) without_.insert(BrokerId(broker));
   }
 
   absl::Status Check() const {
+    RETURN_IF_ERROR(CheckAction());
     for (const BrokerId broker : without_) {
       if (image_.FindBroker(broker) != nullptr) continue;
       return MakeError(
@@ -63,30 +70,101 @@ class Reassigner {
     return absl::OkStatus();
   }
 
-  // Returns the partition after the start of its reassignment.
+  // Returns the partition after the request.
   absl::StatusOr<Partition> Reassign(const PartitionId& id) {
-    const Partition& before = *image_.FindPartition(id);
-    ASSIGN_OR_RETURN(const auto brokers, request_.brokers().empty() ? Choose(id, before) : Named());
-    std::vector<PartitionReplica> target;
-    for (const BrokerId broker : brokers) {
-      ASSIGN_OR_RETURN(auto replica, ReplicaOn(id, before, broker));
-      target.push_back(replica);
-    }
-    Partition after = BeginReassignment(before, target);
-    MaybeFinishReassignment(
-        before, [this](BrokerId broker) { return image_.FindBroker(broker)->IsEligible(); }, after);
-    return after;
+    Partition partition = *image_.FindPartition(id);
+    if (request_.cancel()) return CancelMove(image_, partition);
+    if (request_.has_directory()) return MoveToDirectory(id, partition);
+    if (!request_.automatic()) return MoveToBrokers(id, partition);
+    partition.is_placed_by_hand = false;
+    if (partition.move) partition.move->was_placed_by_hand = false;
+    return partition;
   }
 
  private:
+  absl::Status CheckAction() const {
+    if (request_.bytes_per_second() > 0) {
+      RETURN_IF_ERROR(CheckBalanceLevel(image_, "a limit for moves"));
+    }
+    if (request_.action_case() == v1::ReassignPartitionsRequest::ACTION_NOT_SET)
+      return absl::OkStatus();
+    if (!request_.brokers().empty() || !without_.empty() || request_.replication_factor() != 0) {
+      return MakeError(v1::INVALID_REQUEST,
+                       "a request with cancel, automatic or directory cannot also choose brokers");
+    }
+    return request_.has_directory() ? CheckBalanceLevel(image_, "a move between directories")
+                                    : absl::OkStatus();
+  }
+
+  uint64_t LimitOf(const Partition& before) const {
+    if (request_.has_bytes_per_second()) return request_.bytes_per_second();
+    return before.move ? before.move->bytes_per_second : 0;
+  }
+
+  absl::StatusOr<Partition> MoveToBrokers(const PartitionId& id, const Partition& before) {
+    const bool is_named = !request_.brokers().empty();
+    ASSIGN_OR_RETURN(const auto brokers, is_named ? Named() : Choose(id, before));
+    if (!is_named &&
+        std::ranges::equal(brokers, before.Target(), {}, {}, &PartitionReplica::broker)) {
+      Partition same = before;
+      if (same.move && same.move->reason == v1::MOVE_REASON_OPERATOR)
+        same.move->bytes_per_second = LimitOf(before);
+      return same;
+    }
+    std::vector<PartitionReplica> target;
+    for (const BrokerId broker : brokers) {
+      ASSIGN_OR_RETURN(target.emplace_back(), ReplicaOn(id, before, broker));
+    }
+    Partition after = BeginMove(image_, before, target, reason_, LimitOf(before));
+    if (after.move && request_.uses_kafka_throttle())
+      after.move->bytes_per_second = KafkaThrottleOf(image_, id, after);
+    if (is_named && image_.feature_level() >= kBalanceLevel) after.is_placed_by_hand = true;
+    return after;
+  }
+
+  absl::StatusOr<Partition> MoveToDirectory(const PartitionId& id, const Partition& before) const {
+    const BrokerId broker(request_.directory().broker_id());
+    ASSIGN_OR_RETURN(const auto directory,
+                     FindDirectory(image_, broker, request_.directory().path()));
+    if (directory->offline || image_.balance().IsDecommissioned(broker, directory->id)) {
+      return MakeError(
+          v1::INVALID_REPLICA_ASSIGNMENT,
+          absl::StrCat("the directory ", directory->path, " of broker ", broker.value(), " is ",
+                       directory->offline ? "offline" : "being decommissioned"));
+    }
+    if (!before.HasReplica(broker)) return before;
+    if (before.IsReassigned() || (before.IsMoving() && before.future()->broker != broker)) {
+      return MakeError(v1::INVALID_REQUEST,
+                       absl::StrCat(NameOf(id),
+                                    " is already moving. Wait for that, or cancel it with "
+                                    "'conclave topic reassign --cancel'"));
+    }
+    Partition after = BeginDirectoryMove(before, {broker, directory->id}, reason_, LimitOf(before));
+    after.is_placed_by_hand = true;
+    return after;
+  }
+
+  // Returns the replica that a partition with too many can spare best.
+  BrokerId LeastNeeded(const Partition& partition, const std::vector<BrokerId>& brokers) const {
+    const auto in_sync =
+        std::ranges::count_if(brokers, [&](BrokerId each) { return partition.InIsr(each); });
+    // Of equal replicas, the last one goes.
+    return *std::ranges::max_element(brokers.rbegin(), brokers.rend(), {}, [&](BrokerId broker) {
+      const bool is_last_in_sync = in_sync == 1 && partition.InIsr(broker);
+      return std::tuple(!is_last_in_sync, image_.balance().IsDecommissioned(broker),
+                        image_.FindBroker(broker)->fenced, racks_.CountInRackOf(broker, brokers),
+                        !partition.InIsr(broker));
+    });
+  }
+
   std::vector<BrokerId> Named() const {
     std::vector<BrokerId> brokers;
     for (const int32_t broker : request_.brokers()) brokers.emplace_back(broker);
     return brokers;
   }
 
-  // Chooses the brokers of a partition. If it gets fewer replicas, those that are not in sync are
-  // removed first. If a reassignment is running, its target counts as the present replicas.
+  // Chooses the brokers of a partition. If a reassignment is running, its target counts as the
+  // present replicas.
   absl::StatusOr<std::vector<BrokerId>> Choose(const PartitionId& id, const Partition& before) {
     std::vector<BrokerId> present;
     for (const PartitionReplica& replica : before.replicas) {
@@ -96,13 +174,12 @@ class Reassigner {
                                 ? static_cast<size_t>(request_.replication_factor())
                                 : present.size();
     std::set<BrokerId> gone = without_;
-    for (const bool in_sync : {false, true}) {
-      for (size_t i = present.size(); i-- > 0;) {
-        const auto staying = static_cast<size_t>(
-            std::count_if(present.begin(), present.end(),
-                          [&gone](BrokerId broker) { return !gone.contains(broker); }));
-        if (staying > replicas && before.InIsr(present[i]) == in_sync) gone.insert(present[i]);
-      }
+    std::vector<BrokerId> staying = present;
+    std::erase_if(staying, [&](BrokerId broker) { return gone.contains(broker); });
+    while (staying.size() > replicas) {
+      const BrokerId spare = LeastNeeded(before, staying);
+      gone.insert(spare);
+      std::erase(staying, spare);
     }
     const auto brokers = placement_.Replace(present, gone, replicas, random_);
     if (brokers) return *brokers;
@@ -120,12 +197,14 @@ class Reassigner {
       if (replica.broker == broker) return replica;
     }
     const Broker* found = image_.FindBroker(broker);
-    if (found == nullptr || !found->IsEligible()) {
-      return MakeError(
-          v1::INVALID_REPLICA_ASSIGNMENT,
-          absl::StrCat("broker ", broker.value(), ", which is to get a replica of ", NameOf(id),
-                       ", is ", found == nullptr ? "not registered" : "not active",
-                       "; see 'conclave broker list'"));
+    if (found == nullptr || !found->IsEligible() || image_.balance().IsDecommissioned(broker)) {
+      return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
+                       absl::StrCat("broker ", broker.value(), ", which is to get a replica of ",
+                                    NameOf(id), ", is ",
+                                    found == nullptr      ? "not registered"
+                                    : found->IsEligible() ? "being decommissioned"
+                                                          : "not active",
+                                    "; see 'conclave broker list'"));
     }
     return PartitionReplica{broker, directories_.Choose(*found)};
   }
@@ -136,15 +215,17 @@ class Reassigner {
 
   const MetadataImage& image_;
   const v1::ReassignPartitionsRequest& request_;
+  const v1::MoveReason reason_;
   Random& random_;
   DirectoryChooser directories_;
   const Topic& topic_;
   Placement placement_;
+  const RackRule racks_;
   std::set<BrokerId> without_;
 };
 
-void FillReassignment(const PartitionId& id, const Partition& before, const Partition& after,
-                      v1::PartitionReassignment& result) {
+void FillReassignment(const MetadataImage& image, const PartitionId& id, const Partition& before,
+                      const Partition& after, v1::PartitionReassignment& result) {
   result.set_partition(id.index.value());
   for (const PartitionReplica& replica : after.replicas) {
     if (after.Stays(replica.broker)) result.add_brokers(replica.broker.value());
@@ -155,18 +236,23 @@ void FillReassignment(const PartitionId& id, const Partition& before, const Part
   for (const PartitionReplica& replica : before.replicas) {
     if (!after.Stays(replica.broker)) result.add_removing(replica.broker.value());
   }
-  result.set_done(!after.IsReassigned());
+  result.set_done(!after.IsMoving());
+  if (const PartitionReplica* future = after.future()) {
+    result.mutable_directory()->set_broker_id(future->broker.value());
+    result.mutable_directory()->set_path(
+        image.FindBroker(future->broker)->FindDirectory(future->directory)->path);
+  }
 }
 
 }  // namespace
 
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
     const MetadataImage& image, const ReplicaReports& reports,
-    const v1::ReassignPartitionsRequest& request, Random& random, Now now) {
+    const v1::ReassignPartitionsRequest& request, Random& random, Now now, v1::MoveReason reason) {
   ASSIGN_OR_RETURN(const auto ids,
                    FindPartitions(image, request.topic(),
                                   {request.partitions().begin(), request.partitions().end()}));
-  Reassigner reassigner(image, reports, request, random);
+  Reassigner reassigner(image, reports, request, reason, random);
   RETURN_IF_ERROR(reassigner.Check());
   Change<v1::ReassignPartitionsResponse> change;
   change.response.set_topic_id(image.FindTopic(request.topic())->id.ToBytes());
@@ -174,10 +260,9 @@ absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
   for (const PartitionId& id : ids) {
     ASSIGN_OR_RETURN(auto after, reassigner.Reassign(id));
     const Partition& before = *image.FindPartition(id);
-    FillReassignment(id, before, after, *change.response.add_partitions());
-    if (after == before) continue;
-    after.partition_epoch = before.partition_epoch + 1;
-    builder.Add(RecordOfChange(id, before, after));
+    if (!request.cancel() || before.IsMoving())
+      FillReassignment(image, id, before, after, *change.response.add_partitions());
+    AddChange(id, before, std::move(after), builder);
   }
   if (!request.validate_only()) change.batches = builder.Take();
   return change;

@@ -15,7 +15,8 @@ namespace conclave::controller {
 // remain are in the ISR, which may be at once.
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
     const MetadataImage& image, const ReplicaReports& reports,
-    const v1::ReassignPartitionsRequest& request, Random& random, Now now);
+    const v1::ReassignPartitionsRequest& request, Random& random, Now now,
+    v1::MoveReason reason = v1::MOVE_REASON_OPERATOR);
 
 }  // namespace conclave::controller
 

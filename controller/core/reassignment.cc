@@ -51,6 +51,13 @@ void MaybeFinishReassignment(const Partition& before,
     if (next == staying.end()) return;
     leader = next->broker;
   }
+  // The balancer counts preferred leaders, so the one that it has chosen leads at once.
+  const BrokerId preferred = staying.front().broker;
+  if (after.move && after.move->reason != v1::MOVE_REASON_OPERATOR &&
+      std::ranges::find(after.move->previous, preferred) != after.move->previous.begin() &&
+      is_eligible(preferred)) {
+    leader = preferred;
+  }
   if (leader != after.leader) {
     after.leader = leader;
     after.leader_epoch = before.leader_epoch + 1;
@@ -58,6 +65,7 @@ void MaybeFinishReassignment(const Partition& before,
   after.replicas = std::move(staying);
   after.adding.clear();
   after.removing.clear();
+  after.move.reset();
   after.isr = after.InAssignmentOrder(after.isr);
   // All replicas are in sync, so each of them has every committed record.
   after.elr.clear();

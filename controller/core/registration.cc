@@ -103,6 +103,15 @@ bool SharesDirectory(const Broker& a, const Broker& b) {
 // A directory id must belong to one broker only. If two brokers have the same one, a data directory
 // was copied, or the broker id of a directory was changed.
 absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) {
+  for (const DirectoryId removed : image.balance().removed_directories) {
+    if (broker.FindDirectory(removed) == nullptr) continue;
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat("broker ", broker.id.value(),
+                     " was decommissioned, so it is not a part of the cluster any more. To "
+                     "use this machine again, empty its data directories and format them "
+                     "with 'conclave storage format'"));
+  }
   for (const auto& [id, other] : image.brokers()) {
     if (id == broker.id) continue;
     for (const BrokerDirectory& directory : broker.directories) {
@@ -204,17 +213,19 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
     const PartitionId& first = *held.begin();
     return MakeError(
         v1::INVALID_REQUEST,
-        absl::StrCat("broker ", id.value(), " still has ", held.size(),
-                     " replicas, for example of ", image.FindTopic(first.topic)->name, "-",
-                     first.index.value(),
-                     "; move them to other brokers with 'conclave topic reassign --all --without ",
-                     id.value(), "'"));
+        absl::StrCat(
+            "broker ", id.value(), " still has ", held.size(), " replicas, for example of ",
+            image.FindTopic(first.topic)->name, "-", first.index.value(),
+            "; move them to other brokers and remove it with 'conclave broker decommission ",
+            id.value(), "'"));
   }
   BatchBuilder builder(now.wall);
-  v1::MetadataRecord record;
-  record.mutable_unregister_broker()->set_broker_id(id.value());
-  record.mutable_unregister_broker()->set_broker_epoch(broker->epoch.value());
-  builder.Add(std::move(record));
+  builder.Add(UnregisterRecord(*broker));
+  // A later broker with this id must not inherit a decommission.
+  BalanceState balance = image.balance();
+  if (std::erase_if(balance.decommissions,
+                    [id](const Decommission& each) { return each.broker == id; }) > 0)
+    builder.Add(RecordOf(balance));
   return Change<NoResponse>{builder.Take(), {}};
 }
 

@@ -19,6 +19,7 @@ namespace conclave::controller {
 // from their ISRs, even if they are the last members.
 //
 // Errors: UNSUPPORTED_VERSION (final) if the broker does not support the cluster's feature level.
+// POLICY_VIOLATION (final) if it has a directory of a broker that a decommission has removed.
 // BROKER_SESSION_ALIVE (retriable) while the old stream is open, or while a process with
 // other directories may still connect again. DUPLICATE_BROKER_REGISTRATION (final) if such a
 // process is connected, or if one of the directories belongs to another broker. A repeated request

@@ -64,7 +64,7 @@ class TopicCreation {
     ASSIGN_OR_RETURN(const auto assignments,
                      topic.assignments().empty() ? Place(topic) : ReadAssignments(topic));
     const TopicId new_id = requested_id.IsNone() ? NewTopicId() : requested_id;
-    ASSIGN_OR_RETURN(auto id, AddRecords(topic.name(), new_id, configs, assignments));
+    ASSIGN_OR_RETURN(auto id, AddRecords(topic, new_id, configs, assignments));
     canonical_names_.emplace(CanonicalTopicName(topic.name()), topic.name());
     partitions_ += assignments.size();
     result.set_partitions(static_cast<int32_t>(assignments.size()));
@@ -188,9 +188,11 @@ class TopicCreation {
     if (replicas < 1 || static_cast<size_t>(replicas) > registered) {
       return MakeError(
           v1::INVALID_REPLICATION_FACTOR,
-          absl::StrCat("replication factor ", replicas, " must be between 1 and ", registered,
-                       ", the number of registered brokers. Request fewer replicas or start more "
-                       "brokers"));
+          absl::StrCat(
+              "replication factor ", replicas, " must be between 1 and ", registered,
+              ", the number of registered brokers",
+              image_.brokers().size() > registered ? " that are not being decommissioned" : "",
+              ". Request fewer replicas or start more brokers"));
     }
     return placement_.Place(static_cast<size_t>(partitions), static_cast<size_t>(replicas),
                             random_);
@@ -220,8 +222,9 @@ class TopicCreation {
     }
   }
 
-  absl::StatusOr<TopicId> AddRecords(const std::string& name, TopicId id, const ConfigMap& configs,
-                                     const Assignments& assignments) {
+  absl::StatusOr<TopicId> AddRecords(const v1::NewTopic& topic, TopicId id,
+                                     const ConfigMap& configs, const Assignments& assignments) {
+    const std::string& name = topic.name();
     v1::MetadataBatch records;
     records.add_records()->mutable_topic()->set_name(name);
     records.mutable_records(0)->mutable_topic()->set_topic_id(id.ToBytes());
@@ -235,7 +238,8 @@ class TopicCreation {
     for (size_t i = 0; i < assignments.size(); ++i) {
       *records.add_records()->mutable_partition() =
           ToRecord({id, PartitionIndex(static_cast<int32_t>(i))},
-                   NewPartition(image_, assignments[i], configs, directories_));
+                   NewPartition(image_, assignments[i], !topic.assignments().empty(), configs,
+                                directories_));
     }
     const size_t bytes = records.ByteSizeLong();
     if (bytes_ + bytes > kMaxCreationBytes) {

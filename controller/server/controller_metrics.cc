@@ -3,8 +3,10 @@
 #include <map>
 #include <string>
 
+#include "absl/strings/ascii.h"
 #include "common/metrics/node_metrics.h"
 #include "controller/core/health.h"
+#include "controller/core/rack_rule.h"
 
 namespace conclave::controller {
 namespace {
@@ -49,10 +51,28 @@ constexpr Metric kSnapshotFailures{
 constexpr Metric kFull{"conclave_controller_disk_full", MetricType::kGauge,
                        "1 if the controller's disk has less than 64 MiB free."};
 
-constexpr const Metric* kAll[] = {&kActive,    &kBrokers,      &kTopics,        &kPartitions,
-                                  &kOffline,   &kUnderMinimum, &kAtMinimum,     &kUnderReplicated,
-                                  &kElections, &kLogEntries,   &kSnapshotIndex, &kSnapshotFailures,
-                                  &kFull,      &kFeatureLevel};
+constexpr Metric kMoving{
+    "conclave_partitions_moving", MetricType::kGauge,
+    "The number of partitions with a replica that moves to another broker or directory."};
+constexpr Metric kRackRule{
+    "conclave_partitions_breaking_rack_rule", MetricType::kGauge,
+    "The number of partitions with more replicas in one rack than necessary."};
+constexpr Metric kBalancePaused{"conclave_balance_paused", MetricType::kGauge,
+                                "1 if the balancer is paused, by an operator or by itself."};
+constexpr Metric kBalanceRemaining{"conclave_balance_remaining_bytes", MetricType::kGauge,
+                                   "The bytes that running and planned moves still have to copy."};
+constexpr Metric kBalanceWaiting{"conclave_balance_planned_partitions", MetricType::kGauge,
+                                 "The number of partitions whose move has not started yet, by "
+                                 "goal: repair, decommission, racks, full_disk, leaders or load."};
+constexpr Metric kBalanceBlocked{"conclave_balance_blocked_partitions", MetricType::kGauge,
+                                 "The number of partitions that should move but cannot, by goal."};
+
+constexpr const Metric* kAll[] = {
+    &kActive,        &kBrokers,          &kTopics,         &kPartitions,
+    &kOffline,       &kUnderMinimum,     &kAtMinimum,      &kUnderReplicated,
+    &kElections,     &kLogEntries,       &kSnapshotIndex,  &kSnapshotFailures,
+    &kFull,          &kFeatureLevel,     &kMoving,         &kRackRule,
+    &kBalancePaused, &kBalanceRemaining, &kBalanceWaiting, &kBalanceBlocked};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -114,6 +134,25 @@ void AddControllerMetrics(const MetadataImage& image, bool is_active,
   samples.Add(kPartitions, static_cast<double>(image.partition_count()));
   AddBrokers(image, samples);
   AddPartitions(image, samples);
+}
+
+void AddBalanceMetrics(const MetadataImage& image, const v1::GetBalanceResponse& status,
+                       MetricSamples& samples) {
+  samples.Add(kMoving, static_cast<double>(image.MovingPartitions().size()));
+  size_t violations = 0;
+  for (const auto& [topic, partitions] : FindRackViolations(image)) violations += partitions.size();
+  samples.Add(kRackRule, static_cast<double>(violations));
+  samples.Add(kBalancePaused, image.balance().is_paused || !status.pause().empty() ? 1 : 0);
+  samples.Add(kBalanceRemaining, static_cast<double>(status.remaining_bytes()));
+  for (int reason = v1::MOVE_REASON_REPAIR; reason <= v1::MoveReason_MAX; ++reason) {
+    const int index = reason - v1::MOVE_REASON_REPAIR;
+    const v1::BalanceGoal goal =
+        index < status.goals_size() ? status.goals(index) : v1::BalanceGoal();
+    const std::string name =
+        absl::AsciiStrToLower(v1::MoveReason_Name(reason).substr(sizeof "MOVE_REASON"));
+    samples.Add(kBalanceWaiting, goal.planned(), {{"goal", name}});
+    samples.Add(kBalanceBlocked, goal.blocked(), {{"goal", name}});
+  }
 }
 
 void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,

@@ -6,6 +6,7 @@
 
 #include "common/metadata/image.h"
 #include "common/metrics/metric_samples.h"
+#include "conclave/v1/balance.pb.h"
 #include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::controller {
@@ -30,6 +31,10 @@ class ElectionCounter {
 // topics and partitions, because the metadata of the others may be outdated.
 void AddControllerMetrics(const MetadataImage& image, bool is_active,
                           const ElectionCounter& elections, MetricSamples& samples);
+
+// Adds the metrics of moves and racks. `status` is the result of the balancer's last round.
+void AddBalanceMetrics(const MetadataImage& image, const v1::GetBalanceResponse& status,
+                       MetricSamples& samples);
 
 // Adds the metrics of the metadata log and its snapshots.
 void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,

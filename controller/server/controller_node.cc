@@ -100,7 +100,13 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
                      [this](BrokerId broker, BrokerEpoch epoch) {
                        core_.StreamBroken(broker, epoch, Now());
                        ArmCoreTimer();
-                     }}) {
+                     }}),
+      balancer_(config.balance,
+                {.core = core_,
+                 .transport = environment_.transport,
+                 .executor = executor_,
+                 .planning_executor = environment_.planning_executor,
+                 .append = [this](Batches batches) { Append(std::move(batches)); }}) {
   gate_->policy().SetOutdated(NotActive(config.node_id));
 }
 
@@ -138,6 +144,7 @@ void ControllerNode::AddMethods(MethodTable& table) {
   AddQuorumMethods(table);
   AddHealthMethods(table);
   AddSecurityMethods(table);
+  AddBalanceMethods(table);
 }
 
 void ControllerNode::Start(const std::string& endpoint) {
@@ -234,6 +241,7 @@ void ControllerNode::OnServing(Term term) {
   const auto bootstrap = core_.Bootstrap(identity_.cluster_id, Now());
   if (!bootstrap.ok()) return Fail(bootstrap.status());
   if (!Append(bootstrap->batches)) return;
+  balancer_.Begin();
   ArmCoreTimer();
 }
 
@@ -286,6 +294,7 @@ bool ControllerNode::Append(Batches batches) {
     }
     core_.Appended({position->index, position->term}, batch, Now().time);
   }
+  balancer_.OnMetadata();
   return true;
 }
 
@@ -298,6 +307,7 @@ void ControllerNode::Deactivate() {
   if (core_.active()) {
     LOG(INFO) << "Controller " << config_.node_id << " is no longer active";
     core_.Deactivate();
+    balancer_.End();
     gate_->policy().SetOutdated(NotActive(config_.node_id));
   }
   if (core_timer_) executor_.Cancel(*core_timer_);
@@ -359,6 +369,7 @@ absl::Status ControllerNode::OpenSession(const v1::BrokerHeartbeat& first) {
 
 void ControllerNode::AddMetrics(MetricSamples& samples) const {
   AddControllerMetrics(core_.committed(), core_.active(), elections_, samples);
+  if (core_.active()) AddBalanceMetrics(core_.committed(), balancer_.status(), samples);
   const raft::RaftLog& log = raft_->core().log();
   AddLogMetrics(log.last_index() + 1 - log.first_index(), raft_->core().snapshot_index(),
                 raft_->snapshot_failures(), samples);

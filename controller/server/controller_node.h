@@ -25,6 +25,7 @@
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/core/controller_core.h"
+#include "controller/server/balancer.h"
 #include "controller/server/broker_sessions.h"
 #include "controller/server/controller_metrics.h"
 #include "controller/server/disk_monitor.h"
@@ -48,6 +49,8 @@ class ControllerNode : private raft::RaftListener {
     Executor& executor;
     Executor& storage_executor;
     Executor& snapshot_executor;
+    // Runs the planner of the balancer.
+    Executor& planning_executor;
     // Holds the snapshots, in the data directory of the configuration.
     FileSystem& fs;
     Random random;
@@ -112,6 +115,9 @@ class ControllerNode : private raft::RaftListener {
   void AddQuorumMethods(MethodTable& table);
   void AddHealthMethods(MethodTable& table);
   void AddSecurityMethods(MethodTable& table);
+  void AddBalanceMethods(MethodTable& table);
+  void DecommissionBroker(const v1::DecommissionBrokerRequest& request,
+                          Responder<v1::DecommissionBrokerResponse> respond);
   void GetHealth(Responder<v1::GetHealthResponse> respond);
   void UpgradeCluster(const v1::UpgradeClusterRequest& request,
                       Responder<v1::UpgradeClusterResponse> respond);
@@ -192,6 +198,7 @@ class ControllerNode : private raft::RaftListener {
   PendingReplies pending_;
   MetadataWatches watches_;
   BrokerSessions sessions_;
+  Balancer balancer_;
   // The index of the last entry that was applied to the metadata.
   LogIndex applied_index_;
   // Reads that wait for a confirmation of the leadership.

@@ -12,11 +12,15 @@
 #include "common/rpc/controller_methods.h"
 #include "common/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
+#include "controller/balance/balance_status.h"
+#include "controller/balance/decommissions.h"
 #include "controller/core/broker_records.h"
 #include "controller/core/describe.h"
 #include "controller/core/health.h"
 #include "controller/core/history_check.h"
+#include "controller/core/kafka_throttle.h"
 #include "controller/core/quorum_health.h"
+#include "controller/core/rack_rule.h"
 #include "controller/core/stop_check.h"
 #include "controller/security/acl_changes.h"
 #include "controller/security/quota_changes.h"
@@ -288,6 +292,58 @@ void ControllerNode::AddSecurityMethods(MethodTable& table) {
       });
 }
 
+void ControllerNode::AddBalanceMethods(MethodTable& table) {
+  AddChangeMethod<v1::AlterConfigsRequest, v1::AlterConfigsResponse>(
+      table, admin_methods::kAlterBrokerConfigs,
+      [this](const v1::AlterConfigsRequest& request, controller::Now now) {
+        return AlterBrokerConfigs(core_.speculative(), request, now);
+      });
+  AddChangeMethod<v1::AlterBalanceRequest, v1::AlterBalanceResponse>(
+      table, admin_methods::kAlterBalance,
+      [this](const v1::AlterBalanceRequest& request, controller::Now now) {
+        balancer_.Wake();
+        return AlterBalance(core_.speculative(), request, now);
+      });
+  table.Unary<v1::GetBalanceRequest, v1::GetBalanceResponse>(
+      admin_methods::kGetBalance, executor_,
+      [this](const v1::GetBalanceRequest& request, const RequestContext& context,
+             Responder<v1::GetBalanceResponse> respond) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok())
+          return respond(ours);
+        balancer_.Describe([this, respond](absl::StatusOr<v1::GetBalanceResponse> status) {
+          if (!status.ok()) return Answer<v1::GetBalanceResponse>(status.status(), respond);
+          Answer<v1::GetBalanceResponse>(Change<v1::GetBalanceResponse>{{}, *std::move(status)},
+                                         respond);
+        });
+      });
+  table.Unary<v1::DecommissionBrokerRequest, v1::DecommissionBrokerResponse>(
+      admin_methods::kDecommissionBroker, executor_,
+      [this](const v1::DecommissionBrokerRequest& request, const RequestContext& context,
+             Responder<v1::DecommissionBrokerResponse> respond) {
+        if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok())
+          return respond(ours);
+        DecommissionBroker(request, std::move(respond));
+      });
+}
+
+void ControllerNode::DecommissionBroker(const v1::DecommissionBrokerRequest& request,
+                                        Responder<v1::DecommissionBrokerResponse> respond) {
+  using Response = v1::DecommissionBrokerResponse;
+  const MetadataImage& image = core_.speculative();
+  const absl::StatusOr<Decommission> goal = ReadDecommission(image, request);
+  if (goal.ok() && request.cancel())
+    return Answer<Response>(CancelDecommission(image, *goal, Now()), respond);
+  const auto begin = [this, respond](const absl::StatusOr<Decommission>& checked) {
+    if (!checked.ok()) return Answer<Response>(checked.status(), respond);
+    if (!core_.active()) return Answer<Response>(NotController(), respond);
+    balancer_.Wake();
+    Answer(BeginDecommission(core_.speculative(), *checked, Now()), respond);
+  };
+  if (!goal.ok() || image.balance().IsDecommissioned(goal->broker, goal->directory))
+    return begin(goal);
+  balancer_.Check(*goal, begin);
+}
+
 void ControllerNode::AddHealthMethods(MethodTable& table) {
   table.Unary<v1::GetHealthRequest, v1::GetHealthResponse>(
       admin_methods::kGetHealth, executor_,
@@ -340,7 +396,8 @@ void ControllerNode::GetHealth(Responder<v1::GetHealthResponse> respond) {
                           VoterSilence(config_.heartbeat_interval), brokers,
                           core_.other_histories(), controllers});
         for (const auto& findings :
-             {FindSecurityProblems(image.security(), brokers, controllers),
+             {FindBalanceProblems(balancer_.status()), FindRackProblems(image),
+              FindSecurityProblems(image.security(), brokers, controllers),
               FindVersionProblems(
                   image, ListNodeVersions(image, DescribeQuorum(), brokers, controllers))}) {
           health.mutable_findings()->Add(findings.begin(), findings.end());

@@ -72,6 +72,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ThreadExecutor executor(clock, {.name = "controller", .takes_lent_threads = true});
   ThreadExecutor storage_executor(clock, {.name = "raft-storage"});
   ThreadExecutor snapshot_executor(clock, {.name = "snapshots"});
+  ThreadExecutor planning_executor(clock, {.name = "planner"});
   // Declared after the executors, so that it is destroyed first: the end of its calls still uses
   // them.
   GrpcTransport transport(tls->client_security());
@@ -85,6 +86,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
                                       .executor = executor,
                                       .storage_executor = storage_executor,
                                       .snapshot_executor = snapshot_executor,
+                                      .planning_executor = planning_executor,
                                       .fs = fs,
                                       .random = Random(EntropySeed()),
                                       .on_fatal = [](const absl::Status& why) { EndProcess(why); },
@@ -121,7 +123,9 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   // No task may run while the objects above are destroyed, also after an error.
   const absl::Cleanup stop_threads = [&] {
     guard->Stop();
-    for (ThreadExecutor* each : {&executor, &storage_executor, &snapshot_executor}) each->Stop();
+    for (ThreadExecutor* each :
+         {&executor, &storage_executor, &snapshot_executor, &planning_executor})
+      each->Stop();
   };
   ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, monitoring,
                                          tls->OptionsFor(kHttpListener)));

@@ -34,12 +34,13 @@ void Ask(const std::map<Key, std::string>& endpoints, const Method<Request, Resp
 }  // namespace
 
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
-                std::function<void(BrokerAnswers)> done) {
+                std::function<void(BrokerAnswers)> done, bool with_logs) {
   std::map<BrokerId, std::string> endpoints;
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker.fenced) endpoints[id] = broker.endpoint;
   }
   v1::DescribeBrokerRequest request;
+  request.set_with_logs(with_logs);
   request.set_cluster_id(image.cluster_id().ToBytes());
   Ask(endpoints, admin_methods::kDescribeBroker, request, transport, executor, std::move(done));
 }

@@ -20,7 +20,7 @@ inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 // This shows whether other machines can reach them there. `done` is called on the executor, with an
 // answer or an error of each broker. The references must stay valid until then.
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
-                std::function<void(BrokerAnswers)> done);
+                std::function<void(BrokerAnswers)> done, bool with_logs = false);
 
 // Like AskBrokers(), for the voters of `quorum` and for the controllers that the `brokers` have in
 // their configuration. These may include controllers of another quorum.

@@ -37,6 +37,7 @@ MESSAGES = [r"conclave/v1/(?!\w+_service)\w+\.pb\.h"]
 CORES = {
     "raft/core": [r"raft/core/.*\.h"],
     "controller/core": [r"controller/core/.*\.h"],
+    "controller/balance": [r"controller/(balance|core)/.*\.h"],
     "broker/replication": [r"broker/replication/.*\.h"],
     "broker/coordinator": [r"broker/coordinator/.*\.h"],
     "broker/group": [r"broker/(coordinator|group)/.*\.h", r"re2/re2\.h"],

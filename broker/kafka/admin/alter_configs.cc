@@ -13,6 +13,7 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "common/bytes/utf8.h"
 #include "common/config/broker_config.h"
+#include "common/config/kafka_only_settings.h"
 #include "common/config/topic_config.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -37,15 +38,28 @@ absl::Status MissingValue(const std::string& key) {
                    absl::StrCat("the value of ", ToValidUtf8(key), " must not be null"));
 }
 
-// Returns true if a request only deletes settings that Conclave lacks, so that nothing is to do.
-// kafka-reassign-partitions.sh deletes the throttles of all brokers in this way.
-bool DeletesOnlyUnknown(const AlterConfigsRequest::Resource&) { return false; }
-bool DeletesOnlyUnknown(const IncrementalAlterConfigsRequest::Resource& resource) {
-  return resource.resource_type == kBrokerResource &&
-         std::ranges::all_of(resource.configs, [](const auto& config) {
-           return config.config_operation == kDelete &&
-                  BrokerSettings().Find(config.name) == nullptr;
-         });
+// Translates a request that only sets throttle rates of a broker, or deletes settings that Conclave
+// lacks, as kafka-reassign-partitions.sh does. Returns nullopt for any other request.
+std::optional<v1::AlterConfigsRequest> ThrottleChangeOf(const AlterConfigsRequest::Resource&) {
+  return std::nullopt;
+}
+
+std::optional<v1::AlterConfigsRequest> ThrottleChangeOf(
+    const IncrementalAlterConfigsRequest::Resource& resource) {
+  if (resource.resource_type != kBrokerResource) return std::nullopt;
+  v1::AlterConfigsRequest native;
+  native.set_resource(v1::CONFIG_RESOURCE_BROKER);
+  native.set_name(ToValidUtf8(resource.resource_name));
+  for (const auto& config : resource.configs) {
+    if (config.config_operation == kDelete && BrokerSettings().Find(config.name) == nullptr) {
+      if (IsThrottleRate(config.name)) native.add_unset(config.name);
+    } else if (config.config_operation == kSet && IsThrottleRate(config.name)) {
+      (*native.mutable_set())[config.name] = ToValidUtf8(config.value.value_or(""));
+    } else {
+      return std::nullopt;
+    }
+  }
+  return native;
 }
 
 template <class Config>
@@ -99,7 +113,13 @@ absl::Status AddChanges(const std::vector<IncrementalAlterConfigsRequest::Config
 template <class Resource>
 Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
                                    Exchange& exchange) {
-  if (DeletesOnlyUnknown(resource)) co_return absl::OkStatus();
+  if (std::optional<v1::AlterConfigsRequest> throttle = ThrottleChangeOf(resource)) {
+    if (throttle->set().empty() && throttle->unset().empty()) co_return absl::OkStatus();
+    throttle->set_validate_only(validate_only);
+    auto call = exchange.Call(admin_methods::kAlterBrokerConfigs, *std::move(throttle));
+    const auto result = co_await call;
+    co_return result.status();
+  }
   absl::Status status = CheckAlterable(resource.resource_type);
   if (status.ok())
     status = exchange.connection().access.permissions().Check(

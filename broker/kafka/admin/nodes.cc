@@ -34,7 +34,7 @@ std::vector<DescribeLogDirsResponse::Topic> LogsByTopic(const DescribeLogDirsReq
     if (name.empty() || (request.topics && !wanted[name].contains(log.partition()))) continue;
     logs[name].push_back({log.partition(), static_cast<int64_t>(log.size_bytes()),
                           std::max<int64_t>(0, log.high_watermark() - log.log_end_offset()),
-                          false});
+                          log.is_future()});
   }
   std::vector<DescribeLogDirsResponse::Topic> topics;
   for (auto& [name, partitions] : logs) topics.push_back({name, std::move(partitions)});

@@ -69,16 +69,19 @@ Future<ReassignmentResult> Reassign(const Reassignments& request, const std::str
     result.error_code = exchange.Report(ErrorCode::kNoReassignmentInProgress);
     co_return result;
   }
-  // A move to the previous replicas cancels a reassignment.
-  const std::vector<int32_t> target =
-      asked.replicas.value_or(ReplicasWithout(partition, partition.adding()));
-  absl::Status status =
-      CheckTarget(target, partition, request.allow_replication_factor_change || !asked.replicas);
+  absl::Status status = asked.replicas ? CheckTarget(*asked.replicas, partition,
+                                                     request.allow_replication_factor_change)
+                                       : absl::OkStatus();
   if (status.ok()) {
     v1::ReassignPartitionsRequest native;
     native.set_topic(topic);
     native.add_partitions(asked.partition_index);
-    native.mutable_brokers()->Add(target.begin(), target.end());
+    if (asked.replicas) {
+      native.mutable_brokers()->Add(asked.replicas->begin(), asked.replicas->end());
+      native.set_uses_kafka_throttle(true);
+    } else {
+      native.set_cancel(true);
+    }
     const auto moved = co_await exchange.Call(admin_methods::kReassignPartitions, std::move(native),
                                               TimeoutOf(request.timeout_ms));
     status = moved.status();

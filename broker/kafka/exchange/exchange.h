@@ -37,6 +37,8 @@ struct ConnectionState {
   ConnectionFetches fetches;
   FirstBatches first_batches;
   UsedPartitions used_partitions;
+  // The id and the epoch of the last producer whose commit has found no open transaction.
+  std::pair<int64_t, int32_t> early_commit = {-1, -1};
 };
 
 // One Kafka request, as its handler sees it. It exists until the handler has returned.

@@ -8,6 +8,7 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/exchange/errors.h"
 #include "broker/kafka/records/leader_hints.h"
+#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/rpc/fetch_methods.h"
 
@@ -40,6 +41,8 @@ v1::FetchSessionRequest ToNativeFetch(const FetchRequest& request, int16_t versi
   fetch.set_max_wait_ms(request.min_bytes > 0 ? std::max(request.max_wait_ms, 1) : 1);
   fetch.set_max_bytes(request.max_bytes);
   fetch.set_read_committed(request.isolation_level == kReadCommitted);
+  fetch.set_client_rack(ToValidUtf8(request.rack_id));
+  fetch.set_accepts_redirect(true);
   for (const FetchRequest::Topic& topic : request.topics) {
     const v1::FetchPartition named = FetchPartitionOf(topic, version);
     for (const FetchRequest::Partition& asked : topic.partitions) {
@@ -80,7 +83,9 @@ void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8
   partition.partition_index = result.partition();
   // The list stays empty, because the broker has removed the aborted records itself.
   if (isolation != kReadCommitted) partition.aborted_transactions = std::nullopt;
-  if (result.error().code() != v1::NONE) {
+  if (result.has_preferred_replica()) {
+    partition.preferred_read_replica = result.preferred_replica();
+  } else if (result.error().code() != v1::NONE) {
     partition.error_code = exchange.Report(FetchError(result.error().code(), exchange.version()));
     partition.high_watermark = -1;
     if (exchange.version() >= kFirstFetchWithLeaderHints) {

@@ -51,6 +51,16 @@ v1::CommitOffsetsRequest ToNativeCommit(const TxnOffsetCommitRequest& request, i
   return commit;
 }
 
+// The Java producer can send its commit before the first batches of the transaction, because its
+// network thread looks for unsent batches before it takes the next request. With KIP-890, these
+// batches open the transaction, so the commit finds none. A producer that is told to try again
+// sends the batches first. Returns true once for each epoch, so a real mistake is still reported.
+bool MayBeEarly(const EndTxnRequest& request, Exchange& exchange) {
+  if (!request.committed || !HasNewEpochs(ApiKey::kEndTxn, exchange.version())) return false;
+  const std::pair<int64_t, int32_t> producer(request.producer_id, request.producer_epoch);
+  return std::exchange(exchange.connection().early_commit, producer) != producer;
+}
+
 }  // namespace
 
 Future<InitProducerIdResponse> HandleInitTransactions(InitProducerIdRequest request,
@@ -148,7 +158,10 @@ Future<EndTxnResponse> HandleEndTxn(EndTxnRequest request, Exchange& exchange) {
   auto call = exchange.Call(transaction_methods::kEndTransaction, std::move(native));
   const auto result = co_await call;
   EndTxnResponse response;
-  response.error_code = ReportFor(ApiKey::kEndTxn, ErrorCodeOf(result.status()), exchange);
+  v1::ErrorCode code = ErrorCodeOf(result.status());
+  if (code == v1::INVALID_TXN_STATE && MayBeEarly(request, exchange))
+    code = v1::CONCURRENT_TRANSACTIONS;
+  response.error_code = ReportFor(ApiKey::kEndTxn, code, exchange);
   if (!result.ok()) co_return response;
   response.producer_id = result->producer_id();
   response.producer_epoch = static_cast<int16_t>(result->producer_epoch());

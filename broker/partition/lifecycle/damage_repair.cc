@@ -11,7 +11,7 @@
 namespace conclave::broker {
 
 bool DamageRepair::IsCountedOn(const Partition& partition) const {
-  return partition.IsElectable(self_);
+  return partition.IsElectable(shard_.MemberIn(partition));
 }
 
 // Marks partitions with a missing log as damaged, even if their topics were deleted while the
@@ -49,11 +49,12 @@ void DamageRepair::Repair(const PartitionId& id, const Partition& partition) {
   if (partition.leader == kNoBroker) return;
   const DamagedLog damaged = *parts_.partitions.FindDamagedLog(id);
   const std::string name = log::PartitionDirectoryName(image_.FindTopic(id.topic)->name, id.index);
-  if (partition.leader != self_) {
+  const BrokerId member = shard_.MemberIn(partition);
+  if (partition.leader != member) {
     if (IsCountedOn(partition)) return;
     // If a reassignment has just added this replica, it has lost nothing: the files of the data
     // directory still mention an earlier replica, which was moved away.
-    if (!partition.IsBeingAdded(self_)) {
+    if (!partition.IsBeingAdded(member) && !IsFutureId(member)) {
       ReportRepair(name, partition.leader,
                    damaged.damage ? log::DescribeDamage(*damaged.damage) : damaged.what);
     }
@@ -123,8 +124,8 @@ DataDirectory::Quarantine DamageRepair::FolderForReplaced(const Partition& parti
 }
 
 bool DamageRepair::NeedsFullCopy(const Partition& partition, const Replica& replica) const {
-  return replica.damage() && partition.leader != kNoBroker && partition.leader != self_ &&
-         !IsCountedOn(partition);
+  return replica.damage() && partition.leader != kNoBroker &&
+         partition.leader != shard_.MemberIn(partition) && !IsCountedOn(partition);
 }
 
 void DamageRepair::RemoveDamagedLog(const PartitionId& id) {

@@ -46,9 +46,12 @@ void PartitionRemover::RemoveAllUnassigned() {
 Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
   if (image_.deleted_topics().Contains(id.topic)) return Folder::kDeleted;
   const Partition* partition = image_.FindPartition(id);
-  // The metadata may assign the replica to another directory of this broker. The controller may
-  // then have wrongly treated this directory as lost.
-  if (partition == nullptr || partition->HasReplica(shard_.broker)) return Folder::kStray;
+  if (partition == nullptr) return Folder::kStray;
+  // If the replica is in another directory of this broker, it has moved there. But if the broker is
+  // registered without this directory, the controller has treated the directory as lost.
+  const Broker* self = image_.FindBroker(shard_.broker);
+  if (partition->HasReplica(shard_.broker) && !self->IsOnline(shard_.directory))
+    return Folder::kStray;
   const Replica* replica = partitions_.FindReplica(id);
   const bool is_metadata_older =
       replica != nullptr && replica->log().last_epoch() > partition->leader_epoch;
@@ -59,7 +62,9 @@ Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
 // from before the recovery may then be the last copy.
 Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
   const Partition* partition = image_.FindPartition(id);
-  if (partition != nullptr && was_away_) return Folder::kStray;
+  // An operator may have moved the log here by hand from the directory that the metadata names.
+  if (partition != nullptr && (was_away_ || partition->HasReplica(shard_.broker)))
+    return Folder::kStray;
   if (partition == nullptr || image_.recovered_from().empty()) return FolderForUnassigned(id);
   const Replica* replica = partitions_.FindReplica(id);
   const int32_t last_epoch = replica == nullptr ? 0 : replica->log().last_epoch().value();
@@ -69,7 +74,7 @@ Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
 }
 
 bool PartitionRemover::IsAssigned(const PartitionId& id) const {
-  return shard_.IsAssigned(id, image_.FindPartition(id));
+  return shard_.Holds(id, image_.FindPartition(id));
 }
 
 bool PartitionRemover::HasLog(const PartitionId& id) const {

@@ -221,6 +221,7 @@ absl::StatusOr<log::AppendResult> Replica::Append(const Buffer& batch, const Bat
   if (appended.ok() && !appended->duplicate) {
     leader_->Appended(log_->log_end(), clock_.Now());
     options_.traffic->received_bytes += batch.size();
+    appended_bytes_ += batch.size();
     if (!header.is_control())
       options_.traffic->received_records += static_cast<uint64_t>(header.count);
   }
@@ -304,6 +305,7 @@ void Replica::ProcessPending() {
     log_->MarkCommitted(notified_high_watermark_);
     has_changed_ = true;
   }
+  if (!IsReadableFollower()) NotifyReaders();
   if (std::exchange(has_changed_, false)) watchers_.Notify(id());
 }
 

@@ -88,7 +88,16 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool is_being_added() const { return is_being_added_; }
   void SetBeingAdded(bool is_being_added) { is_being_added_ = is_being_added; }
   // Reports that `bytes` of batches were sent to a client.
-  void CountSent(size_t bytes) const { options_.traffic->sent_bytes += bytes; }
+  void CountSent(size_t bytes) const {
+    options_.traffic->sent_bytes += bytes;
+    sent_bytes_ += bytes;
+  }
+  // The bytes of batches that this object has appended as a leader, and has sent to clients.
+  uint64_t appended_bytes() const { return appended_bytes_; }
+  uint64_t sent_bytes() const { return sent_bytes_; }
+  // True if this is a future replica; see v1::PartitionMove.
+  bool is_future() const { return is_future_; }
+  void SetFuture(bool is_future) { is_future_ = is_future; }
   // Sets whether the replica is in the ISR. A follower outside the ISR may have many records to
   // copy, so its syncs have low priority. They start at once, because the leader waits for them
   // before it sends more.
@@ -111,6 +120,17 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void SetNeedsFullCopy(bool needs_full_copy) { needs_full_copy_ = needs_full_copy; }
   bool needs_full_copy() const override { return needs_full_copy_; }
   bool counts_unsynced() const override { return config_.acknowledge_unsynced; }
+
+  // Returns true if this is a follower that consumers may read: it is in the ISR, and the leader
+  // has confirmed its log on the present stream.
+  bool IsReadableFollower() const {
+    return follower_ != nullptr && follower_->agreed() && is_in_isr_;
+  }
+  // Reports that a consumer reads from this follower. The watchers are then notified when
+  // IsReadableFollower() becomes false, or after NotifyReaders().
+  void NoteReader() const { has_readers_ = true; }
+  bool has_readers() const { return has_readers_; }
+  void NotifyReaders() { has_changed_ = std::exchange(has_readers_, false) || has_changed_; }
 
   // Adds a watcher, which must exist until the watch is removed. A caller that only reads the
   // replica may do this, because watchers do not change it.
@@ -298,6 +318,11 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool is_in_isr_ = false;
   bool was_not_compared_ = false;
   bool needs_full_copy_ = false;
+  bool is_future_ = false;
+  uint64_t appended_bytes_ = 0;
+  // Mutable, because consumers have only const access.
+  mutable uint64_t sent_bytes_ = 0;
+  mutable bool has_readers_ = false;
   // Used only while the replica has no role.
   Offset high_watermark_;
   std::unique_ptr<replication::LeaderReplica> leader_;

@@ -59,6 +59,7 @@ FollowerStream::FollowerStream(const Context& context, Events events,
       stream_(std::move(stream)),
       last_received_(Now()),
       catch_up_(context.options.catch_up_bytes),
+      limits_(context.image),
       in_sync_reads_(context.reads, {stream_->context().peer, /*is_urgent=*/true},
                      [this](const PartitionId& id) { OnReadReady(id); }),
       // These are urgent, too. A follower joins the ISR only when it has reached the high
@@ -69,6 +70,7 @@ FollowerStream::FollowerStream(const Context& context, Events events,
 
 FollowerStream::~FollowerStream() {
   if (flush_timer_) context_.executor.Cancel(*flush_timer_);
+  if (throttle_timer_) context_.executor.Cancel(*throttle_timer_);
   if (high_watermark_timer_) context_.executor.Cancel(*high_watermark_timer_);
 }
 
@@ -82,6 +84,7 @@ void FollowerStream::OnMessage(v1::FollowerMessage message) {
       return Close(identified);
     }
   }
+  scheduler_.SetHasReaders(message.has_readers());
   for (const v1::FollowerPosition& position : message.positions()) HandlePosition(position);
   for (const v1::FollowerAck& ack : message.acks()) HandleAcknowledgement(ack);
   Flush();
@@ -124,7 +127,7 @@ absl::Status FollowerStream::Identify(const v1::FollowerMessage& message) {
   const BrokerId follower(hello.broker_id());
   const BrokerEpoch epoch(hello.broker_epoch());
   RETURN_IF_ERROR(CheckRegistration(follower, epoch));
-  follower_ = follower;
+  follower_ = hello.is_future() ? FutureIdOf(follower) : follower;
   epoch_ = epoch;
   shard_ = hello.shard();
   events_.on_identified();
@@ -187,6 +190,7 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
     events_.on_session(id);
     sessions_[id] = {FetchSession(position.session()), Offset()};
     catch_up_.Forget(id);
+    throttle_.Forget(id);
     ForgetReads(id);
     return scheduler_.Start(id);
   }
@@ -234,6 +238,7 @@ void FollowerStream::EndSession(const PartitionId& id) {
   sessions_.Erase(id);
   scheduler_.Stop(id);
   catch_up_.Forget(id);
+  throttle_.Forget(id);
   ForgetReads(id);
 }
 
@@ -322,6 +327,7 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
     catch_up_.Sent(id, read.next_offset, bytes);
+    throttle_.Sent(id, bytes);
     catch_up_left_ -= std::min(catch_up_left_, bytes);
   }
   message.payloads.back() = std::move(read.batches);
@@ -347,7 +353,29 @@ absl::StatusOr<std::optional<log::LogRead>> FollowerStream::ReadRecords(const Re
     catch_up_.Wait(replica.id());
     return std::nullopt;
   }
-  return catch_up_reads_.Read(replica, from, std::min(max_bytes, catch_up_left_), end);
+  const size_t allowance = AllowanceOfCopy(replica);
+  if (allowance == 0) return std::nullopt;
+  return catch_up_reads_.Read(replica, from, std::min({max_bytes, catch_up_left_, allowance}), end);
+}
+
+size_t FollowerStream::AllowanceOfCopy(const Replica& replica) {
+  // Producers already wait for a replica that is about to join the ISR (KAFKA-6937).
+  const auto rate = replica.leader()->IsAwaited(*follower_)
+                        ? std::nullopt
+                        : limits_.RateOf(replica.id(), *follower_);
+  if (!rate) {
+    throttle_.Forget(replica.id());
+    return SIZE_MAX;
+  }
+  const size_t allowance =
+      throttle_.Allowance(replica.id(), *rate, replica.appended_bytes(), Now());
+  if (allowance > 0 || throttle_timer_) return allowance;
+  throttle_timer_ = context_.executor.PostAfter(CopyThrottle::kInterval, [this] {
+    throttle_timer_.reset();
+    for (const PartitionId& id : throttle_.TakeWaiting()) Offer(id);
+    Flush();
+  });
+  return 0;
 }
 
 void FollowerStream::OnReadReady(const PartitionId& id) {
@@ -391,8 +419,8 @@ void FollowerStream::AddReadError(const PartitionId& id, const LeaderReplica::Fe
                                   Replica& replica, const absl::Status& why,
                                   LeaderMessage& message) {
   if (ErrorCodeOf(why) != v1::OFFSET_OUT_OF_RANGE) {
-    LOG(ERROR) << replica.name() << ": cannot send records to broker " << *follower_ << ": "
-               << Describe(why);
+    LOG(ERROR) << replica.name() << ": cannot send records to broker " << BrokerOf(*follower_)
+               << ": " << Describe(why);
   }
   v1::LeaderPartition& partition = AddPartitionTo(message);
   SetPartition(id, *replica.leader(), feed.session, partition);

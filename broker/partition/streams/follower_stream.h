@@ -14,7 +14,9 @@
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/streams/catch_up_window.h"
+#include "broker/partition/streams/copy_throttle.h"
 #include "broker/partition/streams/follower_reads.h"
+#include "broker/partition/streams/move_limits.h"
 #include "broker/partition/streams/send_scheduler.h"
 #include "broker/replication/leader_replica.h"
 #include "common/executor/executor.h"
@@ -83,7 +85,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   void Tick();
   void Close(const absl::Status& why);
 
-  // The broker at the other end; nullopt before its first message.
+  // The broker at the other end, or its FutureIdOf(); nullopt before its first message.
   std::optional<BrokerId> follower() const { return follower_; }
   BrokerEpoch follower_epoch() const { return epoch_; }
   int follower_shard() const { return shard_; }
@@ -124,6 +126,9 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   // the catch-up limit.
   absl::StatusOr<std::optional<log::LogRead>> ReadRecords(const Replica& replica, Offset next,
                                                           size_t max_bytes);
+  // Returns how many bytes the limit of a move allows now. If that is 0, the partition is offered
+  // again later.
+  size_t AllowanceOfCopy(const Replica& replica);
   void OnReadReady(const PartitionId& id);
   void ForgetReads(const PartitionId& id);
   void AddHighWatermark(const PartitionId& id, LeaderMessage& message);
@@ -144,6 +149,9 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   PartitionTable<SessionState> sessions_;
   SendScheduler scheduler_;
   CatchUpWindow catch_up_;
+  MoveLimits limits_;
+  CopyThrottle throttle_;
+  std::optional<TimerId> throttle_timer_;
   FollowerReads in_sync_reads_;
   FollowerReads catch_up_reads_;
   // Calls Flush() after reads have finished.

@@ -26,6 +26,7 @@ constexpr Duration kFirstPause = Duration::Milliseconds(20);
 constexpr Duration kLongestPause = Duration::Milliseconds(500);
 // The cause may last for long, for example if a disk is full. It is then logged at this interval.
 constexpr Duration kLogInterval = Duration::Seconds(10);
+constexpr Duration kReaderMemory = Duration::Seconds(600);
 
 }  // namespace
 
@@ -37,18 +38,20 @@ using Stream = ReconnectingStream<v1::FollowerMessage, LeaderMessage>;
 // The stream to one shard of a broker, for all partitions that it leads and this broker follows.
 class ReplicationReceiver::LeaderStream : private Stream::Handler {
  public:
-  LeaderStream(ReplicationReceiver& owner, BrokerId leader, int shard)
+  LeaderStream(ReplicationReceiver& owner, const StreamKey& key)
       : owner_(owner),
-        leader_(leader),
+        leader_(key.leader),
+        is_future_(key.is_future),
         appends_([this](Replica& replica, const FollowerReplica::Next& next) {
           Continue(replica, next);
         }),
         stream_(
             replication_methods::kReplicate,
             {.silence_limit = ReplicationSender::kPeerTimeout,
-             .call = {.shard = static_cast<uint32_t>(shard), .connection = owner.options_.shard}},
+             .call = {.shard = static_cast<uint32_t>(key.shard),
+                      .connection = owner.options_.shard}},
             owner.transport_, owner.executor_,
-            owner.options_.random.Fork(absl::StrCat("leader ", leader.value(), " ", shard)),
+            owner.options_.random.Fork(absl::StrCat("leader ", key.leader.value(), " ", key.shard)),
             *this) {}
 
   void Begin(const PartitionId& id) {
@@ -133,7 +136,8 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
 
   MonotonicTime Now() const { return owner_.executor_.clock().Now(); }
 
-  void Send(const v1::FollowerMessage& message) {
+  void Send(v1::FollowerMessage& message) {
+    message.set_has_readers(Now() < owner_.has_readers_until_);
     last_sent_ = Now();
     stream_.Send(message);
   }
@@ -166,6 +170,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     hello->set_broker_epoch(owner_.epoch_.value());
     hello->set_leader_id(leader_.value());
     hello->set_shard(owner_.options_.shard);
+    hello->set_is_future(is_future_);
     queued_positions_.clear();
     queued_acks_.clear();
     refused_.clear();
@@ -207,6 +212,8 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     // Truncated() follows.
     if (follower == nullptr || replica->is_truncating()) return;
     const FollowerReplica::Position at = follower->Begin();
+    // Consumers must leave until the leader has answered.
+    if (replica->has_readers()) owner_.pending_.Add(*replica);
     v1::FollowerPosition* position = message.add_positions();
     position->set_topic_id(id.topic.ToBytes());
     position->set_partition(id.index.value());
@@ -294,6 +301,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
 
   ReplicationReceiver& owner_;
   const BrokerId leader_;
+  const bool is_future_;
   FollowerAppends appends_;
   Stream stream_;
   absl::Status failure_;
@@ -318,9 +326,13 @@ ReplicationReceiver::ReplicationReceiver(Options options, PartitionStates& parti
 
 ReplicationReceiver::~ReplicationReceiver() = default;
 
-ReplicationReceiver::LeaderStream& ReplicationReceiver::StreamTo(BrokerId leader, int shard) {
-  std::unique_ptr<LeaderStream>& stream = streams_[{leader, shard}];
-  if (stream == nullptr) stream = std::make_unique<LeaderStream>(*this, leader, shard);
+void ReplicationReceiver::NoteReader() {
+  has_readers_until_ = executor_.clock().Now() + kReaderMemory;
+}
+
+ReplicationReceiver::LeaderStream& ReplicationReceiver::StreamTo(const StreamKey& key) {
+  std::unique_ptr<LeaderStream>& stream = streams_[key];
+  if (stream == nullptr) stream = std::make_unique<LeaderStream>(*this, key);
   return *stream;
 }
 
@@ -332,16 +344,16 @@ void ReplicationReceiver::SetBrokerEpoch(BrokerEpoch epoch) {
 
 void ReplicationReceiver::SetBrokers(std::map<BrokerId, Address> brokers) {
   const std::map<BrokerId, Address> before = std::exchange(brokers_, std::move(brokers));
-  for (const auto& [leader, stream] : streams_) {
-    const auto was = before.find(leader.first);
-    const auto is = brokers_.find(leader.first);
+  for (const auto& [key, stream] : streams_) {
+    const auto was = before.find(key.leader);
+    const auto is = brokers_.find(key.leader);
     if (is == brokers_.end()) continue;
     if (was == before.end() || !(was->second == is->second)) stream->Reopen();
   }
 }
 
 void ReplicationReceiver::Begin(const Replica& replica, int leader_shard) {
-  LeaderStream& stream = StreamTo(replica.following(), leader_shard);
+  LeaderStream& stream = StreamTo({replica.following(), leader_shard, replica.is_future()});
   LeaderStream* const before = std::exchange(followed_[replica.id()], &stream);
   if (before != nullptr && before != &stream) before->End(replica.id());
   stream.Begin(replica.id());
@@ -370,9 +382,9 @@ void ReplicationReceiver::Tick() {
 
 std::map<BrokerId, absl::Status> ReplicationReceiver::UnreachableLeaders() const {
   std::map<BrokerId, absl::Status> unreachable;
-  for (const auto& [leader, stream] : streams_) {
-    if (absl::Status failure = stream->failure(); !failure.ok())
-      unreachable[leader.first] = failure;
+  for (const auto& [key, stream] : streams_) {
+    if (absl::Status failure = stream->failure(); !failure.ok() && !key.is_future)
+      unreachable[key.leader] = failure;
   }
   return unreachable;
 }

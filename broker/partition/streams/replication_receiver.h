@@ -66,6 +66,8 @@ class ReplicationReceiver {
   // Marks a replica whose log may have grown, so that its new position is acknowledged.
   void Offer(const Replica& replica);
   void Flush();
+  // Asks the leaders to send each new high watermark at once for some minutes.
+  void NoteReader();
   // Must be called about every ReplicationSender::kKeepaliveInterval.
   void Tick();
 
@@ -76,7 +78,16 @@ class ReplicationReceiver {
  private:
   class LeaderStream;
 
-  LeaderStream& StreamTo(BrokerId leader, int shard);
+  // Future replicas have their own streams, because the leader treats them as another follower.
+  struct StreamKey {
+    BrokerId leader;
+    int shard = 0;
+    bool is_future = false;
+
+    friend auto operator<=>(const StreamKey&, const StreamKey&) = default;
+  };
+
+  LeaderStream& StreamTo(const StreamKey& key);
 
   const Options options_;
   PartitionStates& partitions_;
@@ -87,7 +98,8 @@ class ReplicationReceiver {
   BrokerEpoch epoch_;
   std::map<BrokerId, Address> brokers_;
   // A stream is created when it is first needed, and kept until this object is destroyed.
-  std::map<std::pair<BrokerId, int>, std::unique_ptr<LeaderStream>> streams_;
+  std::map<StreamKey, std::unique_ptr<LeaderStream>> streams_;
+  MonotonicTime has_readers_until_ = MonotonicTime::FromNanoseconds(INT64_MIN);
   PartitionTable<LeaderStream*> followed_;
 };
 

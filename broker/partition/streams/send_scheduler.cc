@@ -64,7 +64,7 @@ std::vector<PartitionId> SendScheduler::TakeHighWatermarks(bool message_is_empty
 }
 
 MonotonicTime SendScheduler::HighWatermarksDueAt() const {
-  return high_watermarks_.empty() ? MonotonicTime::Never() : last_message_ + kHighWatermarkDelay;
+  return high_watermarks_.empty() ? MonotonicTime::Never() : last_message_ + delay_;
 }
 
 }  // namespace conclave::broker

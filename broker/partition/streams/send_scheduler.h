@@ -59,6 +59,9 @@ class SendScheduler {
   // Returns true if a message should be sent now.
   bool HasWork(MonotonicTime now) const;
 
+  // Sets whether consumers read from the follower. They must not wait for kHighWatermarkDelay.
+  void SetHasReaders(bool has_readers) { delay_ = has_readers ? Duration() : kHighWatermarkDelay; }
+
   // Starts a new message. Partitions that are offered from now on wait for the next one.
   void StartMessage() { left_in_message_ = offered_.size(); }
   // Returns the next partition for the message; nullopt if there are no more.
@@ -84,6 +87,7 @@ class SendScheduler {
   std::vector<PartitionId> high_watermarks_;
   size_t left_in_message_ = 0;
   MonotonicTime last_message_;
+  Duration delay_ = kHighWatermarkDelay;
 };
 
 }  // namespace conclave::broker

@@ -24,7 +24,7 @@ size_t Remaining(size_t limit, size_t used) { return limit - std::min(limit, use
 FetchCollector::FetchCollector(const FetchContext& context, v1::FetchRequest request,
                                std::string client, size_t first, std::function<void()> on_work)
     : context_(context),
-      mode_{request.decode(), request.read_committed()},
+      mode_(FetchMode::Of(request)),
       client_{std::move(client)},
       max_bytes_(FetchLimit(request.max_bytes(), kDefaultFetchBytes)),
       on_work_(std::move(on_work)) {

@@ -10,10 +10,18 @@
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/services/partition_lookup.h"
 #include "common/executor/executor.h"
 
 namespace conclave::broker {
+
+// The replica that serves a fetch on this broker.
+struct FetchSource {
+  const Replica* replica = nullptr;
+  // If this is set, the client should fetch from that broker instead.
+  BrokerId preferred = kNoBroker;
+};
 
 // The objects that a fetch request uses. The references must outlive the request.
 struct FetchContext {
@@ -26,6 +34,10 @@ struct FetchContext {
   ReadBudget& budget;
   // The shard's executor.
   Executor& executor;
+  // Used instead of `find_leader` for a client that has a rack; see ReplicaSelector::Select().
+  std::function<absl::StatusOr<FetchSource>(const v1::FetchPartition&, const FetchMode&)>
+      find_source = nullptr;
+  std::function<void(const FetchMode&, size_t bytes)> count_sent = [](const FetchMode&, size_t) {};
 
   // Calls `find_leader` for a part of a request, such as a v1::FetchPartition.
   template <class Asked>

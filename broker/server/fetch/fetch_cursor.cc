@@ -19,6 +19,12 @@ absl::Status CheckRange(const Replica& replica, Offset position) {
   const Offset start = replica.log().log_start();
   const Offset end = replica.log().log_end();
   if (position >= start && position <= end) return absl::OkStatus();
+  // OFFSET_OUT_OF_RANGE would reset the consumer's position, although the leader may have it.
+  if (replica.leader() == nullptr) {
+    return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
+                     absl::StrCat(replica.name(), ": this follower does not have offset ",
+                                  position.value(), "; ask the leader"));
+  }
   return MakeError(v1::OFFSET_OUT_OF_RANGE,
                    absl::StrCat(replica.name(), ": offset ", position.value(),
                                 " is outside of the log, which has the offsets ", start.value(),
@@ -33,7 +39,7 @@ FetchCursor::FetchCursor(const FetchContext& context, Owner& owner, v1::FetchPar
       owner_(owner),
       asked_(std::move(asked)),
       index_(index),
-      mode_(mode),
+      mode_(std::move(mode)),
       position_(asked_.offset()) {
   collected_.next_offset = position_;
 }
@@ -75,17 +81,33 @@ void FetchCursor::Seek(v1::FetchPartition asked) {
   Rewind();
 }
 
+absl::StatusOr<const Replica*> FetchCursor::FindSource() {
+  preferred_ = kNoBroker;
+  if (mode_.client_rack == nullptr) return context_.LeaderFor(asked_);
+  ASSIGN_OR_RETURN(const FetchSource source, context_.find_source(asked_, mode_));
+  preferred_ = source.preferred;
+  if (preferred_ == kNoBroker) return source.replica;
+  return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
+                   absl::StrCat(source.replica->name(), ": fetch from broker ", preferred_.value(),
+                                ", which is in the rack of the client"));
+}
+
+Offset FetchCursor::LimitIn(const Replica& replica) const {
+  return replica.ReadLimit(mode_.read_committed);
+}
+
 const Replica* FetchCursor::CheckPartition() {
-  const auto leader = context_.LeaderFor(asked_);
-  const absl::Status status = leader.ok() ? CheckRange(**leader, position_) : leader.status();
+  const auto source = FindSource();
+  const absl::Status status = source.ok() ? CheckRange(**source, position_) : source.status();
   if (!status.ok()) {
     DiscardCollected();
     collected_.error = status;
     is_full_ = true;
     return nullptr;
   }
-  const Replica& replica = **leader;
-  const LeaderEpoch epoch = replica.leader()->leader_epoch();
+  const Replica& replica = **source;
+  const LeaderEpoch epoch = replica.leader() != nullptr ? replica.leader()->leader_epoch()
+                                                        : replica.follower()->leader_epoch();
   // The log may have been truncated or replaced while this broker was not the leader.
   if (replica.incarnation() != incarnation_ || epoch != epoch_) DiscardCollected();
   if (replica.incarnation() != incarnation_) Watch(replica);
@@ -94,8 +116,7 @@ const Replica* FetchCursor::CheckPartition() {
 }
 
 bool FetchCursor::ShouldRead(const Replica& replica) const {
-  return file_read_ == nullptr && room() > 0 &&
-         collected_.next_offset < replica.ReadLimit(mode_.read_committed);
+  return file_read_ == nullptr && room() > 0 && collected_.next_offset < LimitIn(replica);
 }
 
 log::AbortedTransactions FetchCursor::AbortedIn(const Replica& replica, Offset& limit) const {
@@ -108,7 +129,7 @@ bool FetchCursor::ReadFromMemory(size_t max_bytes) {
   if (replica == nullptr || !ShouldRead(*replica) || max_bytes == 0) return true;
   max_bytes = std::min(max_bytes, room());
   const Offset from = collected_.next_offset;
-  const Offset limit = replica->ReadLimit(mode_.read_committed);
+  const Offset limit = LimitIn(*replica);
   Offset end = limit;
   const log::AbortedTransactions aborted = AbortedIn(*replica, end);
   auto found = replica->log().ReadFromMemory(from, max_bytes, end);
@@ -129,7 +150,7 @@ void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
   if (replica == nullptr || !ShouldRead(*replica)) return;
   max_bytes = std::min(max_bytes, room());
   file_read_bytes_ = max_bytes;
-  file_read_limit_ = replica->ReadLimit(mode_.read_committed);
+  file_read_limit_ = LimitIn(*replica);
   Offset end = file_read_limit_;
   log::AbortedTransactions aborted = AbortedIn(*replica, end);
   auto reader = replica->log().BeginRead(collected_.next_offset, max_bytes, end);
@@ -175,7 +196,11 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
   result.set_topic_id(asked_.topic_id());
   result.set_partition(asked_.partition());
   const Replica* replica = CheckPartition();
-  if (replica != nullptr) replica->CountSent(collected_.bytes);
+  if (replica != nullptr) {
+    replica->CountSent(collected_.bytes);
+    context_.count_sent(mode_, collected_.bytes);
+  }
+  if (preferred_ != kNoBroker) result.set_preferred_replica(preferred_.value());
   // After OFFSET_OUT_OF_RANGE or an error about the epoch, the client needs the offsets, too.
   if (replica == nullptr) {
     replica = context_.find_leader({asked_.topic(), asked_.topic_id(), asked_.partition()}, {})

@@ -13,17 +13,12 @@
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica/replica_watchers.h"
 #include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/fetch/partition_read.h"
 #include "common/rpc/fetch_methods.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {
-
-// The fields of a v1::FetchRequest that say which records the client gets, and in which form.
-struct FetchMode {
-  bool decode = false;
-  bool read_committed = false;
-};
 
 // One partition of a fetch: its position, and the committed records that were read for the next
 // response. Each read continues after the collected records. A read is repeated only if its result
@@ -91,6 +86,10 @@ class FetchCursor : private ReplicaWatcher {
   // Returns the replica if the client may read it. Otherwise replaces the collected records by an
   // error, and returns nullptr.
   const Replica* CheckPartition();
+  // Returns the replica that serves `position_`, and sets `preferred_`.
+  absl::StatusOr<const Replica*> FindSource();
+  // The offset at which a read ends.
+  Offset LimitIn(const Replica& replica) const;
   void Watch(const Replica& replica);
   void Unwatch();
   // Returns true if there are committed records after the collected ones, and room for them.
@@ -109,6 +108,8 @@ class FetchCursor : private ReplicaWatcher {
   // The offset at which the next response begins.
   Offset position_;
   PartitionRead collected_;
+  // The broker to which the last check has redirected the client.
+  BrokerId preferred_ = kNoBroker;
   // True if the next response can take no more records of this partition.
   bool is_full_ = false;
   std::unique_ptr<FileRead<PartitionRead>> file_read_;

@@ -27,6 +27,7 @@ FetchService::FetchService(ReplicaSet& replicas, Executor& executor, size_t shar
     : replicas_(replicas),
       executor_(executor),
       budget_(shards),
+      selector_(replicas),
       most_session_partitions_(kMostSessionPartitions / static_cast<int64_t>(shards)) {}
 
 FetchContext FetchService::ContextOf(const RequestContext& caller) {
@@ -40,7 +41,13 @@ FetchContext FetchService::ContextOf(const RequestContext& caller) {
           .partitions = replicas_.partitions(),
           .reads = replicas_.reads(),
           .budget = budget_,
-          .executor = executor_};
+          .executor = executor_,
+          .find_source =
+              [this, guard = caller.guard, listener = caller.listener](
+                  const v1::FetchPartition& asked, const FetchMode& mode) {
+                return selector_.Select(asked, mode, listener, *guard);
+              },
+          .count_sent = std::bind_front(&ReplicaSelector::CountSent, &selector_)};
 }
 
 template <class Request, class... Arguments>

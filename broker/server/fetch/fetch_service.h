@@ -14,6 +14,7 @@
 #include "broker/server/fetch/fetch_stream.h"
 #include "broker/server/fetch/fetch_turns.h"
 #include "broker/server/fetch/offset_listing.h"
+#include "broker/server/fetch/replica_selector.h"
 #include "broker/server/fetch/waiting_fetch.h"
 #include "common/executor/executor.h"
 #include "common/rpc/server.h"
@@ -32,6 +33,7 @@ class FetchService {
   FetchService(ReplicaSet& replicas, Executor& executor, size_t shards);
 
   void AddMethods(MethodTable& table);
+  const ReplicaSelector& selector() const { return selector_; }
 
  private:
   template <class Request>
@@ -57,6 +59,7 @@ class FetchService {
   ReplicaSet& replicas_;
   Executor& executor_;
   ReadBudget budget_;
+  ReplicaSelector selector_;
   const int64_t most_session_partitions_;
   FetchTurns turns_;
   uint64_t last_number_ = 0;

@@ -29,8 +29,7 @@ absl::Status FetchSession::Apply(v1::FetchSessionRequest& request) {
   }
   if (!request.incremental()) {
     v1::FetchRequest empty;
-    empty.set_decode(request.fetch().decode());
-    empty.set_read_committed(request.fetch().read_committed());
+    FetchMode::Of(request.fetch()).CopyTo(empty);
     indexes_.clear();
     collector_.emplace(context_, std::move(empty), stream_->context().peer, /*first=*/0, [this] {
       if (wait_) wait_->Advance(*collector_);

@@ -52,6 +52,9 @@ constexpr Metric kReceivedRecords{"conclave_received_records_total", MetricType:
                                   "The number of records that producers have sent, by topic."};
 constexpr Metric kSentBytes{"conclave_sent_bytes_total", MetricType::kCounter,
                             "The bytes of the batches that consumers have received, by topic."};
+constexpr Metric kSentByRack{"conclave_sent_bytes_by_rack_total", MetricType::kCounter,
+                             "The bytes that consumers have received, by client_rack: same, other, "
+                             "or unknown if the client or the broker has no rack."};
 constexpr Metric kFileReads{
     "conclave_file_reads_total", MetricType::kCounter,
     "The number of finished reads from the files of logs, for consumers, followers, coordinators "
@@ -91,6 +94,7 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
                                             &kReceivedBytes,
                                             &kReceivedRecords,
                                             &kSentBytes,
+                                            &kSentByRack,
                                             &kFileReads,
                                             &kWaitingReads,
                                             &kUncommitted,
@@ -202,6 +206,14 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
 
 void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples) {
   for (const auto& [topic, values] : topics) AddTopic(topic, values, samples);
+}
+
+void AddRackMetrics(const ReplicaSelector& selector, MetricSamples& samples) {
+  using enum ReplicaSelector::ClientRack;
+  for (const auto& [rack, name] :
+       {std::pair(kSame, "same"), {kOther, "other"}, {kUnknown, "unknown"}})
+    samples.Add(kSentByRack, static_cast<double>(selector.SentBytes(rack)),
+                {{"client_rack", name}});
 }
 
 void AddUnreachableLeaders(size_t count, MetricSamples& samples) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "broker/partition/replica_set.h"
+#include "broker/server/fetch/replica_selector.h"
 #include "broker/server/metrics/topic_series.h"
 #include "common/executor/executor.h"
 #include "common/metrics/metric_samples.h"
@@ -30,6 +31,7 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
 
 // Adds the metrics of topics, whose values are the sums of all shards.
 void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples);
+void AddRackMetrics(const ReplicaSelector& selector, MetricSamples& samples);
 void AddUnreachableLeaders(size_t count, MetricSamples& samples);
 
 // Adds the metrics of the broker's session with the active controller.

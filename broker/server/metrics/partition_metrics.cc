@@ -49,7 +49,7 @@ void AddFrom(const ReplicaSet& replicas, TopicId topic, int32_t first, Executor&
     const PartitionId id{topic, PartitionIndex(index)};
     const Partition* partition = replicas.image().FindPartition(id);
     if (partition == nullptr) return done();
-    if (const Replica* replica = replicas.Find(id)) {
+    if (const Replica* replica = replicas.Find(id); replica != nullptr && !replica->is_future()) {
       AddReplica(*replica, partition->InIsr(replicas.self()), samples);
     }
   }

@@ -16,12 +16,8 @@ void RoutedFetchSession::OnMessage(v1::FetchSessionRequest request) {
                          "the first request of a fetch session must not be incremental, and each "
                          "further request must wait for the previous response"));
   }
-  if (!is_incremental_) {
-    decodes_ = request.fetch().decode();
-    reads_committed_ = request.fetch().read_committed();
-  }
-  request.mutable_fetch()->set_read_committed(reads_committed_);
-  request.mutable_fetch()->set_decode(decodes_);
+  if (!is_incremental_) mode_ = FetchMode::Of(request.fetch());
+  mode_.CopyTo(*request.mutable_fetch());
   max_bytes_ = request.fetch().max_bytes();
   auto requests = routes_.Split(std::move(request), finder_);
   if (!requests.ok()) return End(requests.status());

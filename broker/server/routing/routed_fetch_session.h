@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 
+#include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/routing/routed_stream.h"
 #include "broker/server/routing/session_routes.h"
 #include "broker/server/routing/shard_stream.h"
@@ -36,8 +37,7 @@ class RoutedFetchSession
   std::map<int, Part> parts_;
   bool has_begun_ = false;
   // The first request decides this for the whole session.
-  bool decodes_ = false;
-  bool reads_committed_ = false;
+  FetchMode mode_;
   // These describe the request in progress.
   size_t unanswered_ = 0;
   bool is_incremental_ = false;

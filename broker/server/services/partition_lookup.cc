@@ -97,15 +97,20 @@ absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image,
   return PartitionId{topic->id, PartitionIndex(name.partition)};
 }
 
-absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name,
-                                          Permissions& permissions) {
+absl::StatusOr<const Replica*> FindReplica(const ReplicaSet& replicas, const PartitionName& name,
+                                           Permissions& permissions) {
   RETURN_IF_ERROR(security::CheckNamedTopic(
       replicas.image(), name.topic, name.topic_id,
       [&](const std::string& topic) { return permissions.CheckItem(topic); }));
   ASSIGN_OR_RETURN(const auto id, ResolvePartition(replicas.image(), name));
-  const Replica* replica = replicas.Find(id);
+  return replicas.Find(id);
+}
+
+absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name,
+                                          Permissions& permissions) {
+  ASSIGN_OR_RETURN(const Replica* const replica, FindReplica(replicas, name, permissions));
   if (replica == nullptr || replica->leader() == nullptr) {
-    return NotLeader(replicas, id, replicas.self());
+    return NotLeader(replicas, *ResolvePartition(replicas.image(), name), replicas.self());
   }
   if (!replicas.lease().Holds(*replica)) {
     return MakeError(v1::NOT_LEADER_OR_FOLLOWER,

@@ -27,6 +27,11 @@ struct PartitionName {
 // deleted and created again, or that the id belongs to a topic with another name.
 absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image, const PartitionName& name);
 
+// Returns the replica in any role, or nullptr if this shard has none. Errors: those of Permissions
+// and of ResolvePartition().
+absl::StatusOr<const Replica*> FindReplica(const ReplicaSet& replicas, const PartitionName& name,
+                                           Permissions& permissions);
+
 // Return the replica if the client has the permission of its method for the topic, and this broker
 // is the leader of the partition. Errors: those of Permissions and of ResolvePartition(),
 // LEADER_NOT_AVAILABLE, OUT_OF_RESOURCES if the log cannot be created, and NOT_LEADER_OR_FOLLOWER

@@ -76,6 +76,7 @@ class Shard {
 
   ReplicaSet& replicas() { return replicas_; }
   const GroupService& groups() const { return groups_; }
+  const FetchService& fetches() const { return fetch_; }
   const TransactionService& transactions() const { return transactions_; }
   const OrphanFinder& orphans() const { return orphans_; }
   Condition CurrentCondition() const;

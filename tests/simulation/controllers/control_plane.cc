@@ -268,6 +268,7 @@ void ControlPlane::StartController(int node) {
        .executor = *h.executor,
        .storage_executor = *h.storage_executor,
        .snapshot_executor = *h.background_executor,
+       .planning_executor = *h.executor,
        .fs = DiskOf(node),
        .random = random_.Fork(NameOf(node) + "#" + std::to_string(h.starts)),
        .on_fatal = [this, node](const absl::Status& why) { Failed(node, why); },

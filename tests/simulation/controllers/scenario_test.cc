@@ -65,6 +65,7 @@ class ForeignController {
          .executor = executor_,
          .storage_executor = storage_executor_,
          .snapshot_executor = storage_executor_,
+         .planning_executor = storage_executor_,
          .fs = fs_,
          .random = Random(seed),
          .on_fatal = [](const absl::Status& why) { ADD_FAILURE() << why; }});

@@ -1,0 +1,44 @@
+#include "broker/partition/streams/move_limits.h"
+
+#include <algorithm>
+
+#include "common/config/topic_config.h"
+
+namespace conclave::broker {
+
+uint64_t MoveLimits::LimitOf(const PartitionId& id) const {
+  const Partition* partition = image_.FindPartition(id);
+  if (partition == nullptr || !partition->move || partition->leader == kNoBroker) return 0;
+  if (partition->move->reason == v1::MOVE_REASON_OPERATOR) return partition->move->bytes_per_second;
+  // Below its minimum, the partition refuses records until the copy is complete.
+  const size_t minimum = EffectiveMinInsyncReplicas(image_.FindTopic(id.topic)->configs,
+                                                    partition->ReplicasForMinIsr());
+  return partition->isr.size() < minimum ? 0 : image_.balance().Limit();
+}
+
+void MoveLimits::CountCopies() {
+  counted_at_ = image_.position();
+  sending_.clear();
+  receiving_.clear();
+  for (const PartitionId& id : image_.MovingPartitions()) {
+    const Partition& partition = *image_.FindPartition(id);
+    const uint64_t limit = LimitOf(id);
+    for (const PartitionReplica& copy : partition.Copies()) {
+      if (image_.FindBroker(copy.broker)->fenced) continue;
+      ++sending_[{partition.leader, limit}];
+      ++receiving_[{copy.broker, limit}];
+    }
+  }
+}
+
+std::optional<double> MoveLimits::RateOf(const PartitionId& id, BrokerId member) {
+  const uint64_t limit = LimitOf(id);
+  if (limit == 0) return std::nullopt;
+  const Partition& partition = *image_.FindPartition(id);
+  if (!IsFutureId(member) && !partition.IsBeingAdded(member)) return std::nullopt;
+  if (counted_at_ != image_.position()) CountCopies();
+  return static_cast<double>(limit) /
+         std::max({1, sending_[{partition.leader, limit}], receiving_[{BrokerOf(member), limit}]});
+}
+
+}  // namespace conclave::broker

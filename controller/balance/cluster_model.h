@@ -1,0 +1,144 @@
+#ifndef CONCLAVE_CONTROLLER_BALANCE_CLUSTER_MODEL_H_
+#define CONCLAVE_CONTROLLER_BALANCE_CLUSTER_MODEL_H_
+
+#include <array>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "common/config/balance_config.h"
+#include "common/metadata/contents.h"
+#include "controller/balance/broker_watch.h"
+#include "controller/balance/load_tracker.h"
+
+namespace conclave::controller {
+
+// The cluster as it will be after all running moves and all moves that are planned so far. The
+// goals of the balancer read and change it. Brokers, disks and partitions are named by their
+// indexes.
+//
+// The metadata must outlive this object. Not thread-safe.
+class ClusterModel {
+ public:
+  // The two things that should be even: bytes, and bytes per second.
+  enum Measure { kBytes, kTraffic };
+  using Load = std::array<double, 2>;
+
+  // Each replica counts with this many bytes more than it has, so that empty ones are spread, too.
+  static constexpr double kBaseBytes = 1 << 20;
+
+  // A broker or a disk.
+  struct Holder {
+    Load load = {};
+    std::vector<size_t> partitions;
+  };
+
+  struct Node : Holder {
+    BrokerId id;
+    size_t rack = 0;
+    std::vector<size_t> disks;
+    // True if the broker is active and not decommissioned.
+    bool takes_part = false;
+    // The number of partitions whose preferred leader it is.
+    int leaders = 0;
+  };
+
+  struct Disk : Holder {
+    DirectoryId id;
+    size_t node = 0;
+    // True if the disk may get replicas, provided that it has room.
+    bool accepts = false;
+    // Set if the disk must be emptied.
+    std::optional<v1::MoveReason> must_leave;
+    // 0 if it is unknown. Such a disk has room for everything.
+    double capacity = 0;
+    // The bytes in use when all copies have arrived, and how many of them will be deleted then.
+    double used = 0;
+    double leaving = 0;
+  };
+
+  struct Item {
+    PartitionId id;
+    const Partition* state = nullptr;
+    // The disks of the replicas, that of the preferred leader first; now and before the plan.
+    std::vector<size_t> disks;
+    std::vector<size_t> initial;
+    // The size of one replica, and what it adds to the load of its broker.
+    double bytes = 0;
+    Load load = {};
+    bool has_size = false;
+    // True if the plan may not change it any more, because it moves between two directories of a
+    // broker, or because its move must be cancelled.
+    bool is_fixed = false;
+    // The most important reason among the planned changes.
+    std::optional<v1::MoveReason> reason;
+  };
+
+  ClusterModel(const MetadataContents& metadata, const LoadTracker& loads, const Absences& absences,
+               const BalanceConfig& config);
+
+  const std::vector<Node>& nodes() const { return nodes_; }
+  const std::vector<Disk>& disks() const { return disks_; }
+  const std::vector<Item>& items() const { return items_; }
+  size_t rack_count() const { return rack_count_; }
+  // The partitions whose move by the balancer cannot end, because a new replica cannot be copied.
+  const std::vector<size_t>& stuck() const { return stuck_; }
+  // The brokers whose load is not known, because they are down for now or have not answered.
+  const std::vector<size_t>& missing() const { return missing_; }
+
+  const Node& NodeAt(const Item& item, size_t position) const {
+    return nodes_[disks_[item.disks[position]].node];
+  }
+  // Returns the position of the node's replica in `item.disks`; nullopt if it has none.
+  std::optional<size_t> PositionOn(const Item& item, size_t node) const;
+  // Counts the replicas in a rack, except for the one at `position` and those that must leave.
+  int OthersInRack(const Item& item, size_t position, size_t rack) const;
+  // Returns true if a move of the replica to `node` spreads the partition over racks no worse.
+  bool KeepsRacks(const Item& item, size_t position, size_t node) const;
+  // Returns true if the partition has a leader and no running move, and all replicas are in sync,
+  // except perhaps the one at `position`.
+  bool IsSettled(const Item& item, size_t position) const;
+  // Returns true if a goal other than a repair or a decommission may move the replica.
+  bool MayMove(const Item& item, size_t position) const {
+    return !item.is_fixed && !item.state->is_placed_by_hand && IsSettled(item, position);
+  }
+  // Returns true if a replica may move to another directory of its broker.
+  bool MayChangeDirectory(const Item& item) const {
+    return !item.reason && !item.state->IsMoving();
+  }
+
+  // How full a move may make a disk. A move that is not needed for safety leaves a margin, so that
+  // the growth of the logs does not cause the next move at once.
+  enum class Fill { kToLimit, kWithMargin };
+  bool HasRoom(const Disk& disk, double bytes, Fill fill) const;
+  // Returns how many bytes must leave the disk to bring it down to the limit; negative if none.
+  double ExcessOf(const Disk& disk) const;
+  // Returns the least loaded disk of the node that has room, other than those of the item.
+  std::optional<size_t> BestDisk(size_t node, const Item& item, Fill fill) const;
+
+  void MoveReplica(size_t item, size_t position, size_t disk, v1::MoveReason reason);
+  // Makes the replica at `position` the preferred leader.
+  void Prefer(size_t item, size_t position);
+
+ private:
+  void AddNode(const Broker& broker, size_t rack, const BalanceState& state,
+               const LoadTracker& loads, const Absences& absences);
+  void AddItem(const PartitionId& id, const Partition& partition,
+               const LoadTracker::PartitionLoad& load);
+  void FindStuckMoves(const Absences& absences, const LoadTracker& loads);
+  void Attach(size_t item, size_t position);
+  void Detach(size_t item, size_t position);
+
+  const double limit_;
+  std::vector<Node> nodes_;
+  std::vector<Disk> disks_;
+  std::vector<Item> items_;
+  std::map<DirectoryId, size_t> disk_of_;
+  size_t rack_count_ = 0;
+  std::vector<size_t> stuck_;
+  std::vector<size_t> missing_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_BALANCE_CLUSTER_MODEL_H_

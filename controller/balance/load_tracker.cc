@@ -1,0 +1,124 @@
+#include "controller/balance/load_tracker.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace conclave::controller {
+
+namespace {
+
+// The time constants of the moving averages.
+constexpr double kTrafficSeconds = 300;
+constexpr double kGrowthSeconds = 5;
+// Brokers delete the files of a removed log after file.delete.delay.ms, by default one minute.
+constexpr Duration kDeletionTime = Duration::Seconds(90);
+
+// A counter starts at 0 again when the broker opens the log.
+double IncreaseOf(uint64_t before, uint64_t now) {
+  return now > before ? static_cast<double>(now - before) : 0;
+}
+
+}  // namespace
+
+const LoadTracker::Log* LoadTracker::PartitionLoad::In(DirectoryId directory) const {
+  const auto found = std::ranges::find(logs, directory, &Log::directory);
+  return found == logs.end() ? nullptr : &*found;
+}
+
+void LoadTracker::Update(const MetadataContents& metadata, const BrokerAnswers& answers,
+                         MonotonicTime now) {
+  const double seconds = (now - std::exchange(updated_at_, now).value_or(now)).seconds();
+  for (auto& [topic, partitions] : topics_) {
+    for (PartitionLoad& load : partitions) {
+      load.traffic *= kTrafficSeconds / (kTrafficSeconds + seconds);
+      for (Log& log : load.logs) log.is_current = false;
+    }
+  }
+  disks_.clear();
+  for (const auto& [broker, answer] : answers) {
+    if (answer.ok() && answer->broker_id() == broker.value())
+      ReadAnswer(metadata, *answer, seconds);
+  }
+  Sweep(metadata, now);
+}
+
+void LoadTracker::ReadAnswer(const MetadataContents& metadata,
+                             const v1::DescribeBrokerResponse& answer, double seconds) {
+  std::vector<DirectoryId> directories;
+  for (const v1::DirectoryDescription& described : answer.directories()) {
+    const DirectoryId id =
+        directories.emplace_back(DirectoryId::FromBytes(described.id()).value_or(DirectoryId()));
+    if (described.state() == v1::DIRECTORY_STATE_OFFLINE ||
+        described.state() == v1::DIRECTORY_STATE_HANGS)
+      continue;
+    const uint64_t capacity = described.total_bytes();
+    disks_[id] = {.capacity = capacity,
+                  .used = capacity - std::min(capacity, described.free_bytes()),
+                  .is_writable = described.state() == v1::DIRECTORY_STATE_ONLINE};
+  }
+  for (const v1::LogDescription& log : answer.logs()) {
+    const auto topic =
+        metadata.topics->find(TopicId::FromBytes(log.topic_id()).value_or(TopicId()));
+    const auto index = static_cast<size_t>(log.partition());
+    const auto directory = static_cast<size_t>(log.directory());
+    if (topic == metadata.topics->end() || index >= topic->second->partitions.size() ||
+        directory >= directories.size()) {
+      continue;
+    }
+    std::vector<PartitionLoad>& loads = topics_[topic->first];
+    loads.resize(std::max(loads.size(), topic->second->partitions.size()));
+    ReadLog(log, directories[directory], topic->second->partitions[index].ReplicasForMinIsr(),
+            seconds, loads[index]);
+  }
+}
+
+void LoadTracker::ReadLog(const v1::LogDescription& described, DirectoryId directory,
+                          size_t replicas, double seconds, PartitionLoad& load) {
+  Log now{directory, described.size_bytes(), described.appended_bytes(), described.sent_bytes(), 0,
+          true};
+  if (described.leader()) load.bytes = now.bytes;
+  const auto before = std::ranges::find(load.logs, directory, &Log::directory);
+  if (before == load.logs.end()) return load.logs.push_back(now);
+  const double appended =
+      described.leader() ? IncreaseOf(before->appended_bytes, now.appended_bytes) : 0;
+  const double sent =
+      IncreaseOf(before->sent_bytes, now.sent_bytes) / static_cast<double>(replicas);
+  load.traffic += (appended + sent) / (kTrafficSeconds + seconds);
+  const double memory = before->growth == 0 ? 0 : kGrowthSeconds;
+  now.growth = (before->growth * memory + IncreaseOf(before->bytes, now.bytes)) /
+               std::max(memory + seconds, 0.1);
+  *before = now;
+}
+
+void LoadTracker::Sweep(const MetadataContents& metadata, MonotonicTime now) {
+  for (auto& [topic, partitions] : topics_) {
+    for (PartitionLoad& load : partitions) {
+      std::erase_if(load.logs, [&](const Log& log) {
+        if (!log.is_current && disks_.contains(log.directory))
+          removals_.push_back({now, log.directory, log.bytes});
+        return !log.is_current;
+      });
+    }
+  }
+  std::erase_if(topics_,
+                [&](const auto& topic) { return !metadata.topics->contains(topic.first); });
+  while (!removals_.empty() && now >= removals_.front().at + kDeletionTime) removals_.pop_front();
+  for (const Removal& removal : removals_) {
+    if (const auto disk = disks_.find(removal.directory); disk != disks_.end())
+      disk->second.freed += removal.bytes;
+  }
+}
+
+const LoadTracker::PartitionLoad& LoadTracker::LoadOf(const PartitionId& id) const {
+  static const auto* const kNone = new PartitionLoad;
+  const auto topic = topics_.find(id.topic);
+  const auto index = static_cast<size_t>(id.index.value());
+  return topic == topics_.end() || index >= topic->second.size() ? *kNone : topic->second[index];
+}
+
+const LoadTracker::Disk* LoadTracker::FindDisk(DirectoryId directory) const {
+  const auto found = disks_.find(directory);
+  return found == disks_.end() ? nullptr : &found->second;
+}
+
+}  // namespace conclave::controller

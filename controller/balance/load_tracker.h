@@ -1,0 +1,81 @@
+#ifndef CONCLAVE_CONTROLLER_BALANCE_LOAD_TRACKER_H_
+#define CONCLAVE_CONTROLLER_BALANCE_LOAD_TRACKER_H_
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "common/metadata/contents.h"
+#include "common/types/time.h"
+#include "controller/core/health.h"
+
+namespace conclave::controller {
+
+// The sizes and rates of logs and disks, from successive answers of the brokers. The answers are
+// from different moments, so the figures need not add up. Not thread-safe.
+class LoadTracker {
+ public:
+  struct Log {
+    DirectoryId directory;
+    uint64_t bytes = 0;
+    uint64_t appended_bytes = 0;
+    uint64_t sent_bytes = 0;
+    // How fast the log has grown in the last seconds, in bytes per second; 0 if unknown.
+    double growth = 0;
+    // True if the last answer of the broker has listed the log.
+    bool is_current = false;
+  };
+
+  struct PartitionLoad {
+    // The size of the leader's log; nullopt if no leader has reported it yet.
+    std::optional<uint64_t> bytes;
+    // The bytes per second that one replica appends and sends to consumers, averaged over minutes.
+    double traffic = 0;
+    std::vector<Log> logs;
+
+    // Returns nullptr if the directory has not reported a log.
+    const Log* In(DirectoryId directory) const;
+  };
+
+  struct Disk {
+    // 0 if the broker does not know the size of the disk.
+    uint64_t capacity = 0;
+    uint64_t used = 0;
+    // The size of logs that the broker has removed recently. Their files may still exist.
+    uint64_t freed = 0;
+    bool is_writable = false;
+  };
+
+  // `answers` must have the logs.
+  void Update(const MetadataContents& metadata, const BrokerAnswers& answers, MonotonicTime now);
+
+  // Returns an empty load for an unknown partition.
+  const PartitionLoad& LoadOf(const PartitionId& id) const;
+  // Returns nullptr unless the last answers have described the directory.
+  const Disk* FindDisk(DirectoryId directory) const;
+
+ private:
+  struct Removal {
+    MonotonicTime at;
+    DirectoryId directory;
+    uint64_t bytes = 0;
+  };
+
+  void ReadAnswer(const MetadataContents& metadata, const v1::DescribeBrokerResponse& answer,
+                  double seconds);
+  void ReadLog(const v1::LogDescription& described, DirectoryId directory, size_t replicas,
+               double seconds, PartitionLoad& load);
+  // Forgets the logs that are gone, and counts their sizes as freed.
+  void Sweep(const MetadataContents& metadata, MonotonicTime now);
+
+  std::optional<MonotonicTime> updated_at_;
+  std::map<TopicId, std::vector<PartitionLoad>> topics_;
+  std::map<DirectoryId, Disk> disks_;
+  std::deque<Removal> removals_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_BALANCE_LOAD_TRACKER_H_

@@ -1,0 +1,18 @@
+#ifndef CONCLAVE_CONTROLLER_BALANCE_MOVE_SELECTION_H_
+#define CONCLAVE_CONTROLLER_BALANCE_MOVE_SELECTION_H_
+
+#include <vector>
+
+#include "controller/balance/planner.h"
+
+namespace conclave::controller {
+
+// Returns the planned moves that may start now. A broker sends and receives only a few large copies
+// at a time, so that each of them ends soon. Moves that keep records safe do not wait for those
+// that even out the load. While an operator has paused the balancer, only decommissions go on.
+std::vector<PlannedMove> SelectMoves(const BalancePlan& plan, const MetadataContents& metadata,
+                                     const LoadTracker& loads);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_BALANCE_MOVE_SELECTION_H_

@@ -1,0 +1,80 @@
+#include "controller/balance/obstacles.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace conclave::controller {
+
+namespace {
+
+constexpr size_t kMaxExamples = 3;
+
+// Returns the cause and the next step.
+std::pair<std::string, std::string> TextsOf(Obstacles::Cause cause, int broker,
+                                            int max_disk_percent) {
+  using Cause = Obstacles::Cause;
+  constexpr char kSeeHealth[] = "See 'conclave cluster health'";
+  switch (cause) {
+    case Cause::kNoLeader:
+      return {"the partitions have no leader from which to copy", kSeeHealth};
+    case Cause::kNotInSync:
+      return {"other replicas of the partitions are not in sync", kSeeHealth};
+    case Cause::kNotCompared:
+      return {
+          absl::StrCat("broker ", broker, " may have acknowledged records that the leaders lack"),
+          absl::StrCat("Start it, or give those records up with 'conclave broker decommission ",
+                       broker, "'")};
+    case Cause::kPlacedByHand:
+      return {"an operator has placed the replicas by hand",
+              "To let the balancer move them, run 'conclave topic reassign TOPIC --automatic'"};
+    case Cause::kTooFewBrokers:
+      return {
+          "every other active broker with a working disk already has a replica of the partitions",
+          "Start another broker, or lower the number of replicas with 'conclave topic reassign "
+          "TOPIC --replicas N'"};
+    case Cause::kNoRoom:
+      return {absl::StrCat("no suitable disk has room below the limit of ", max_disk_percent, " %"),
+              "Add a broker or a disk, delete records, or raise balance.disk.max.percent"};
+    case Cause::kBrokerMissing:
+      break;
+  }
+  return {absl::StrCat("broker ", broker, " or one of its directories is down or does not answer"),
+          kSeeHealth};
+}
+
+}  // namespace
+
+std::string PartitionName(const MetadataContents& metadata, const PartitionId& id) {
+  return absl::StrCat(metadata.topics->at(id.topic)->name, "-", id.index.value());
+}
+
+std::vector<v1::BlockedMoves> Obstacles::Describe(const MetadataContents& metadata,
+                                                  int max_disk_percent) const {
+  std::vector<v1::BlockedMoves> all;
+  for (const auto& [key, partitions] : groups_) {
+    const auto& [reason, broker, cause] = key;
+    v1::BlockedMoves& blocked = all.emplace_back();
+    blocked.set_reason(reason);
+    blocked.set_broker_id(broker.value());
+    std::tie(*blocked.mutable_cause(), *blocked.mutable_next_step()) =
+        TextsOf(cause, broker.value(), max_disk_percent);
+    blocked.set_partitions(static_cast<int32_t>(partitions.size()));
+    for (size_t i = 0; i < std::min(partitions.size(), kMaxExamples); ++i)
+      blocked.add_examples(PartitionName(metadata, partitions[i]));
+  }
+  return all;
+}
+
+Obstacles Obstacles::LackOfCapacity() const {
+  Obstacles lack = *this;
+  std::erase_if(lack.groups_, [](const auto& group) {
+    const auto& [reason, broker, cause] = group.first;
+    return reason != v1::MOVE_REASON_DECOMMISSION ||
+           (cause != Cause::kTooFewBrokers && cause != Cause::kNoRoom);
+  });
+  return lack;
+}
+
+}  // namespace conclave::controller

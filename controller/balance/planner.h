@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_CONTROLLER_BALANCE_PLANNER_H_
+#define CONCLAVE_CONTROLLER_BALANCE_PLANNER_H_
+
+#include <cstdint>
+#include <vector>
+
+#include "controller/balance/cluster_model.h"
+#include "controller/balance/obstacles.h"
+
+namespace conclave::controller {
+
+// One change of a partition's replicas.
+struct PlannedMove {
+  PartitionId id;
+  // The move is outdated if the partition has another epoch.
+  PartitionEpoch epoch;
+  v1::MoveReason reason = v1::MOVE_REASON_LOAD;
+  // The replicas afterwards, the preferred leader first.
+  std::vector<PartitionReplica> target;
+  // The replicas that must be copied, and the size of each.
+  std::vector<PartitionReplica> copies;
+  uint64_t bytes = 0;
+  // True if the only copy is in another directory of a broker that has a replica.
+  bool is_within_broker = false;
+};
+
+struct BalancePlan {
+  // The most important ones come first.
+  std::vector<PlannedMove> moves;
+  // The running moves to cancel. Only `id` and `epoch` are set.
+  std::vector<PlannedMove> stuck;
+  Obstacles obstacles;
+};
+
+// Limits the time of a plan. The next plan continues where this one has ended.
+inline constexpr size_t kMaxEveningMoves = 20'000;
+
+// Plans all moves that the goals of the balancer need, whether or not it is paused
+// (docs/decisions/0057-balancer.md). Equal inputs give equal plans. This takes up to seconds in a
+// large cluster, so do not call it on the thread that answers heartbeats.
+BalancePlan PlanBalance(const MetadataContents& metadata, const LoadTracker& loads,
+                        const Absences& absences, const BalanceConfig& config);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_BALANCE_PLANNER_H_

@@ -1,0 +1,90 @@
+#ifndef CONCLAVE_CONTROLLER_SERVER_BALANCER_H_
+#define CONCLAVE_CONTROLLER_SERVER_BALANCER_H_
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/config/balance_config.h"
+#include "common/executor/executor.h"
+#include "common/transport/transport.h"
+#include "conclave/v1/balance.pb.h"
+#include "controller/balance/broker_watch.h"
+#include "controller/balance/load_tracker.h"
+#include "controller/balance/planner.h"
+#include "controller/core/controller_core.h"
+
+namespace conclave::controller {
+
+// Runs the balancer (controller/balance) while the controller is active. In each round it asks the
+// brokers for their sizes, plans on another executor, and appends the records of the next moves.
+// Only one round runs at a time.
+//
+// Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
+// both executors have stopped.
+class Balancer {
+ public:
+  struct Environment {
+    const ControllerCore& core;
+    Transport& transport;
+    Executor& executor;
+    Executor& planning_executor;
+    // Appends batches to the metadata log. It may call End().
+    std::function<void(Batches)> append;
+  };
+
+  template <class Result>
+  using Done = std::function<void(absl::StatusOr<Result>)>;
+
+  Balancer(const BalanceConfig& config, Environment environment)
+      : config_(config), environment_(std::move(environment)) {}
+
+  // Call these when the controller becomes active, and when it no longer is. Waiting requests get
+  // NOT_CONTROLLER.
+  void Begin();
+  void End();
+  // Call this after each append.
+  void OnMetadata();
+
+  // The following functions need an active controller.
+
+  // Reports the result of a round that starts after this call.
+  void Describe(Done<v1::GetBalanceResponse> done);
+  // Calls CheckDecommission() with new sizes.
+  void Check(const Decommission& goal, Done<Decommission> done);
+  // Starts a round soon, because an operator has changed the goals.
+  void Wake();
+  // The result of the last round; empty before the first one.
+  const v1::GetBalanceResponse& status() const { return status_; }
+
+ private:
+  struct Round;
+
+  MonotonicTime Now() const { return environment_.executor.clock().Now(); }
+  void Schedule(Duration delay);
+  void StartRound();
+  // Runs on the planning executor.
+  void Plan(Round& round) const;
+  void FinishRound(Round& round);
+  void Apply(Round& round);
+
+  const BalanceConfig config_;
+  const Environment environment_;
+  // Set while the controller is active.
+  std::optional<BrokerWatch> watch_;
+  // Only the planning executor uses the tracker.
+  std::shared_ptr<LoadTracker> loads_;
+  std::shared_ptr<Round> running_;
+  bool is_woken_ = false;
+  std::vector<Done<v1::GetBalanceResponse>> describing_;
+  std::deque<std::pair<Decommission, Done<Decommission>>> checking_;
+  v1::GetBalanceResponse status_;
+  TimerId timer_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_SERVER_BALANCER_H_
