@@ -175,6 +175,37 @@ groups:
             this node meanwhile. Run 'conclave cluster health' to see whether the node works.
             If it does, check http.listener in its configuration, and the firewall.
 
+      # --- The balancer
+      - alert: ConclaveMovesBlocked
+        expr: max by (job, goal) (conclave_balance_blocked_partitions{goal=~"repair|decommission"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions cannot move for a {{ $labels.goal }}"
+          description: >-
+            They keep a replica on a broker or a disk that is gone or should be emptied. Run
+            'conclave balance status' to see the reason and the next step.
+
+      - alert: ConclaveBalancerPaused
+        expr: max by (job) (conclave_balance_paused) == 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: The balancer has been paused for a day
+          description: >-
+            It replaces no lost replicas and relieves no full disks. Run 'conclave balance status'
+            to see the reason.
+
+      - alert: ConclaveRackRuleBroken
+        expr: max by (job) (conclave_partitions_breaking_rack_rule) > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions have more replicas in one rack than necessary"
+          description: >-
+            The failure of that rack can stop them. Run 'conclave balance status' to see why the
+            balancer does not move them.
+
       # --- Disks
       - alert: ConclaveDirectoryOffline
         expr: conclave_directory_state{state="offline"} > 0

@@ -528,3 +528,37 @@ tests:
       - expr: *firing
         eval_time: 1m
         exp_samples: [{labels: '{alertname="ConclaveTransactionOrphaned", instance="b1"}', value: 1}]
+
+  # --- The balancer
+  - name: A repair is blocked for 15 minutes
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_balance_blocked_partitions{job="conclave", instance="c1", goal="repair"}', values: 1x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="ConclaveMovesBlocked"}', value: 1}]
+
+  - name: The balancer is paused for a day
+    interval: 5m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x300}
+      - {series: 'conclave_balance_paused{job="conclave", instance="c1"}', values: 1x300}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 23h, exp_samples: []}
+      - expr: *firing
+        eval_time: 24h
+        exp_samples: [{labels: '{alertname="ConclaveBalancerPaused"}', value: 1}]
+
+  - name: A partition breaks the rule for racks for six hours
+    interval: 5m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_partitions_breaking_rack_rule{job="conclave", instance="c1"}', values: 1x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5h, exp_samples: []}
+      - expr: *firing
+        eval_time: 6h
+        exp_samples: [{labels: '{alertname="ConclaveRackRuleBroken"}', value: 1}]

@@ -69,6 +69,11 @@ TEST_F(DirectoriesTest, NewReplicasGoWhereThereIsMostRoom) {
   for (int i = 0; i < 3; ++i) EXPECT_EQ(DiskOf(topic, i), Disk(1));
 }
 
+TEST_F(DirectoriesTest, TheLeadersOfABrokerAreSpreadOverItsDirectories) {
+  const TopicId topic = Create("new", {{1, 2}, {2, 1}, {1, 2}, {2, 1}});
+  EXPECT_NE(DiskOf(topic, 0), DiskOf(topic, 2));
+}
+
 TEST_F(DirectoriesTest, AFailedDirectoryLosesOnlyItsOwnLeaderships) {
   auto heartbeat = HeartbeatOf(1);
   Report(1, heartbeat).set_failed(true);

@@ -35,6 +35,17 @@ TEST_F(KafkaAlterConfigsTest, TheOldApiResetsWhatItDoesNotName) {
   EXPECT_EQ(received_->at(0).unset(0), "cleanup.policy");
 }
 
+TEST_F(KafkaAlterConfigsTest, OnlyTheThrottleRatesOfABrokerCanBeSet) {
+  const auto rates = Provide(admin_methods::kAlterBrokerConfigs,
+                             [](const auto&) { return v1::AlterConfigsResponse(); });
+  IncrementalAlterConfigsRequest request;
+  request.resources = {{4, "1", {{"leader.replication.throttled.rate", 0, "50"}}},
+                       {4, "2", {{"rack", 0, "a"}}}};
+  EXPECT_EQ(Ask(1, request).responses.at(1).error_code, ErrorCode::kInvalidRequest);
+  ASSERT_EQ(rates->size(), 1u);
+  EXPECT_EQ(rates->at(0).set().at("leader.replication.throttled.rate"), "50");
+}
+
 TEST_F(KafkaAlterConfigsTest, AppendsOnlyToLists) {
   IncrementalAlterConfigsRequest request;
   request.resources = {{2, "t", {{"cleanup.policy", 2, "delete"}}},

@@ -28,8 +28,8 @@ TEST_F(KafkaReassignmentsTest, ACancellationReturnsToThePreviousReplicas) {
   EXPECT_EQ(results.at(0).error_code, ErrorCode::kNone);
   EXPECT_EQ(results.at(1).error_code, ErrorCode::kNoReassignmentInProgress);
   EXPECT_EQ(results.at(2).error_code, ErrorCode::kUnknownTopicOrPartition);
-  const auto& brokers = received->at(0).brokers();
-  EXPECT_EQ(std::vector<int>(brokers.begin(), brokers.end()), (std::vector{1, 2}));
+  ASSERT_EQ(received->size(), 1u);
+  EXPECT_TRUE(received->at(0).cancel());
 }
 
 }  // namespace

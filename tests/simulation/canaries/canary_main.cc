@@ -27,6 +27,7 @@ std::vector<std::string> g_needs;
 bool HasNeededFeatures(uint64_t seed) {
   const Swarm swarm = SwarmOf(seed);
   const std::map<std::string, bool> features = {
+      {"balancer", swarm.balances},
       {"compaction", !swarm.changelog_settings.empty()},
       {"damaged_journals", swarm.damages_journals},
       {"directories", swarm.cluster.directories > 1},
@@ -38,6 +39,7 @@ bool HasNeededFeatures(uint64_t seed) {
       {"lost_disks", swarm.loses_disks},
       {"one_shard", swarm.cluster.max_shards == 1},
       {"order", swarm.checks_order},
+      {"racks", swarm.cluster.racks > 0 && !swarm.retention},
       {"transactions", swarm.has_transactions},
       {"upgrade", swarm.upgrades},
   };

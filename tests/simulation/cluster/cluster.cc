@@ -74,7 +74,7 @@ std::string Cluster::CreateTopic(const std::string& name, int partitions, int re
                                  const std::map<std::string, std::string>& configs) {
   const bool ready = RunUntil(Duration::Seconds(60), [this] {
     for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
-      if (!plane_.IsServing(node)) return false;
+      if (!plane_.IsServing(node) && !plane_.IsRetired(node)) return false;
     }
     return true;
   });
@@ -244,9 +244,12 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
   for (size_t i = 0; i < found->partitions.size(); ++i) {
     const int index = static_cast<int>(i);
     if (LeaderOf(topic, index) < 0) return topic + "-" + std::to_string(i) + " is not led";
+    if (found->partitions[i].future() != nullptr)
+      return topic + "-" + std::to_string(i) + " moves to another directory";
     for (const PartitionReplica& member : found->partitions[i].replicas) {
+      const int node = member.broker.value();
       const broker::Replica* replica =
-          plane_.FindReplica(member.broker.value(), IdOf(topic, index));
+          plane_.IsUp(node) ? plane_.FindReplica(node, IdOf(topic, index)) : nullptr;
       if (replica != nullptr && !replica->damage() && found->partitions[i].InIsr(member.broker)) {
         continue;
       }

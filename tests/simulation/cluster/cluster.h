@@ -113,6 +113,10 @@ class Cluster {
   }
   // Call this if a client learned that the record at `offset` is committed. Checks the invariants.
   void Acknowledged(const std::string& topic, int partition, Offset offset);
+  // Returns true if the record has been below the high watermark of any replica.
+  bool IsCommitted(const PartitionId& id, Offset offset) const {
+    return invariants_.IsCommitted(id, offset);
+  }
   // Returns the leader's high watermark, or nullopt if there is no leader.
   std::optional<Offset> EndOf(const std::string& topic, int partition);
   // Returns the greatest high watermark of all running replicas. Needs no active controller.

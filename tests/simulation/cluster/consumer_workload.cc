@@ -19,11 +19,13 @@ ConsumerWorkload::ConsumerWorkload(Cluster& cluster, const Random& random, Recor
     : cluster_(cluster),
       recorder_(recorder),
       topic_(std::move(topic)),
+      topic_id_(cluster.IdOf(topic_, 0).topic),
       partitions_(partitions),
       next_(static_cast<size_t>(partitions)) {
   client::ConsumerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
   options.reset = client::ResetPolicy::kNone;
+  // RACK if (cluster.plane().options().racks > 0) options.rack = ControlPlane::RackName(0);
   options.on_event = [this](const client::ConsumerEvent& event) {
     if (event.kind == client::ConsumerEvent::Kind::kTrouble) return;
     cluster_.Break("the consumer reported a reset, a gap or a malformed batch: " +
@@ -69,6 +71,8 @@ void ConsumerWorkload::Take(const client::PartitionRecords& records, history::Ti
                             ToString(records.partition.partition) + " after " +
                             std::to_string(next) + " records");
     }
+    if (!cluster_.IsCommitted({topic_id_, records.partition.partition}, record.offset))
+      return cluster_.Break("polled offset " + ToString(record.offset) + " before its commit");
     ++next;
     ++polled_;
   }

@@ -16,8 +16,8 @@ namespace conclave::cluster_sim {
 
 // A consumer of the client library that reads a topic from its start.
 //
-// Checks that the offsets of each partition have no gaps or repetitions, and that the position is
-// never reset.
+// Checks that the offsets of each partition have no gaps or repetitions, that all records are
+// committed, and that the position is never reset. If brokers have racks, it reads from its own.
 class ConsumerWorkload {
  public:
   // `recorder` must outlive this object.
@@ -39,6 +39,7 @@ class ConsumerWorkload {
   Cluster& cluster_;
   Recorder& recorder_;
   const std::string topic_;
+  const TopicId topic_id_;
   const int partitions_;
   std::unique_ptr<client::Consumer> consumer_;
   // The next offset of each partition.

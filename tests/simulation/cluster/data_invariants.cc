@@ -227,12 +227,17 @@ std::string DataInvariants::CheckCompacted(int node, const broker::Replica& repl
   return compacted_.at(replica.id()).Check(log, seen.verified, plane_.scheduler().now());
 }
 
+bool DataInvariants::IsCommitted(const PartitionId& id, Offset offset) const {
+  const auto history = history_.find(id);
+  if (history == history_.end()) return false;
+  const auto next = history->second.upper_bound(offset);
+  return next != history->second.begin() && std::prev(next)->second.next > offset;
+}
+
 std::string DataInvariants::Acknowledged(const PartitionId& id, const std::string& topic,
                                          Offset offset, size_t synced_copies) {
   ++counters_.acknowledged;
-  const std::map<Offset, Committed>& history = history_[id];
-  auto committed = history.upper_bound(offset);
-  if (committed == history.begin() || (--committed)->second.next <= offset) {
+  if (!IsCommitted(id, offset)) {
     return "acknowledged at " + ToString(offset) + " but not committed on any replica";
   }
   const std::string name = log::PartitionDirectoryName(topic, id.index);

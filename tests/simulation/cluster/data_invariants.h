@@ -42,6 +42,7 @@ class DataInvariants {
   // Call this if a client learned that the record at `offset` is committed.
   std::string Acknowledged(const PartitionId& id, const std::string& topic, Offset offset,
                            size_t synced_copies);
+  bool IsCommitted(const PartitionId& id, Offset offset) const;
 
   // Call this after damaging the replica's log. The log will be replaced, so a record that was just
   // acknowledged may have one copy less.

@@ -88,6 +88,7 @@ void DirectoryFaults::Lose() {
   cluster_.ReadRotten();
   if (!cluster_.IsEverythingWhole()) return;
   const int broker = plane_.AnyBroker(random());
+  if (plane_.IsRetired(broker)) return;
   const int disk = AnyDisk(broker);
   const bool is_removed = CanSpareADisk(plane_, broker) && random().Chance(0.5);
   coverage_.Count(is_removed ? "disks removed" : "disks replaced");

@@ -37,6 +37,12 @@ void MetadataCoverage::Compare(const Topic& topic, const Partition& before,
   if (left(before.isr, after)) coverage_.Count("ISRs shrunk");
   if (left(after.isr, before)) coverage_.Count("ISRs expanded");
   if (after.IsReassigned() && !before.IsReassigned()) coverage_.Count("reassignments begun");
+  if (after.move && !before.move && after.move->reason != v1::MOVE_REASON_OPERATOR)
+    coverage_.Count("moves for " + v1::MoveReason_Name(after.move->reason));
+  if (const PartitionReplica* future = before.future();
+      future != nullptr && after.HasReplica(future->broker) &&
+      after.DirectoryOn(future->broker) == future->directory)
+    coverage_.Count("replicas moved to another directory");
   for (const PartitionReplica& replica : before.replicas) {
     if (!after.HasReplica(replica.broker)) coverage_.Count("replicas moved away");
   }

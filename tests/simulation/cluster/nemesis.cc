@@ -170,8 +170,9 @@ void Nemesis::CutPower() {
 void Nemesis::CutPowerAndDamageJournal() {
   // Only if the other replicas have every record.
   if (!cluster_.IsEverythingWhole()) return;
-  coverage_.Count("journals damaged");
   const int damaged = AnyBroker();
+  if (plane_.IsRetired(damaged)) return;
+  coverage_.Count("journals damaged");
   const auto damage = random().Chance(0.6)   ? JournalDamage::kLastGroup
                       : random().Chance(0.5) ? JournalDamage::kCut
                                              : JournalDamage::kDeleted;

@@ -15,6 +15,7 @@
 #include "common/error/error.h"
 #include "common/metadata/offsets_topic.h"
 #include "common/random/random.h"
+#include "tests/simulation/cluster/balance_workload.h"
 #include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
@@ -88,8 +89,11 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.changes_quorum) quorum.Start();
       control_sim::UpgradeWorkload upgrade(cluster_.plane(), random_.Fork("upgrade"));
       if (swarm_.upgrades) upgrade.Start();
+      BalanceWorkload balance(cluster_, random_.Fork("balancer"), result_.coverage, kTopic);
+      if (swarm_.balances) balance.Begin();
       cluster_.RunFor(swarm_.faults_for);
       directories.End();
+      balance.End();
       if (order_) order_->Stop();
       nemesis.End();
       if (transactions_) transactions_->Calm();
@@ -98,6 +102,7 @@ class Run : private control_sim::ControlPlane::Observer {
       if (transaction_moves_) transaction_moves_->Stop();
       if (swarm_.changes_quorum) Finish(quorum);
       if (swarm_.upgrades && cluster_.violation().empty()) Finish(upgrade);
+      if (swarm_.balances) balance.Settle();
       if (cluster_.violation().empty()) Recover();
     }
     Report();

@@ -72,6 +72,18 @@ void DrawTransactions(Random random, Swarm& swarm) {
         ProducerEpoch(static_cast<int16_t>(random.Between(32'755, 32'766)));
 }
 
+void DrawBalance(Random random, Swarm& swarm) {
+  swarm.balances = random.Chance(0.2);
+  if (!swarm.balances) return;
+  swarm.cluster.brokers = static_cast<int>(random.Between(4, 6));
+  swarm.cluster.spare_brokers = static_cast<int>(random.Between(0, swarm.cluster.brokers - 3));
+  if (random.Chance(0.7)) swarm.cluster.racks = static_cast<int>(random.Between(2, 3));
+  // The times are so short that the balancer also acts between the faults.
+  swarm.cluster.balance = {.interval = Millis(random.Between(300, 2'000)),
+                           .settle_time = Millis(random.Between(100, 1'500)),
+                           .gone_time = Millis(random.Between(1'500, 8'000))};
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random) {
@@ -137,6 +149,7 @@ Swarm Swarm::Draw(Random random) {
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.cluster.has_kafka_listeners = !swarm.retention && random.Fork("kafka").Chance(0.35);
   DrawTransactions(random.Fork("transactions"), swarm);
+  DrawBalance(random.Fork("balancer"), swarm);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -147,6 +160,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
   offsets = admin = upgrades = checks_order = changes_quorum = has_lasting_fault = false;
   cluster.has_kafka_listeners = has_transactions = false;
+  balances = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

@@ -51,6 +51,9 @@ struct Swarm {
   bool changes_quorum = false;
   // Whether an operator upgrades the nodes; see UpgradeWorkload.
   bool upgrades = false;
+  // Whether the balancer runs while brokers are added, lost and decommissioned; see
+  // BalanceWorkload.
+  bool balances = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

@@ -48,6 +48,7 @@ ControllerConfig ConfigOfController(int node, const ControlPlane::Options& optio
   config.broker_session_timeout = Duration::Seconds(6);
   config.broker_session_grace = Duration::Milliseconds(200);
   config.leader_balance_interval = options.leader_balance_interval;
+  config.balance = options.balance;
   config.power_loss_election_wait = options.power_loss_election_wait;
   config.data_dir = kDataDir;
   config.snapshot_bytes = options.snapshot_bytes;
@@ -58,6 +59,7 @@ ControllerConfig ConfigOfController(int node, const ControlPlane::Options& optio
 BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   BrokerConfig config;
   config.broker_id = BrokerId(node);
+  if (options.racks > 0) config.rack = ControlPlane::RackName(node % options.racks);
   config.listener = EndpointOf(node);
   config.heartbeat_interval = Duration::Milliseconds(500);
   config.replica_lag_time_max = options.replica_lag_time_max;
@@ -95,6 +97,7 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
     }
     host(node).endpoint = EndpointOf(node);
     host(node).release = options.release;
+    host(node).is_retired = node >= nodes() - options.spare_brokers;
     for (size_t i = 0; i < kMaxDisks; ++i) {
       SimDisk& disk = host(node).disks[i];
       disk.path = kDataDir + (i == 0 ? "" : std::to_string(i + 1));
@@ -162,6 +165,7 @@ void ControlPlane::WriteTrace(const std::string& what) {
 void ControlPlane::Start(int node) {
   Host& h = host(node);
   CHECK(!IsUp(node));
+  if (h.is_retired) return;
   WriteTrace("start " + NameOf(node));
   ++h.starts;
   h.seen = MetadataPosition();
@@ -177,6 +181,20 @@ void ControlPlane::Start(int node) {
   } else {
     StartBroker(node);
   }
+}
+
+void ControlPlane::Retire(int broker) {
+  WriteTrace("retire " + NameOf(broker));
+  if (IsUp(broker)) Kill(broker);
+  host(broker).is_retired = true;
+}
+
+void ControlPlane::Revive(int broker) {
+  if (std::exchange(host(broker).is_removed, false)) {
+    for (int disk = 0; disk < kMaxDisks; ++disk) ReplaceDisk(broker, disk);
+  }
+  host(broker).is_retired = false;
+  Start(broker);
 }
 
 void ControlPlane::HangDisk(int node, Duration duration, int disk) {
@@ -368,6 +386,13 @@ void ControlPlane::ObserveReplicas(int node) {
 }
 
 void ControlPlane::Failed(int node, const absl::Status& why) {
+  if (ErrorCodeOf(why) == v1::POLICY_VIOLATION && options_.balance.interval > Duration()) {
+    return scheduler_.After(Duration(), [this, node, life = host(node).starts] {
+      if (host(node).starts != life) return;
+      host(node).is_removed = true;
+      Retire(node);
+    });
+  }
   if (is_expected_end_ && is_expected_end_(node, why)) LetFail(node);
   if (!host(node).may_fail) return Break(NameOf(node) + " ended: " + Describe(why));
   WriteTrace(NameOf(node) + " ends: " + Describe(why));
@@ -553,7 +578,7 @@ int ControlPlane::Active() const {
 
 std::string ControlPlane::WhyNotWhole() const {
   for (int node = 0; node < nodes(); ++node) {
-    if (!IsUp(node)) return NameOf(node) + " is down";
+    if (!IsUp(node) && !IsRetired(node)) return NameOf(node) + " is down";
   }
   const int active = Active();
   if (active < 0) return "no single controller is active";
@@ -566,6 +591,7 @@ std::string ControlPlane::WhyNotWhole() const {
   }
   const MetadataImage& image = ImageOf(active);
   for (int node = 0; node < nodes(); ++node) {
+    if (IsRetired(node)) continue;
     if (node >= kControllers) {
       if (!IsServing(node)) return NameOf(node) + " does not take part";
       const Broker* broker = image.FindBroker(BrokerId(node));

@@ -14,6 +14,7 @@
 #include "broker/partition/testing/executor_syncs.h"
 #include "broker/server/broker_node.h"
 #include "client/admin/admin_client.h"
+#include "common/config/balance_config.h"
 #include "common/feature/release.h"
 #include "common/fs/sim_file_system.h"
 #include "common/metadata/image.h"
@@ -50,6 +51,11 @@ class ControlPlane {
 
   struct Options {
     int brokers = 3;
+    // The last brokers begin as retired; see Retire().
+    int spare_brokers = 0;
+    // The brokers get this many racks in turn. 0: they have no racks.
+    int racks = 0;
+    BalanceConfig balance{.interval = Duration()};
     // The number of directories with which each broker begins.
     int directories = 1;
     // At each start, a broker draws the number of shards of each directory from this range.
@@ -120,7 +126,14 @@ class ControlPlane {
   // Returns the first address of a node. MoveController() does not change it.
   static std::string EndpointTextOf(int node);
   static ClusterId cluster_id();
+  static std::string RackName(int rack) { return "rack-" + std::to_string(rack); }
   void Start(int node);
+  // Kills a broker for good. Start() ignores it until Revive() is called, and the cluster counts as
+  // whole without it. A broker retires by itself when a decommission has removed it.
+  void Retire(int broker);
+  bool IsRetired(int node) const { return host(node).is_retired; }
+  // Starts a retired broker. One that a decommission has removed gets empty disks.
+  void Revive(int broker);
   // The node loses power: nothing is closed, and waiting writes are lost.
   void Crash(int node);
   // Only the process ends. The operating system keeps what it has written.
@@ -241,6 +254,8 @@ class ControlPlane {
     bool was_active = false;
     bool may_fail = false;
     bool stopping = false;
+    bool is_retired = false;
+    bool is_removed = false;
     // The position of the last image of this process that was checked.
     MetadataPosition seen;
   };

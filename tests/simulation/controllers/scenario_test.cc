@@ -50,6 +50,7 @@ class ForeignController {
     disk_ = std::make_unique<SimRaftDisk>(
         raft::FormatInitialVoters(*raft::VoterSet::Of({{{NodeId(node), directory}, endpoint}})));
     ControllerConfig config;
+    config.balance.interval = Duration();
     config.node_id = NodeId(node);
     config.listener = *ParseEndpoint(endpoint);
     config.data_dir = "data";

@@ -1,0 +1,44 @@
+#include "controller/balance/cluster_model.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "controller/balance/test_cluster.h"
+
+namespace conclave::controller {
+
+namespace {
+
+class ClusterModelTest : public ::testing::Test, protected TestCluster {
+ protected:
+  // Partition 0 moves from broker 1 to broker 3.
+  ClusterModelTest() {
+    for (int id = 1; id <= 3; ++id) AddBroker(id);
+    AddPartitions(1, {3, 2, 1});
+    Partition& moving = partitions()[0];
+    moving.isr = {BrokerId(2), moving.leader = BrokerId(1)};
+    moving.adding = {BrokerId(3)};
+    moving.removing = {BrokerId(1)};
+    moving.move = {v1::MOVE_REASON_LOAD};
+  }
+};
+
+TEST_F(ClusterModelTest, AMovingReplicaCountsAtItsTargetAndTakesRoomAtBothEnds) {
+  const ClusterModel model(metadata, Loads(), absences, config);
+  EXPECT_TRUE(model.nodes()[0].partitions.empty());
+  EXPECT_EQ(model.nodes()[2].partitions.size(), 1u);
+  EXPECT_EQ(model.disks()[0].leaving, kGiB);
+  EXPECT_GE(model.disks()[2].used, kGiB);
+}
+
+TEST_F(ClusterModelTest, OnlyTheBalancersOwnMoveToABrokerThatIsAwayIsStuck) {
+  EXPECT_TRUE(Plan().stuck.empty());
+  Stop(3, /*is_gone=*/false);
+  EXPECT_EQ(Plan().stuck.size(), 1u);
+  partitions()[0].move->reason = v1::MOVE_REASON_OPERATOR;
+  EXPECT_TRUE(Plan().stuck.empty());
+}
+
+}  // namespace
+
+}  // namespace conclave::controller

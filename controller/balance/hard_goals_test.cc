@@ -1,0 +1,96 @@
+#include "controller/balance/hard_goals.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "controller/balance/test_cluster.h"
+
+namespace conclave::controller {
+
+namespace {
+
+using ::testing::HasSubstr;
+
+class HardGoalsTest : public ::testing::Test, protected TestCluster {
+ protected:
+  void AddBrokers(const std::vector<std::string>& racks) {
+    for (size_t i = 0; i < racks.size(); ++i) AddBroker(static_cast<int>(i) + 1, racks[i]);
+  }
+};
+
+TEST_F(HardGoalsTest, ReplacesOnlyABrokerThatIsGoneAndKeepsItsRack) {
+  AddBrokers({"a", "b", "c", "a", "c"});
+  AddPartitions(4, {1, 2, 3});
+  Stop(3, /*is_gone=*/false);
+  EXPECT_TRUE(Plan().moves.empty());
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_LOAD), HasSubstr("broker 3"));
+  Stop(3, /*is_gone=*/true);
+  EXPECT_EQ(Plan().moves.at(0).reason, v1::MOVE_REASON_REPAIR);
+  ASSERT_TRUE(Settle());
+  EXPECT_EQ(Replicas()[3], 0u);
+  EXPECT_EQ(Replicas()[5], 4u);
+}
+
+TEST_F(HardGoalsTest, NeverTouchesAPartitionWithoutALeader) {
+  AddBrokers({"", ""});
+  AddPartitions(1, {1});
+  Stop(1, /*is_gone=*/true);
+  EXPECT_TRUE(Plan().moves.empty());
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_REPAIR), HasSubstr("no leader"));
+}
+
+TEST_F(HardGoalsTest, OnlyAnOperatorGivesUpAReplicaThatMayHaveMoreRecords) {
+  AddBrokers({"", "", ""});
+  AddPartitions(1, {1, 2});
+  Stop(2, /*is_gone=*/true);
+  partitions()[0].not_compared = {BrokerId(2)};
+  EXPECT_TRUE(Plan().moves.empty());
+  Decommission(2);
+  EXPECT_EQ(Plan().moves.size(), 1u);
+}
+
+TEST_F(HardGoalsTest, ReplicasPlacedByHandMoveOnlyForARepairOrADecommission) {
+  AddBrokers({"a", "a", "b"});
+  AddPartitions(6, {1, 2});
+  for (Partition& partition : partitions()) partition.is_placed_by_hand = true;
+  EXPECT_TRUE(Plan().moves.empty());
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_RACKS), HasSubstr("by hand"));
+  Decommission(2);
+  ASSERT_TRUE(Settle());
+  EXPECT_EQ(Replicas()[3], 6u);
+}
+
+TEST_F(HardGoalsTest, SpreadsAPartitionOverAllRacks) {
+  AddBrokers({"a", "a", "a", "b", "c"});
+  AddPartitions(1, {1, 2, 3});
+  ASSERT_TRUE(Settle());
+  EXPECT_TRUE(partitions()[0].HasReplica(BrokerId(4)) && partitions()[0].HasReplica(BrokerId(5)));
+  EXPECT_EQ(copied, 2 * kGiB);
+}
+
+TEST_F(HardGoalsTest, RelievesAFullDiskAndFillsNoOther) {
+  AddBroker(1, "", 1, 100 * kGiB);
+  AddBroker(2, "", 1, 20 * kGiB);
+  AddPartitions(90, {1});
+  ASSERT_TRUE(Settle());
+  EXPECT_LE(BytesByDisk()[Disk(1)], 80 * kGiB);
+  EXPECT_LE(BytesByDisk()[Disk(2)], 16 * kGiB);
+  AddPartitions(20, {1});
+  ASSERT_TRUE(Settle());
+  EXPECT_LE(BytesByDisk()[Disk(2)], 16 * kGiB);
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_FULL_DISK), HasSubstr("80 %"));
+}
+
+TEST_F(HardGoalsTest, ADecommissionedDirectoryIsEmptiedWithinItsBroker) {
+  AddBroker(1, "", 2);
+  AddBroker(2);
+  AddPartitions(4, {1, 2});
+  Decommission(1, Disk(1, 0));
+  for (const PlannedMove& move : Plan().moves) EXPECT_TRUE(move.is_within_broker);
+  ASSERT_TRUE(Settle());
+  EXPECT_EQ(BytesByDisk()[Disk(1, 1)], 4 * kGiB);
+}
+
+}  // namespace
+
+}  // namespace conclave::controller

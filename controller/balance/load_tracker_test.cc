@@ -1,0 +1,53 @@
+#include "controller/balance/load_tracker.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "controller/balance/test_cluster.h"
+
+namespace conclave::controller {
+
+namespace {
+
+class LoadTrackerTest : public ::testing::Test, protected TestCluster {
+ protected:
+  LoadTrackerTest() {
+    AddBroker(1);
+    AddPartitions(1, {1}, kGiB, 1'000);
+  }
+  void Update(int64_t second, uint64_t seconds_running) {
+    loads_.Update(metadata, Answers(seconds_running), MonotonicTime() + Duration::Seconds(second));
+  }
+
+  LoadTracker loads_;
+};
+
+TEST_F(LoadTrackerTest, TrafficIsAnAverageThatSurvivesARestartOfTheBroker) {
+  for (int64_t second = 0; second <= 3'000; second += 10)
+    Update(second, static_cast<uint64_t>(second));
+  EXPECT_NEAR(loads_.LoadOf(IdOf(0)).traffic, 1'000, 1);
+  Update(3'010, 0);
+  EXPECT_NEAR(loads_.LoadOf(IdOf(0)).traffic, 970, 10);
+}
+
+TEST_F(LoadTrackerTest, KeepsTheSizeButNotTheDiskOfASilentBroker) {
+  Update(0, 0);
+  Stop(1, /*is_gone=*/false);
+  Update(10, 0);
+  EXPECT_EQ(loads_.LoadOf(IdOf(0)).bytes, kGiB);
+  EXPECT_EQ(loads_.FindDisk(Disk(1)), nullptr);
+}
+
+TEST_F(LoadTrackerTest, IgnoresLogsThatTheMetadataOrTheAnswerDoesNotExplain) {
+  BrokerAnswers answers = Answers();
+  v1::DescribeBrokerResponse& answer = *answers.at(BrokerId(1));
+  *answer.add_logs() = answer.logs(0);
+  answer.mutable_logs(0)->set_partition(-1);
+  answer.mutable_logs(1)->set_directory(7);
+  loads_.Update(metadata, answers, MonotonicTime());
+  EXPECT_EQ(loads_.LoadOf(IdOf(0)).bytes, std::nullopt);
+}
+
+}  // namespace
+
+}  // namespace conclave::controller
