@@ -24,23 +24,27 @@ class BrokerWatchTest : public ::testing::Test, protected CoreHarness {
       Beat(id);
     }
     Create("t", {{1, 2, 3}, {4, 5, 6}, {7, 8, 9}});
-    image_ = core.committed();
-    watch_.emplace(config_, image_, time_);
+    watch_.emplace(config_, core.committed(), time_);
   }
   void Fence(int id, bool fenced = true) {
-    const MetadataPosition next{image_.position().index + 1, term};
-    ASSERT_TRUE(
-        image_
-            .Apply(next,
-                   metadata_testing::BatchOf().Fenced(id, EpochOf(id).value(), fenced).batch())
-            .ok());
-    watch_->Observe(image_, time_);
+    if (fenced) {
+      Break(id);
+      Wait(250);
+      Tick();
+    } else {
+      Open(id);
+    }
+    for (int other = 1; other <= 9; ++other) {
+      if (other == id ? !fenced : !core.committed().FindBroker(BrokerId(other))->fenced)
+        Beat(other);
+    }
+    ASSERT_EQ(core.committed().FindBroker(BrokerId(id))->fenced, fenced);
+    watch_->Observe(core.committed(), time_);
   }
-  Absences After(Duration time) { return watch_->Judge(image_, time_ = time_ + time); }
+  Absences After(Duration time) { return watch_->Judge(core.committed(), time_ = time_ + time); }
 
   const BalanceConfig config_;
   MonotonicTime time_;
-  MetadataImage image_;
   std::optional<BrokerWatch> watch_;
 };
 

@@ -1,6 +1,8 @@
 #include "controller/balance/planner.h"
 
 #include <algorithm>
+#include <cmath>
+#include <map>
 
 #include "controller/balance/hard_goals.h"
 #include "controller/balance/leader_evener.h"
@@ -27,11 +29,35 @@ void ExplainImbalance(const ClusterModel& model, v1::MoveReason reason, size_t n
   }
 }
 
-void EvenBrokers(ClusterModel& model, size_t& budget, Obstacles& obstacles) {
+// Brokers have equal shares, except where the rule for racks gives a rack more or fewer bytes.
+std::vector<Bin> BinsOfBrokers(const ClusterModel& model) {
   std::vector<Bin> bins;
+  std::map<size_t, double> brokers_in;
   for (size_t node = 0; node < model.nodes().size(); ++node) {
-    if (model.nodes()[node].takes_part) bins.push_back({&model.nodes()[node], node});
+    if (!model.nodes()[node].takes_part) continue;
+    bins.push_back({&model.nodes()[node], node});
+    ++brokers_in[model.nodes()[node].rack];
   }
+  double all = 0;
+  double least_in_rack = 0;
+  double most_in_rack = 0;
+  for (size_t i = 0; !bins.empty() && i < model.items().size(); ++i) {
+    const double bytes = model.items()[i].load[ClusterModel::kBytes];
+    const auto replicas = static_cast<double>(model.items()[i].disks.size());
+    all += bytes * replicas;
+    least_in_rack += bytes * std::floor(replicas / static_cast<double>(brokers_in.size()));
+    most_in_rack += bytes * std::ceil(replicas / static_cast<double>(brokers_in.size()));
+  }
+  for (Bin& bin : bins) {
+    const double brokers = brokers_in[model.nodes()[bin.node].rack];
+    bin.size = std::max(1.0, std::clamp(all / static_cast<double>(bins.size()),
+                                        least_in_rack / brokers, most_in_rack / brokers));
+  }
+  return bins;
+}
+
+void EvenBrokers(ClusterModel& model, size_t& budget, Obstacles& obstacles) {
+  std::vector<Bin> bins = BinsOfBrokers(model);
   if (bins.size() < 2) return;
   const auto may_leave = [&](const ClusterModel::Item& item, const Bin& from, const Bin& to) {
     const size_t position = *model.PositionOn(item, from.node);

@@ -77,6 +77,8 @@ class CoreHarness {
     request.set_incarnation_id(
         IncarnationId::FromRandom(incarnation, static_cast<uint64_t>(broker)).ToBytes());
     request.set_endpoint("host" + std::to_string(broker) + ":7400");
+    if (const FeatureLevel level = core.speculative().feature_level(); level > kFirstLevel)
+      request.mutable_release()->set_highest_level(level);
     AddDirectory(generation, request);
     return request;
   }

@@ -3,9 +3,7 @@
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <iostream>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -24,33 +22,11 @@ std::string g_caught_by;
 uint64_t g_first_seed = 1;
 std::vector<std::string> g_needs;
 
-bool HasNeededFeatures(uint64_t seed) {
-  const Swarm swarm = SwarmOf(seed);
-  const std::map<std::string, bool> features = {
-      {"balancer", swarm.balances},
-      {"compaction", !swarm.changelog_settings.empty()},
-      {"damaged_journals", swarm.damages_journals},
-      {"directories", swarm.cluster.directories > 1},
-      {"fsync", !swarm.acknowledges_unsynced},
-      {"journal", swarm.cluster.journal_file_bytes > 0},
-      {"kafka", swarm.cluster.has_kafka_listeners},
-      {"lasting_fault", swarm.has_lasting_fault},
-      {"little_key_memory", swarm.cluster.compaction.key_bytes <= 1'024},
-      {"lost_disks", swarm.loses_disks},
-      {"one_shard", swarm.cluster.max_shards == 1},
-      {"order", swarm.checks_order},
-      {"racks", swarm.cluster.racks > 0 && !swarm.retention},
-      {"transactions", swarm.has_transactions},
-      {"upgrade", swarm.upgrades},
-  };
-  return std::ranges::all_of(g_needs, [&](const std::string& need) { return features.at(need); });
-}
-
 TEST(Canary, IsDetectedByTheExpectedInvariant) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   uint64_t others = 0;
   for (uint64_t seed = g_first_seed, tried = 0; tried < kSeeds; ++seed) {
-    if (!HasNeededFeatures(seed)) continue;
+    if (!SwarmOf(seed).Has(g_needs)) continue;
     ++tried;
     const RunResult result = RunSeed({.seed = seed});
     if (result.violation.empty()) continue;

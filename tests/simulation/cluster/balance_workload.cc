@@ -69,7 +69,7 @@ void BalanceWorkload::AddBroker() {
   coverage_.Count("brokers added");
   plane_.Revive(broker);
   // A decommission of the old broker may still be stored, or on its way.
-  After(2 * kCallTimeout, [this, broker] {
+  After(kCallTimeout * 2, [this, broker] {
     const int active = plane_.Active();
     if (active >= 0 && plane_.IsServing(broker) &&
         !plane_.ImageOf(active).balance().IsDecommissioned(BrokerId(broker)))
@@ -153,7 +153,7 @@ std::optional<v1::GetBalanceResponse> BalanceWorkload::AskForStatus() {
   const auto answer = std::make_shared<std::optional<Answer>>();
   Send<v1::GetBalanceRequest, v1::GetBalanceResponse>(
       admin_methods::kGetBalance, {}, [answer](Answer response) { *answer = std::move(response); });
-  if (!cluster_.RunUntil(2 * kCallTimeout, [&] { return answer->has_value(); }) || !(*answer)->ok())
+  if (!cluster_.RunUntil(kCallTimeout * 2, [&] { return answer->has_value(); }) || !(*answer)->ok())
     return std::nullopt;
   return ***answer;
 }

@@ -18,7 +18,7 @@ namespace conclave::cluster_sim {
 // An operator of a cluster whose balancer is on. It adds, loses and decommissions brokers, moves
 // replicas between directories, cancels moves, and pauses and limits the balancer. At least three
 // brokers always remain.
-class BalanceWorkload : public control_sim::FaultSchedule {
+class BalanceWorkload : public FaultSchedule {
  public:
   // `cluster` and `coverage` must outlive this object.
   BalanceWorkload(Cluster& cluster, const Random& random, Coverage& coverage, std::string topic);

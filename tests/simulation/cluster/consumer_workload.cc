@@ -25,7 +25,7 @@ ConsumerWorkload::ConsumerWorkload(Cluster& cluster, const Random& random, Recor
   client::ConsumerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
   options.reset = client::ResetPolicy::kNone;
-  // RACK if (cluster.plane().options().racks > 0) options.rack = ControlPlane::RackName(0);
+  if (cluster.plane().options().racks > 0) options.rack = ControlPlane::RackName(0);
   options.on_event = [this](const client::ConsumerEvent& event) {
     if (event.kind == client::ConsumerEvent::Kind::kTrouble) return;
     cluster_.Break("the consumer reported a reset, a gap or a malformed batch: " +

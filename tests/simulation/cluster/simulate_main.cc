@@ -26,6 +26,7 @@ struct Arguments {
   uint64_t seeds = 0;
   int jobs = 1;
   int sends_a_second = 0;
+  std::vector<std::string> features;
 };
 
 struct Sum {
@@ -65,6 +66,7 @@ void RunShare(const Arguments& arguments, uint64_t first, WallClock::time_point 
        i += static_cast<uint64_t>(arguments.jobs)) {
     if (arguments.seconds > 0 && WallClock::now() >= until) break;
     const uint64_t seed = arguments.seed + i;
+    if (!SwarmOf(seed).Has(arguments.features)) continue;
     const RunResult result = RunSeed({.seed = seed, .sends_a_second = arguments.sends_a_second});
     sum.Add(result);
     if (result.violation.empty()) continue;
@@ -155,6 +157,8 @@ int Main(int argc, char** argv) {
   CLI::Option* seeds =
       app.add_option("--seeds", arguments.seeds, "Or so many")->check(CLI::Range(1, 1'000'000'000));
   app.add_option("--jobs", arguments.jobs, "Processes at the same time")->check(CLI::Range(1, 64));
+  app.add_option("--with", arguments.features, "Skip the seeds that lack one of these features")
+      ->check(CLI::IsMember(Swarm().Features()));
   app.add_option("--sends", arguments.sends_a_second,
                  "Of the clients only a producer of so many sends a simulated second, and a "
                  "consumer; to measure with")

@@ -1,5 +1,7 @@
 #include "tests/simulation/cluster/swarm.h"
 
+#include <algorithm>
+
 #include "tests/simulation/controllers/upgrade_workload.h"
 
 namespace conclave::cluster_sim {
@@ -152,6 +154,31 @@ Swarm Swarm::Draw(Random random) {
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
+}
+
+std::map<std::string, bool> Swarm::Features() const {
+  return {
+      {"balancer", balances},
+      {"compaction", !changelog_settings.empty()},
+      {"damaged_journals", damages_journals},
+      {"directories", cluster.directories > 1},
+      {"fsync", !acknowledges_unsynced},
+      {"journal", cluster.journal_file_bytes > 0},
+      {"kafka", cluster.has_kafka_listeners},
+      {"lasting_fault", has_lasting_fault},
+      {"little_key_memory", cluster.compaction.key_bytes <= 1'024},
+      {"lost_disks", loses_disks},
+      {"one_shard", cluster.max_shards == 1},
+      {"order", checks_order},
+      {"racks", cluster.racks > 0 && !retention},
+      {"transactions", has_transactions},
+      {"upgrade", upgrades},
+  };
+}
+
+bool Swarm::Has(const std::vector<std::string>& features) const {
+  return std::ranges::all_of(features,
+                             [this](const std::string& name) { return Features().at(name); });
 }
 
 void Swarm::KeepOneProducer(int sends_a_second) {

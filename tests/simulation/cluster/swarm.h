@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/random/random.h"
 #include "common/types/time.h"
@@ -65,6 +66,10 @@ struct Swarm {
   Duration faults_for;
 
   static Swarm Draw(Random random);
+  // Says for the name of each feature whether this simulation has it.
+  std::map<std::string, bool> Features() const;
+  // All names must be among those of Features().
+  bool Has(const std::vector<std::string>& features) const;
 
   // Keeps only one producer and the consumer that reads everything, for measurements.
   void KeepOneProducer(int sends_a_second);

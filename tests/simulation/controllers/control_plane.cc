@@ -387,11 +387,12 @@ void ControlPlane::ObserveReplicas(int node) {
 
 void ControlPlane::Failed(int node, const absl::Status& why) {
   if (ErrorCodeOf(why) == v1::POLICY_VIOLATION && options_.balance.interval > Duration()) {
-    return scheduler_.After(Duration(), [this, node, life = host(node).starts] {
+    scheduler_.After(Duration(), [this, node, life = host(node).starts] {
       if (host(node).starts != life) return;
       host(node).is_removed = true;
       Retire(node);
     });
+    return;
   }
   if (is_expected_end_ && is_expected_end_(node, why)) LetFail(node);
   if (!host(node).may_fail) return Break(NameOf(node) + " ended: " + Describe(why));
