@@ -109,7 +109,9 @@ bool Consumer::Seek(const TopicPartition& name, StartAt start) {
   Partition* partition = Find(name);
   if (partition == nullptr) return false;
   const bool paused = partition->paused;
+  const ReplicaChoice replica = partition->replica;
   *partition = Partition();
+  partition->replica = replica;
   partition->start = start;
   partition->paused = paused;
   partition->generation = ++last_generation_;
@@ -569,6 +571,7 @@ void Consumer::ArmTimer() {
   MonotonicTime at = connections_.empty() ? MonotonicTime::Never() : silence_check_at_;
   for (const auto& [name, partition] : partitions_) {
     if (partition.not_before > now) at = std::min(at, partition.not_before);
+    if (partition.replica.retry_at() > now) at = std::min(at, partition.replica.retry_at());
     const MetadataCache::Topic* topic = metadata_.Find(name.topic);
     if (topic == nullptr || !topic->unknown_since) continue;
     const MonotonicTime deleted = *topic->unknown_since + options_.unknown_topic_timeout;

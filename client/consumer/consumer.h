@@ -21,6 +21,7 @@
 #include "client/consumer/fetch_buffer.h"
 #include "client/consumer/fetch_connection.h"
 #include "client/consumer/offset_lookup.h"
+#include "client/consumer/replica_choice.h"
 #include "client/metadata/metadata_cache.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
@@ -129,6 +130,10 @@ struct ConsumerOptions {
   // The maximum age of the cached metadata (metadata.max.age.ms). Partitions that are added to a
   // topic are noticed after this time at the latest.
   Duration metadata_max_age = Duration::Seconds(300);
+  // The rack of the consumer, as in the brokers' setting broker.rack (client.rack, KIP-392). If a
+  // partition's leader is in another rack, the consumer reads from an in-sync follower in this one.
+  // It reads from the leader while no such follower works. Empty: it always reads from the leader.
+  std::string rack;
   // Receives all events. Called on the executor. The consumer also logs resets and errors.
   std::function<void(const ConsumerEvent&)> on_event;
 };
@@ -153,7 +158,8 @@ struct PartitionRecords {
 //
 // The consumer has one stream to each broker, for all partitions that the broker leads. It opens
 // the stream again, at the current positions, when the assignment or a leader changes or when the
-// stream breaks.
+// stream breaks. With ConsumerOptions::rack, a stream also carries partitions that the broker
+// follows. An error of a follower only makes the consumer ask the leader.
 //
 // The only error of a broker that changes a position is OFFSET_OUT_OF_RANGE, after the consumer has
 // confirmed it with the bounds of the log. If the position is below the log start offset, the
@@ -282,6 +288,7 @@ class Consumer : private FetchConnection::Owner {
     std::optional<EndLookup> end_lookup;
     MonotonicTime not_before;
     Backoff pause{Duration::Milliseconds(20), Duration::Seconds(1)};
+    ReplicaChoice replica;
     std::optional<Offset> high_watermark;
     // The time since which the leader has answered only with storage errors or with errors that are
     // not retriable.
@@ -349,6 +356,14 @@ class Consumer : private FetchConnection::Owner {
   void HandleFetched(FetchConnection& from, const v1::FetchPartitionResult& result,
                      const Buffer& batches);
   void HandleError(const TopicPartition& name, Partition& partition, const absl::Status& status);
+  // Reads the partition from its leader for a while, because a follower has failed.
+  void ReturnToLeader(const TopicPartition& name, Partition& partition, const absl::Status& why);
+  // Calls ReturnToLeader() for all partitions of the stream that its broker follows.
+  void ReturnToLeaders(const FetchConnection& from, const absl::Status& why);
+  // Opens a silent stream to a follower again. Leaves the follower if it has not answered a stream
+  // that was opened at `overdue_before` or earlier.
+  void ProbeFollower(FetchConnection& connection, MonotonicTime overdue_before);
+  void RefreshIfAwaitingFollower();
   void Throttle(FetchConnection& connection);
   void ServePoll();
   std::vector<PartitionRecords> TakeRecords(size_t max_records);

@@ -46,7 +46,10 @@ void Consumer::UpdateStreams() {
       AddCheck(name, partition, leader->epoch, checks[leader->endpoint]);
       continue;
     }
-    wanted[leader->endpoint][name] = {leader->epoch, partition.generation};
+    const std::string* follower =
+        partition.replica.ChooseFollower(metadata_, name, options_.rack, now);
+    wanted[follower != nullptr ? *follower : leader->endpoint][name] = {
+        leader->epoch, partition.generation, follower != nullptr};
   }
   for (auto& [endpoint, check] : checks) SendCheck(endpoint, std::move(check));
   for (auto& [endpoint, members] : wanted) {
@@ -72,13 +75,17 @@ void Consumer::CheckSilentStreams() {
   if (now < silence_check_at_) return;
   silence_check_at_ = now + kSilenceCheckInterval;
   for (const auto& [endpoint, connection] : connections_) {
-    if (connection->CheckSilence()) metadata_.Refresh();
+    if (!connection->CheckSilence()) continue;
+    metadata_.Refresh();
+    ProbeFollower(*connection, now - kSilenceCheckInterval);
   }
+  RefreshIfAwaitingFollower();
 }
 
 void Consumer::OpenStream(FetchConnection& connection, const FetchConnection::Members& members) {
   v1::FetchRequest request;
   request.set_read_committed(options_.read_committed);
+  request.set_client_rack(options_.rack);
   request.set_max_bytes(static_cast<int32_t>(options_.fetch_bytes));
   for (const auto& [name, member] : members) {
     const Partition& partition = *Find(name);
@@ -123,21 +130,22 @@ void Consumer::HandleFetched(FetchConnection& from, const v1::FetchPartitionResu
       member->second.generation != partition->generation) {
     return;
   }
-  if (result.error().code() != v1::NONE) {
-    return HandleError(name, *partition, StatusFromError(result.error()));
-  }
+  const auto fail = [&](const absl::Status& why) {
+    if (!member->second.is_follower) return HandleError(name, *partition, why);
+    metadata_.Learn(name, ErrorFromStatus(why).hint());
+    ReturnToLeader(name, *partition, why);
+  };
+  if (result.error().code() != v1::NONE) return fail(StatusFromError(result.error()));
   const Offset high_watermark(result.high_watermark());
   if (!partition->high_watermark || high_watermark > *partition->high_watermark) {
     partition->high_watermark = high_watermark;
   }
   const Offset next(std::min(result.next_offset(), result.high_watermark()));
   if (absl::Status status = partition->buffer.Append(batches, next); !status.ok()) {
-    HandleError(name, *partition,
-                MakeError(ErrorCodeOf(status),
+    return fail(MakeError(ErrorCodeOf(status),
                           absl::StrCat("the records of ", ToString(name), " from ", from.endpoint(),
                                        " are damaged; the consumer fetches them again: ",
                                        std::string(status.message()))));
-    return;
   }
   partition->epoch = member->second.epoch;
   partition->pause.Reset();
@@ -177,6 +185,7 @@ void Consumer::HandleError(const TopicPartition& name, Partition& partition,
 }
 
 void Consumer::OnEnded(FetchConnection& from, const absl::Status& status) {
+  if (!from.has_partition_error()) ReturnToLeaders(from, status);
   if (IsDenial(status)) {
     // If the broker has denied single partitions, HandleError() has seen them, and they have a new
     // generation. Otherwise the denial applies to the whole stream.

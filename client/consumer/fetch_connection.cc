@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -12,6 +13,7 @@ namespace conclave::client {
 FetchConnection::FetchConnection(std::string endpoint, Transport& transport, Executor& executor,
                                  const Random& random, Owner& owner)
     : endpoint_(std::move(endpoint)),
+      executor_(executor),
       owner_(owner),
       stream_(fetch_methods::kFetchStreamWithPayloads,
               {.longest_pause = Duration::Seconds(1), .message_resets_pause = false}, transport,
@@ -19,10 +21,16 @@ FetchConnection::FetchConnection(std::string endpoint, Transport& transport, Exe
 
 FetchConnection::~FetchConnection() = default;
 
+bool FetchConnection::has_follower() const {
+  return std::ranges::any_of(members_, [](const auto& entry) { return entry.second.is_follower; });
+}
+
 void FetchConnection::Open(const v1::FetchRequest& request, Members members) {
   CHECK(may_open());
   members_ = std::move(members);
   reading_ = true;
+  has_partition_error_ = false;
+  if (!unanswered_since_) unanswered_since_ = executor_.clock().Now();
   stream_.Open(endpoint_);
   stream_.Send(request);
   stream_.HalfClose();
@@ -48,11 +56,11 @@ bool FetchConnection::CheckSilence() {
 
 void FetchConnection::OnMessage(fetch_methods::FetchResponse response) {
   silent_ = false;
-  bool good = response.message.partitions_size() > 0;
-  for (const auto& partition : response.message.partitions()) {
-    good = good && partition.error().code() == v1::NONE;
-  }
-  if (good) stream_.ResetPause();
+  unanswered_since_.reset();
+  const auto& partitions = response.message.partitions();
+  has_partition_error_ = std::ranges::any_of(
+      partitions, [](const auto& partition) { return partition.error().code() != v1::NONE; });
+  if (!partitions.empty() && !has_partition_error_) stream_.ResetPause();
   owner_.OnFetched(*this, std::move(response));
 }
 
@@ -62,6 +70,7 @@ void FetchConnection::OnClosed(absl::Status status) {
                        absl::StrCat(endpoint_, " ended the stream; it may be stopping"));
   }
   VLOG(1) << "fetch stream from " << endpoint_ << ": " << Describe(status);
+  unanswered_since_.reset();
   owner_.OnEnded(*this, status);
   members_.clear();
 }

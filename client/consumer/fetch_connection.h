@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -18,7 +19,7 @@
 
 namespace conclave::client {
 
-// The FetchStream to one broker, for the partitions that this broker leads. All methods and
+// The FetchStream to one broker, for the partitions that it serves. All methods and
 // callbacks run on the executor.
 class FetchConnection
     : private ReconnectingStream<v1::FetchRequest, fetch_methods::FetchResponse>::Handler {
@@ -30,6 +31,8 @@ class FetchConnection
     // Increases when fetching must start again, because the position was set or checked, or because
     // the partition had an error.
     uint64_t generation = 0;
+    // True if the broker is a follower of the partition.
+    bool is_follower = false;
 
     friend bool operator==(const Member&, const Member&) = default;
   };
@@ -56,6 +59,14 @@ class FetchConnection
   const Members& members() const { return members_; }
   bool open() const { return stream_.is_open(); }
   bool may_open() const { return !stream_.is_pausing(); }
+  // Returns true if the broker is a follower of one of the members.
+  bool has_follower() const;
+  // Returns true if the last message had an error of a partition. Such an error ends the stream,
+  // although the broker can still serve the other partitions.
+  bool has_partition_error() const { return has_partition_error_; }
+  // The time of the first Open() since the last message or the last end of a stream; nullopt if
+  // there was none.
+  std::optional<MonotonicTime> unanswered_since() const { return unanswered_since_; }
 
   // Opens a stream and replaces the current one. `request` must contain the same partitions as
   // `members`.
@@ -73,11 +84,14 @@ class FetchConnection
   void OnClosed(absl::Status status) override;
 
   const std::string endpoint_;
+  Executor& executor_;
   Owner& owner_;
   ReconnectingStream<v1::FetchRequest, fetch_methods::FetchResponse> stream_;
   Members members_;
   bool reading_ = true;
   bool silent_ = false;
+  bool has_partition_error_ = false;
+  std::optional<MonotonicTime> unanswered_since_;
 };
 
 }  // namespace conclave::client

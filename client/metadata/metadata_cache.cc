@@ -35,6 +35,15 @@ absl::Status ExplainFailure(const absl::Status& failure) {
                                 "brokers"));
 }
 
+MetadataCache::Partition PartitionOf(const v1::PartitionMetadata& metadata) {
+  MetadataCache::Partition partition;
+  partition.leader = BrokerId(metadata.leader());
+  partition.leader_epoch = LeaderEpoch(metadata.leader_epoch());
+  for (const int32_t id : metadata.replicas()) partition.replicas.push_back(BrokerId(id));
+  for (const int32_t id : metadata.isr()) partition.isr.push_back(BrokerId(id));
+  return partition;
+}
+
 }  // namespace
 
 MetadataCache::MetadataCache(Options options, Transport& transport, Executor& executor,
@@ -146,9 +155,9 @@ bool MetadataCache::Apply(const v1::GetMetadataResponse& response) {
   bool changed = is_newer;
   cluster_id_ = response.cluster_id();
   index_ = response.metadata_index();
-  std::map<BrokerId, std::string> brokers;
+  std::map<BrokerId, Broker> brokers;
   for (const v1::BrokerEndpoint& broker : response.brokers()) {
-    brokers[BrokerId(broker.broker_id())] = broker.endpoint();
+    brokers[BrokerId(broker.broker_id())] = {broker.endpoint(), broker.rack()};
   }
   if (brokers != brokers_) {
     brokers_ = std::move(brokers);
@@ -192,7 +201,7 @@ bool MetadataCache::Apply(const v1::TopicMetadata& metadata, bool is_newer, Topi
     const auto index = static_cast<size_t>(m.partition());
     if (index >= partitions.size()) continue;
     Partition& partition = partitions[index];
-    partition = {BrokerId(m.leader()), LeaderEpoch(m.leader_epoch())};
+    partition = PartitionOf(m);
     if (index >= topic.partitions.size()) {
       changed = true;
       continue;
@@ -216,16 +225,25 @@ const MetadataCache::Topic* MetadataCache::Find(const std::string& topic) const 
   return found == topics_.end() || !found->second ? nullptr : &*found->second;
 }
 
-std::optional<MetadataCache::Leader> MetadataCache::LeaderOf(
+const MetadataCache::Partition* MetadataCache::FindPartition(
     const TopicPartition& partition) const {
   const Topic* topic = Find(partition.topic);
-  if (topic == nullptr || partition.partition.value() < 0) return std::nullopt;
+  if (topic == nullptr || partition.partition.value() < 0) return nullptr;
   const auto index = static_cast<size_t>(partition.partition.value());
-  if (index >= topic->partitions.size()) return std::nullopt;
-  const Partition& known = topic->partitions[index];
-  const auto broker = brokers_.find(known.leader);
-  if (broker == brokers_.end()) return std::nullopt;
-  return Leader{known.leader, known.leader_epoch, broker->second};
+  return index < topic->partitions.size() ? &topic->partitions[index] : nullptr;
+}
+
+const MetadataCache::Broker* MetadataCache::FindBroker(BrokerId id) const {
+  const auto found = brokers_.find(id);
+  return found == brokers_.end() ? nullptr : &found->second;
+}
+
+std::optional<MetadataCache::Leader> MetadataCache::LeaderOf(
+    const TopicPartition& partition) const {
+  const Partition* known = FindPartition(partition);
+  const Broker* broker = known == nullptr ? nullptr : FindBroker(known->leader);
+  if (broker == nullptr) return std::nullopt;
+  return Leader{known->leader, known->leader_epoch, broker->endpoint};
 }
 
 std::optional<Denial> MetadataCache::DenialOf(const std::string& topic) const {
@@ -246,8 +264,9 @@ bool MetadataCache::Learn(const TopicPartition& partition, const v1::NodeHint& h
       (hint.endpoint().empty() && brokers_.count(leader) == 0)) {
     return false;
   }
-  known = {leader, LeaderEpoch(static_cast<int32_t>(hint.epoch()))};
-  if (!hint.endpoint().empty()) brokers_[leader] = hint.endpoint();
+  known.leader = leader;
+  known.leader_epoch = LeaderEpoch(static_cast<int32_t>(hint.epoch()));
+  if (!hint.endpoint().empty()) brokers_[leader].endpoint = hint.endpoint();
   changed_();
   return true;
 }
@@ -259,8 +278,8 @@ bool MetadataCache::no_endpoint_serves_metadata() const {
 std::vector<std::string> MetadataCache::Candidates() const {
   std::vector<std::string> all;
   std::set<std::string> seen;
-  for (const auto& [id, endpoint] : brokers_) {
-    if (seen.insert(endpoint).second) all.push_back(endpoint);
+  for (const auto& [id, broker] : brokers_) {
+    if (seen.insert(broker.endpoint).second) all.push_back(broker.endpoint);
   }
   for (const std::string& endpoint : options_.bootstrap) {
     if (seen.insert(endpoint).second) all.push_back(endpoint);
@@ -292,7 +311,7 @@ bool MetadataCache::SelectHealthy(const std::vector<std::string>& endpoints) {
 void MetadataCache::SelectAnother() {
   // The other bootstrap addresses may belong to controllers, or to brokers that are down.
   std::vector<std::string> active;
-  for (const auto& [id, endpoint] : brokers_) active.push_back(endpoint);
+  for (const auto& [id, broker] : brokers_) active.push_back(broker.endpoint);
   SelectHealthy(active.size() > 1 ? active : Candidates());
 }
 

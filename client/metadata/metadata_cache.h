@@ -24,8 +24,8 @@
 
 namespace conclave::client {
 
-// A client's copy of the cluster's metadata: the brokers, and the leaders of the partitions of all
-// watched topics.
+// A client's copy of the cluster's metadata: the brokers, and the leaders and replicas of the
+// partitions of all watched topics.
 //
 // Any broker can answer a refresh. The cache keeps the answer with the greatest metadata_index. It
 // never replaces a partition's leader by one with an older leader epoch, unless the topic was
@@ -55,9 +55,20 @@ class MetadataCache {
     Duration attempt_timeout = Duration::Seconds(5);
   };
 
+  struct Broker {
+    // The broker's address, as host:port.
+    std::string endpoint;
+    // Empty if the broker has no rack.
+    std::string rack;
+
+    friend bool operator==(const Broker&, const Broker&) = default;
+  };
   struct Partition {
     BrokerId leader = kNoBroker;
     LeaderEpoch leader_epoch{-1};
+    std::vector<BrokerId> replicas;
+    // The in-sync replicas.
+    std::vector<BrokerId> isr;
   };
   struct Topic {
     // OK if the topic exists. Otherwise the cluster's error, such as UNKNOWN_TOPIC_OR_PARTITION;
@@ -94,6 +105,10 @@ class MetadataCache {
 
   // Returns nullptr if the topic is not watched, or if no answer has contained it yet.
   const Topic* Find(const std::string& topic) const;
+  // Returns nullptr if the topic or the partition is unknown.
+  const Partition* FindPartition(const TopicPartition& partition) const;
+  // Returns nullptr if the broker is unknown or down.
+  const Broker* FindBroker(BrokerId id) const;
   // Returns nullopt if the topic, its leader or the leader's address is unknown.
   std::optional<Leader> LeaderOf(const TopicPartition& partition) const;
   // Returns the denial of the last refresh, if it refused the client's login or this topic.
@@ -151,7 +166,7 @@ class MetadataCache {
   std::string cluster_id_;
   uint64_t index_ = 0;
   MonotonicTime refreshed_at_;
-  std::map<BrokerId, std::string> brokers_;
+  std::map<BrokerId, Broker> brokers_;
   // The watched topics; the value is nullopt before the first answer.
   std::map<std::string, std::optional<Topic>> topics_;
 

@@ -104,7 +104,7 @@ class FakeBroker::FetchStream : public MessageHandler<v1::FetchRequest> {
   }
 
   void Pump() {
-    if (over_) return;
+    if (over_ || broker_.world_.silent_brokers.contains(broker_.id_)) return;
     bool sent = true;
     while (sent && stream_->pending_bytes() < kFetchWindow) {
       sent = false;
@@ -126,10 +126,8 @@ class FakeBroker::FetchStream : public MessageHandler<v1::FetchRequest> {
     result.set_topic(asked.topic());
     result.set_topic_id(asked.topic_id());
     result.set_partition(asked.partition());
-    std::optional<int32_t> epoch;
-    if (asked.has_leader_epoch()) epoch = asked.leader_epoch();
-    FakePartition* partition = broker_.Led(asked.topic(), asked.topic_id(), asked.partition(),
-                                           epoch, *result.mutable_error());
+    FakePartition* partition =
+        broker_.Readable(asked, request_.client_rack(), *result.mutable_error());
     if (partition != nullptr && (asked.offset() < partition->log_start().value() ||
                                  asked.offset() > partition->end().value())) {
       result.mutable_error()->set_code(v1::OFFSET_OUT_OF_RANGE);
@@ -159,6 +157,7 @@ class FakeBroker::FetchStream : public MessageHandler<v1::FetchRequest> {
     }
     result.set_high_watermark(partition->high_watermark().value());
     result.set_log_start_offset(partition->log_start().value());
+    if (!bytes.empty()) broker_.world_.sent_bytes[broker_.id_] += bytes.size();
     result.set_batches(std::move(bytes));
     result.set_next_offset(next.value());
     asked.set_offset(next.value());
@@ -287,6 +286,20 @@ FakePartition* FakeBroker::Led(const std::string& topic, const std::string& topi
   if (epoch && *epoch < found->leader_epoch.value()) return fail(v1::FENCED_LEADER_EPOCH, "old");
   if (epoch && *epoch > found->leader_epoch.value()) return fail(v1::UNKNOWN_LEADER_EPOCH, "new");
   return found;
+}
+
+FakePartition* FakeBroker::Readable(const v1::FetchPartition& asked, const std::string& client_rack,
+                                    v1::Error& error) {
+  std::optional<int32_t> epoch;
+  if (asked.has_leader_epoch()) epoch = asked.leader_epoch();
+  FakePartition* found = world_.Find({asked.topic(), PartitionIndex(asked.partition())});
+  if (found == nullptr || found->leader == BrokerId(id_) || client_rack.empty() ||
+      client_rack != world_.racks[id_] || std::ranges::count(found->isr, id_) == 0 ||
+      epoch != found->leader_epoch.value()) {
+    return Led(asked.topic(), asked.topic_id(), asked.partition(), epoch, error);
+  }
+  error.set_code(world_.follower_error);
+  return world_.follower_error == v1::NONE ? found : nullptr;
 }
 
 v1::ProduceResponse FakeBroker::Handle(const v1::ProduceRequest& request) {

@@ -45,6 +45,7 @@ class FakeWorld {
   void MoveLeader(const std::string& topic, int partition, int broker);
   // Leaves the partition without a leader (-1 in the metadata), with a new leader epoch.
   void TakeLeader(const std::string& topic, int partition) { MoveLeader(topic, partition, -1); }
+  void SetIsr(const std::string& topic, int partition, std::vector<int> isr);
   // Call this when records were appended or became readable. The fetch streams then send them.
   void Wake();
 
@@ -55,6 +56,7 @@ class FakeWorld {
   std::map<std::string, Topic> topics;
   std::map<int, FakeBroker*> brokers;
   std::map<int, std::string> endpoints;
+  std::map<int, std::string> racks;
   uint64_t metadata_index = 1;
   int64_t next_producer_id = 100;
 
@@ -95,10 +97,16 @@ class FakeWorld {
   // The offset from which on a broker, as leader, cannot read its logs (STORAGE_ERROR), by broker
   // id.
   std::map<int, Offset> damaged_from;
+  // The error with which followers answer fetches from their own rack.
+  v1::ErrorCode follower_error = v1::NONE;
+  // The brokers that send nothing on their fetch streams.
+  std::set<int> silent_brokers;
 
   int produce_requests = 0;
   int greatest_in_flight = 0;
   int fetch_streams = 0;
+  // The bytes of records that the fetch streams have sent, by broker id.
+  std::map<int, size_t> sent_bytes;
   // The number of partitions in all OffsetsForLeaderEpoch requests.
   int epoch_queries = 0;
   int metadata_requests = 0;
@@ -135,6 +143,9 @@ class FakeBroker {
   // Returns the partition if this broker leads it. Otherwise returns null and sets `error`.
   FakePartition* Led(const std::string& topic, const std::string& topic_id, int partition,
                      std::optional<int32_t> epoch, v1::Error& error);
+  // Works like Led(), but also accepts an in-sync follower in the client's rack.
+  FakePartition* Readable(const v1::FetchPartition& asked, const std::string& client_rack,
+                          v1::Error& error);
 
   FakeWorld& world_;
   const int id_;

@@ -28,6 +28,9 @@ class FakePartition {
 
   BrokerId leader;
   LeaderEpoch leader_epoch;
+  // The ids of the brokers that have a replica, and of those that are in sync.
+  std::vector<int> replicas;
+  std::vector<int> isr;
   ProduceLimits limits = DefaultLimits();
 
   // Appends a batch. Sets `error`, `base_offset` and `duplicate` of the result.

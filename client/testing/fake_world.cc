@@ -56,6 +56,12 @@ void FakeWorld::MoveLeader(const std::string& topic, int partition, int broker) 
   Wake();
 }
 
+void FakeWorld::SetIsr(const std::string& topic, int partition, std::vector<int> isr) {
+  At(topic, partition).isr = std::move(isr);
+  ++metadata_index;
+  Wake();
+}
+
 void FakeWorld::Wake() {
   for (const auto& [id, broker] : brokers) broker->Wake();
 }
@@ -68,6 +74,7 @@ v1::GetMetadataResponse FakeWorld::Metadata(const v1::GetMetadataRequest& reques
     v1::BrokerEndpoint* broker = response.add_brokers();
     broker->set_broker_id(id);
     broker->set_endpoint(endpoint);
+    if (racks.contains(id)) broker->set_rack(racks.at(id));
   }
   for (const std::string& name : request.topics()) {
     v1::TopicMetadata* metadata = response.add_topics();
@@ -90,6 +97,8 @@ v1::GetMetadataResponse FakeWorld::Metadata(const v1::GetMetadataRequest& reques
       p->set_partition(index++);
       p->set_leader(partition->leader.value());
       p->set_leader_epoch(partition->leader_epoch.value());
+      for (const int id : partition->replicas) p->add_replicas(id);
+      for (const int id : partition->isr) p->add_isr(id);
     }
   }
   return response;

@@ -1,0 +1,63 @@
+#include "client/consumer/replica_choice.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace conclave::client {
+namespace {
+
+constexpr Duration kFirstPause = Duration::Seconds(2);
+constexpr Duration kLongestPause = Duration::Seconds(30);
+
+bool IsInRack(const MetadataCache& metadata, BrokerId id, const std::string& rack) {
+  const MetadataCache::Broker* broker = metadata.FindBroker(id);
+  return broker != nullptr && broker->rack == rack;
+}
+
+// Returns nullptr unless the consumer has a rack and the partition's leader is outside of it.
+const MetadataCache::Partition* FindIfLedElsewhere(const MetadataCache& metadata,
+                                                   const TopicPartition& name,
+                                                   const std::string& rack) {
+  const MetadataCache::Partition* partition = rack.empty() ? nullptr : metadata.FindPartition(name);
+  return partition == nullptr || IsInRack(metadata, partition->leader, rack) ? nullptr : partition;
+}
+
+}  // namespace
+
+const std::string* ReplicaChoice::ChooseFollower(const MetadataCache& metadata,
+                                                 const TopicPartition& name,
+                                                 const std::string& rack, MonotonicTime now) const {
+  const MetadataCache::Partition* partition = FindIfLedElsewhere(metadata, name, rack);
+  if (partition == nullptr || now < retry_at_) return nullptr;
+  std::vector<BrokerId> followers;
+  for (const BrokerId id : partition->isr) {
+    if (IsInRack(metadata, id, rack)) followers.push_back(id);
+  }
+  if (followers.empty()) return nullptr;
+  // The index of the partition spreads the partitions over the followers of the rack.
+  const size_t turn = static_cast<size_t>(name.partition.value()) + failures_;
+  return &metadata.FindBroker(followers[turn % followers.size()])->endpoint;
+}
+
+bool ReplicaChoice::AwaitsFollower(const MetadataCache& metadata, const TopicPartition& name,
+                                   const std::string& rack) {
+  const MetadataCache::Partition* partition = FindIfLedElsewhere(metadata, name, rack);
+  if (partition == nullptr) return false;
+  const auto is_in_rack = [&](BrokerId id) { return IsInRack(metadata, id, rack); };
+  // The metadata omits brokers that are down, so their racks are unknown.
+  const auto may_be_in_rack = [&](BrokerId id) {
+    return metadata.FindBroker(id) == nullptr || is_in_rack(id);
+  };
+  return std::ranges::none_of(partition->isr, is_in_rack) &&
+         std::ranges::any_of(partition->replicas, may_be_in_rack);
+}
+
+void ReplicaChoice::OnFollowerFailed(MonotonicTime now) {
+  // A good answer does not reset the pause, because a follower may fail soon after each first one.
+  const bool has_recovered = failures_ == 0 || now >= retry_at_ + kLongestPause;
+  pause_ = has_recovered ? kFirstPause : std::min(pause_ * 2, kLongestPause);
+  retry_at_ = now + pause_;
+  ++failures_;
+}
+
+}  // namespace conclave::client

@@ -1,0 +1,41 @@
+#ifndef CONCLAVE_CLIENT_CONSUMER_REPLICA_CHOICE_H_
+#define CONCLAVE_CLIENT_CONSUMER_REPLICA_CHOICE_H_
+
+#include <cstddef>
+#include <string>
+
+#include "client/base/topic_partition.h"
+#include "client/metadata/metadata_cache.h"
+#include "common/types/time.h"
+
+namespace conclave::client {
+
+// Decides whether a consumer reads one partition from the leader or from a follower in its own rack
+// (KIP-392). After a follower has failed, it chooses the leader for a pause of 2 seconds. The pause
+// doubles up to 30 seconds while the failures continue. Not thread-safe.
+class ReplicaChoice {
+ public:
+  // Returns the address of an in-sync follower in `rack`, or nullptr if the consumer must read from
+  // the leader. The address is valid until the metadata changes.
+  const std::string* ChooseFollower(const MetadataCache& metadata, const TopicPartition& name,
+                                    const std::string& rack, MonotonicTime now) const;
+
+  // Returns true if the leader is in another rack, and `rack` may have a replica but has none that
+  // is in sync. Only newer metadata can then show that the consumer can return to its rack.
+  static bool AwaitsFollower(const MetadataCache& metadata, const TopicPartition& name,
+                             const std::string& rack);
+
+  // Starts the pause. If the rack has several followers, the next attempt uses another one.
+  void OnFollowerFailed(MonotonicTime now);
+  // The end of the last pause.
+  MonotonicTime retry_at() const { return retry_at_; }
+
+ private:
+  size_t failures_ = 0;
+  Duration pause_;
+  MonotonicTime retry_at_;
+};
+
+}  // namespace conclave::client
+
+#endif  // CONCLAVE_CLIENT_CONSUMER_REPLICA_CHOICE_H_
