@@ -32,7 +32,7 @@ class Consumer(RecordSource):
                  partitions: Iterable[str | TopicPartition] = (), *,
                  config: ClientConfig | str | os.PathLike[str] | None = None,
                  start: Start = "latest", reset: ResetPolicy = "latest",
-                 read_committed: bool = True, timeout: float = 30.0,
+                 read_committed: bool = True, rack: str = "", timeout: float = 30.0,
                  on_event: Callable[[ConsumerEvent], None] | None = None) -> None:
         """Creates a consumer, and assigns partitions as assign() does.
 
@@ -44,6 +44,8 @@ class Consumer(RecordSource):
         read_committed: the consumer gets no records of aborted transactions, and waits for the end
           of open ones. "latest" and searches by time end before the oldest open transaction. With
           False, the consumer gets all records at once.
+        rack: the rack of the consumer, as in the brokers' setting broker.rack. The consumer reads
+          from an in-sync replica in this rack, and from the leader while no such replica works.
         timeout: the time limit in seconds of all methods except poll().
         on_event: receives changes of positions that the program did not ask for. It runs in a
           separate thread, before the program gets further records."""
@@ -53,6 +55,7 @@ class Consumer(RecordSource):
         create = functools.partial(ConsumerCore, names, start, self._timeout,
                                    arguments.reset(reset),
                                    arguments.boolean("read_committed", read_committed),
+                                   arguments.text("rack", rack),
                                    arguments.callback("on_event", on_event), addresses)
         super().__init__(EventLoopThread("consumer", create, credentials), self._timeout)
         self._begin()

@@ -41,7 +41,7 @@ class GroupConsumer(RecordSource):
 
     def __init__(self, bootstrap: str | Iterable[str] | None, group: str, topics: Iterable[str], *,
                  config: ClientConfig | str | os.PathLike[str] | None = None,
-                 reset: ResetPolicy = "latest", read_committed: bool = True,
+                 reset: ResetPolicy = "latest", read_committed: bool = True, rack: str = "",
                  transactional: bool = False, auto_commit: bool = True,
                  auto_commit_interval: float = 5.0, client_id: str = "", instance_id: str = "",
                  assignor: Literal["uniform", "range", "sticky"] = "uniform",
@@ -59,6 +59,8 @@ class GroupConsumer(RecordSource):
         read_committed: the consumer gets no records of aborted transactions, and waits for the end
           of open ones. "latest" and searches by time end before the oldest open transaction. With
           False, the consumer gets all records at once.
+        rack: the rack of the consumer, as in the brokers' setting broker.rack. The consumer reads
+          from an in-sync replica in this rack, and from the leader while no such replica works.
         transactional: the member commits nothing itself, and `auto_commit` has no effect. Pass it
           to a TransactionalProducer, whose transactions commit its offsets.
         auto_commit: commits the offsets of consumed records every `auto_commit_interval`, before
@@ -92,7 +94,8 @@ class GroupConsumer(RecordSource):
         self._transactional = arguments.boolean("transactional", transactional)
         options = MemberOptions(
             arguments.group(group), membership, arguments.reset(reset),
-            arguments.boolean("read_committed", read_committed), transactional, max_poll_interval,
+            arguments.boolean("read_committed", read_committed), arguments.text("rack", rack),
+            transactional, max_poll_interval,
             arguments.boolean("auto_commit", auto_commit) and not transactional,
             arguments.seconds("auto_commit_interval", auto_commit_interval), self._timeout,
             arguments.callback("on_event", on_event),

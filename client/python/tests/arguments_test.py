@@ -64,7 +64,7 @@ class ArgumentsTest(unittest.TestCase):
                              delivery_timeout=TIMEOUTS, request_timeout=TIMEOUTS)
             self.refuses(Consumer, good, bootstrap=bootstrap, start=STARTS, reset=RESETS,
                          partitions=["t", PARTITION, None, [0], [""], [("t", -1)]],
-                         timeout=TIMEOUTS, on_event=CALLBACKS, read_committed=FLAGS)
+                         timeout=TIMEOUTS, on_event=CALLBACKS, read_committed=FLAGS, rack=TEXTS)
             self.refuses(GroupConsumer, {**good, "group": "g", "topics": ["t"]},
                          bootstrap=bootstrap, group=[*TEXTS, ""], reset=RESETS, auto_commit=FLAGS,
                          topics=["t", None, *([topic] for topic in TOPICS)],
@@ -72,7 +72,7 @@ class ArgumentsTest(unittest.TestCase):
                          assignor=["roundrobin", None], session_timeout=[*TIMEOUTS, 10000],
                          rebalance_timeout=[*SECONDS, 60000], max_poll_interval=TIMEOUTS,
                          commit_timeout=TIMEOUTS, on_event=CALLBACKS, on_position=CALLBACKS,
-                         read_committed=FLAGS, transactional=FLAGS)
+                         read_committed=FLAGS, transactional=FLAGS, rack=TEXTS)
 
     def test_arguments_of_the_transactional_producer(self):
         good = {"bootstrap": self.address, "transactional_id": "id"}

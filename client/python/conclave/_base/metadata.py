@@ -28,6 +28,9 @@ DENIAL_PAUSE = 1.0
 class Partition:
     leader: int = -1
     leader_epoch: int = -1
+    replicas: tuple[int, ...] = ()
+    isr: tuple[int, ...] = ()
+    """The in-sync replicas."""
 
 
 @dataclass
@@ -49,7 +52,7 @@ class Leader:
 
 
 class MetadataCache:
-    """The brokers, and the leaders of the partitions of all watched topics.
+    """The brokers, and the leaders and replicas of the partitions of all watched topics.
 
     Any broker can answer a refresh. After an answer that does not help, a different broker gets the
     next one. The cache refuses metadata that is older than its own, and never replaces a
@@ -75,6 +78,7 @@ class MetadataCache:
         self._index = 0
         self._choice = BrokerChoice(bootstrap)
         self._brokers = self._choice.addresses
+        self._racks: dict[int, str] = {}
         self._topics: dict[str, Topic | None] = {}
         self._failed: dict[str, ConclaveError] = {}
         self._warned = False
@@ -106,13 +110,27 @@ class MetadataCache:
         """Returns None if the topic is not watched, or if no answer has contained it yet."""
         return self._topics.get(topic)
 
-    def leader_of(self, partition: TopicPartition) -> Leader | None:
-        """Returns None if the topic, its leader or the leader's address is unknown."""
+    def find_partition(self, partition: TopicPartition) -> Partition | None:
+        """Returns None if the topic or the partition is unknown."""
         topic = self.find(partition.topic)
         if topic is None or not 0 <= partition.partition < len(topic.partitions):
             return None
-        known = topic.partitions[partition.partition]
-        endpoint = self._brokers.get(known.leader)
+        return topic.partitions[partition.partition]
+
+    def endpoint_of(self, broker: int) -> str | None:
+        """Returns the last known address of a broker."""
+        return self._brokers.get(broker)
+
+    def rack_of(self, broker: int) -> str | None:
+        """Returns "" if the broker has no rack, and None if the broker is unknown or down."""
+        return self._racks.get(broker)
+
+    def leader_of(self, partition: TopicPartition) -> Leader | None:
+        """Returns None if the topic, its leader or the leader's address is unknown."""
+        known = self.find_partition(partition)
+        if known is None:
+            return None
+        endpoint = self.endpoint_of(known.leader)
         return None if endpoint is None else Leader(known.leader, known.leader_epoch, endpoint)
 
     def denial_of(self, topic: str, since: float) -> AccessError | None:
@@ -171,11 +189,8 @@ class MetadataCache:
 
     def learn(self, partition: TopicPartition, error: ConclaveError) -> bool:
         """Applies the leader that a broker named in an error. Returns true if it is new."""
-        topic = self.find(partition.topic)
-        if topic is None or not 0 <= partition.partition < len(topic.partitions):
-            return False
-        known = topic.partitions[partition.partition]
-        if error.leader_id < 0 or error.leader_epoch <= known.leader_epoch:
+        known = self.find_partition(partition)
+        if known is None or error.leader_id < 0 or error.leader_epoch <= known.leader_epoch:
             return False
         if error.leader_endpoint:
             self._brokers[error.leader_id] = error.leader_endpoint
@@ -258,6 +273,7 @@ class MetadataCache:
         self.cluster_id = response.cluster_id
         self._index = response.metadata_index
         self._choice.update(brokers)
+        self._racks = {broker.broker_id: broker.rack for broker in response.brokers}
         for metadata in response.topics:
             if metadata.name in self._topics and metadata.error.code != ErrorCode.NOT_READY:
                 before = self._topics[metadata.name]
@@ -276,7 +292,9 @@ def _updated(before: Topic, metadata: Any) -> Topic:
     after = Topic(id=metadata.topic_id,
                   partitions=[Partition() for _ in range(len(metadata.partitions))])
     for partition in metadata.partitions:
-        after.partitions[partition.partition] = Partition(partition.leader, partition.leader_epoch)
+        after.partitions[partition.partition] = Partition(
+            partition.leader, partition.leader_epoch, tuple(partition.replicas),
+            tuple(partition.isr))
     # A topic that was deleted and created again has a new id. The leader epochs of the old topic do
     # not apply to it.
     if before.id == after.id:

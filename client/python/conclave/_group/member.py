@@ -34,6 +34,7 @@ class MemberOptions:
     membership: MembershipOptions
     reset: ResetPolicy
     read_committed: bool
+    rack: str
     transactional: bool
     max_poll_interval: float
     auto_commit: bool
@@ -62,7 +63,7 @@ class GroupMember:
                  loop: EventLoopThread[Any]) -> None:
         self._options = options
         self._loop = loop
-        self.reader = Reader(options.reset, options.read_committed, bootstrap, loop,
+        self.reader = Reader(options.reset, options.read_committed, options.rack, bootstrap, loop,
                              self._position_changed, self._received)
         self.caller = GroupCaller(options.group, self.reader.metadata, loop.channels)
         self.membership = Membership(options.membership, self.caller, loop, self)

@@ -17,10 +17,10 @@ class ConsumerCore:
     """Reads the partitions that the program assigns. Belongs to the thread of the client's loop."""
 
     def __init__(self, partitions: list[str | TopicPartition], start: Start, timeout: float,
-                 reset: ResetPolicy, read_committed: bool,
+                 reset: ResetPolicy, read_committed: bool, rack: str,
                  on_event: Callable[[ConsumerEvent], None] | None, bootstrap: list[str],
                  loop: EventLoopThread[Any]) -> None:
-        self.reader = Reader(reset, read_committed, bootstrap, loop,
+        self.reader = Reader(reset, read_committed, rack, bootstrap, loop,
                              lambda event: loop.callbacks.add(on_event, event))
         self._timeout = timeout
         self._first_assignment = partitions, start

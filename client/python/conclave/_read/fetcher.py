@@ -35,9 +35,11 @@ class Wanted(NamedTuple):
     """A partition that can be fetched now."""
     partition: ReadPartition
     epoch: int
-    """The epoch of the leader that is asked."""
+    """The current leader epoch of the partition."""
     generation: int
     """The generation of the partition for which the answer is valid."""
+    is_follower: bool
+    """True if the broker that is asked is a follower of the partition."""
 
 
 @dataclass(eq=False)
@@ -49,23 +51,27 @@ class _Request:
 
 
 class Fetcher:
-    """Keeps one fetch request at each broker that leads wanted partitions. Belongs to the thread of
-    the client's loop.
+    """Keeps one fetch request at each broker that serves wanted partitions. Belongs to the thread
+    of the client's loop.
 
     `handle` is called with each result, and returns true if the result is an error. `denied` is
-    called for each partition of a request that the broker denies as a whole. `answered` is called
-    after each request."""
+    called for each partition of a request that the broker denies as a whole. `follower_failed` is
+    called instead for the partitions that the broker follows, and also if their request fails in
+    another way. `answered` is called after each request."""
 
     def __init__(self, metadata: MetadataCache, loop: EventLoopThread[Any], read_committed: bool,
-                 handle: Callable[[Wanted, Any], bool],
+                 rack: str, handle: Callable[[Wanted, Any], bool],
                  denied: Callable[[ReadPartition, AccessError], None],
+                 follower_failed: Callable[[ReadPartition, ConclaveError], None],
                  answered: Callable[[], None]) -> None:
         self._channels = loop.channels
         self._metadata = metadata
         self._loop = loop
         self._read_committed = read_committed
+        self._rack = rack
         self._handle = handle
         self._denied = denied
+        self._follower_failed = follower_failed
         self._answered = answered
         self._running: dict[str, _Request] = {}
         self._pauses: dict[str, Backoff] = defaultdict(lambda: Backoff(0.02, 1.0))
@@ -89,7 +95,7 @@ class Fetcher:
             running.task.cancel()
         request = self._running[endpoint] = _Request(wanted, now)
         # The positions may change before the task starts, so the message is built now.
-        message = _message(wanted, self._read_committed)
+        message = _message(wanted, self._read_committed, self._rack)
         request.task = self._loop.spawn(self._fetch(endpoint, request, message))
         return float("inf")
 
@@ -105,12 +111,11 @@ class Fetcher:
             if failed:
                 self._metadata.ask_another(endpoint)
         except AccessError as denial:
-            for wanted in request.partitions.values():
-                if wanted.partition.generation == wanted.generation:
-                    self._denied(wanted.partition, denial)
+            self._report_failure(request, denial)
         except ConclaveError as error:
             log.debug("fetch from %s: %s", endpoint, error)
             failed = True
+            self._report_failure(request, error)
             # The broker may hang. Another one has newer metadata then.
             self._metadata.failed(endpoint)
             self._metadata.refresh()
@@ -122,9 +127,18 @@ class Fetcher:
             del self._running[endpoint]
         self._answered()
 
+    def _report_failure(self, request: _Request, error: ConclaveError) -> None:
+        for wanted in request.partitions.values():
+            if wanted.partition.generation != wanted.generation:
+                continue
+            if wanted.is_follower:
+                self._follower_failed(wanted.partition, error)
+            elif isinstance(error, AccessError):
+                self._denied(wanted.partition, error)
+
     async def _call(self, endpoint: str, request: _Request, message: Any) -> Any:
         """Waits for the answer as long as the broker leads the partitions. A broker that hangs
-        loses them; one that enforces a quota keeps them."""
+        loses them; one that enforces a quota keeps them. A follower gets no extra time."""
         call = asyncio.ensure_future(self._channels.call(endpoint, _FETCH, message, _FETCH_TIMEOUT))
         try:
             patience = _LONGEST_FETCH + _GRACE
@@ -135,7 +149,7 @@ class Fetcher:
                 leaders = map(self._metadata.leader_of, request.partitions)
                 if any(leader is None or leader.endpoint != endpoint for leader in leaders):
                     raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, f"{endpoint} does not answer, "
-                                        "and no longer leads all of its partitions")
+                                        "and does not lead all of its partitions")
             return call.result()
         finally:
             # If the call has failed meanwhile, asyncio would log that nobody has seen its error.
@@ -143,12 +157,12 @@ class Fetcher:
                 call.exception()
 
 
-def _message(wanted: Mapping[TopicPartition, Wanted], read_committed: bool) -> Any:
-    request = messages.FetchRequest(decode=True, read_committed=read_committed,
+def _message(wanted: Mapping[TopicPartition, Wanted], read_committed: bool, rack: str) -> Any:
+    request = messages.FetchRequest(decode=True, read_committed=read_committed, client_rack=rack,
                                     max_bytes=_RESPONSE_BYTES,
                                     max_wait_ms=int(_LONGEST_FETCH * 1000))
     # If the response has no room for all partitions, the ones with more records wait.
-    for partition, epoch, _ in sorted(wanted.values(), key=lambda one: one.partition.bytes):
+    for partition, epoch, *_ in sorted(wanted.values(), key=lambda one: one.partition.bytes):
         request.partitions.add(
             topic=partition.name.topic, topic_id=partition.topic_id,
             partition=partition.name.partition, offset=partition.fetch_offset, leader_epoch=epoch,

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from conclave._base.backoff import Backoff
+from conclave._read.replica_choice import ReplicaChoice
 from conclave.errors import ConclaveError
 from conclave.records import Record, Start, TopicPartition
 
@@ -59,6 +60,7 @@ class ReadPartition:
     not_before: float = 0.0
     """No request may be sent before this time."""
     pause: Backoff = field(default_factory=lambda: Backoff(0.02, 1.0))
+    replica: ReplicaChoice = field(default_factory=ReplicaChoice)
     refused_since: float | None = None
     """The time since which the leader has answered only with errors that retries may not solve."""
     failure: ConclaveError | None = None

@@ -1,4 +1,4 @@
-"""Reads partitions from their leaders."""
+"""Reads partitions from their leaders, or from followers in the consumer's rack."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from conclave._read.offer import Offer
 from conclave._read.offsets import OffsetLookup
 from conclave._read.partition import ReadPartition, State
 from conclave._read.positions import PROMPT_ANSWER, PositionFinder
+from conclave._read.replica_choice import awaits_follower
 from conclave._read.truncation import TruncationCheck
 from conclave.errors import AccessError, ConclaveError, ErrorCode, UnreadableRecordsError
 from conclave.records import ConsumerEvent, Record, ResetPolicy, Start, TopicPartition
@@ -28,6 +29,8 @@ _SILENCE = 10.0
 _FINAL_ERROR_TIMEOUT = 30.0
 # The maximum size of records that are fetched from one broker before poll() asks for them.
 _PREFETCH_BYTES = 8 << 20
+# How often the consumer refreshes the metadata while a replica in its rack is not in sync.
+_FOLLOWER_REFRESH = 3.0
 
 
 class Reader:
@@ -37,17 +40,19 @@ class Reader:
     `on_received` is called when the reader notices that the program has received records: with
     the first and the last of them in each partition, and with true if they came one by one."""
 
-    def __init__(self, reset: ResetPolicy, read_committed: bool, bootstrap: list[str],
+    def __init__(self, reset: ResetPolicy, read_committed: bool, rack: str, bootstrap: list[str],
                  loop: EventLoopThread[Any], on_event: Callable[[ConsumerEvent], None],
                  on_received: Callable[[list[tuple[Record, Record]], bool], None] | None = None
                  ) -> None:
         self._on_event = on_event
         self._on_received = on_received
         self._loop = loop
+        self._rack = rack
+        self._follower_refresh_at = 0.0
         self.metadata = MetadataCache(bootstrap, loop, self._wake)
         self.lookup = OffsetLookup(self.metadata, loop.channels, read_committed)
-        self._fetcher = Fetcher(self.metadata, loop, read_committed, self._handle_result,
-                                self._handle_error, self._wake)
+        self._fetcher = Fetcher(self.metadata, loop, read_committed, rack, self._handle_result,
+                                self._handle_error, self._return_to_leader, self._wake)
         self._finder = PositionFinder(reset, self.lookup, self._report)
         self._truncation = TruncationCheck(reset, loop.channels, self._report)
         self._partitions: dict[TopicPartition, ReadPartition] = {}
@@ -126,7 +131,8 @@ class Reader:
         before = self.require(name)
         self.withdraw()
         before.generation += 1
-        after = self._partitions[name] = ReadPartition(name, start, epoch, paused=before.paused)
+        after = self._partitions[name] = ReadPartition(name, start, epoch, paused=before.paused,
+                                                       replica=before.replica)
         if isinstance(start, int):
             after.set_position(start, epoch)
         self._wake()
@@ -299,6 +305,7 @@ class Reader:
             elif partition.state is State.NEEDS_POSITION:
                 partition.state = State.LOOKING_UP
                 self._loop.spawn(self._find_position(partition, partition.generation))
+        self._refresh_if_awaiting_follower(now)
         for endpoint, wanted in self._wanted(now).items():
             wake = min(wake, self._fetcher.update(endpoint, wanted, now))
         return wake
@@ -396,7 +403,7 @@ class Reader:
     # --- Fetches
 
     def _wanted(self, now: float) -> dict[str, dict[TopicPartition, Wanted]]:
-        """Returns the partitions that can be fetched now, by the address of their leader."""
+        """Returns the partitions that can be fetched now, by the address of the broker to ask."""
         wanted: dict[str, dict[TopicPartition, Wanted]] = defaultdict(dict)
         buffered: dict[str, int] = defaultdict(int)
         for name, partition in self._partitions.items():
@@ -421,10 +428,12 @@ class Reader:
                 partition.checking = True
                 self._loop.spawn(self._check_log(partition, partition.generation, leader))
             else:
-                buffered[leader.endpoint] += partition.bytes
+                follower = partition.replica.choose_follower(self.metadata, name, self._rack, now)
+                endpoint = follower or leader.endpoint
+                buffered[endpoint] += partition.bytes
                 if partition.bytes < PARTITION_BYTES:
-                    wanted[leader.endpoint][name] = Wanted(partition, leader.epoch,
-                                                           partition.generation)
+                    wanted[endpoint][name] = Wanted(partition, leader.epoch, partition.generation,
+                                                    follower is not None)
         for endpoint in [one for one in wanted if buffered[one] >= _PREFETCH_BYTES]:
             for postponed in wanted.pop(endpoint).values():
                 postponed.partition.answered_at = now
@@ -434,6 +443,9 @@ class Reader:
         """Handles the result for a partition. Returns true if it is an error."""
         partition = wanted.partition
         failed = result.error.code != ErrorCode.NONE
+        if failed and wanted.is_follower:
+            self._return_to_leader(partition, error_from_message(result.error))
+            return True
         if failed and result.next_offset <= partition.fetch_offset:
             self._handle_error(partition, error_from_message(result.error))
             return True
@@ -450,6 +462,21 @@ class Reader:
         partition.fail(UnreadableRecordsError(error_from_message(result.error), *partition.name,
                                               partition.fetch_offset, result.next_offset))
         return False
+
+    def _return_to_leader(self, partition: ReadPartition, error: ConclaveError) -> None:
+        """Reads a partition from its leader for a while, because a follower has failed."""
+        log.debug("%s returns from a follower to the leader: %s", partition.name, error)
+        partition.generation += 1
+        partition.replica.follower_failed(time.monotonic())
+        self.metadata.learn(partition.name, error)
+        self.metadata.refresh()
+
+    def _refresh_if_awaiting_follower(self, now: float) -> None:
+        if not self._rack or now < self._follower_refresh_at:
+            return
+        self._follower_refresh_at = now + _FOLLOWER_REFRESH
+        if any(awaits_follower(self.metadata, name, self._rack) for name in self._partitions):
+            self.metadata.refresh()
 
     def _handle_error(self, partition: ReadPartition, error: ConclaveError) -> None:
         log.debug("%s at offset %d: %s", partition.name, partition.fetch_offset, error)
