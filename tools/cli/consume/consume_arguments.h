@@ -38,6 +38,8 @@ struct ConsumeArguments {
   std::optional<int64_t> count;
   // Also reads the records of open and aborted transactions.
   bool uncommitted = false;
+  // The rack whose replicas the command prefers; empty if it reads from the leaders.
+  std::string rack;
 
   RecordFilter filter;
   // Nullopt for JSON.

@@ -159,6 +159,9 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
   consume.AddFlag("--uncommitted", arguments.uncommitted,
                   "Also print the records of open and aborted transactions. Without this option, "
                   "each partition ends for now where its oldest open transaction begins");
+  consume.AddOption("--rack", arguments.rack,
+                    "Read from in-sync replicas in this rack (the setting broker.rack) where "
+                    "possible (default: read from the leaders)");
   return {partition, offset, since, tail, until};
 }
 

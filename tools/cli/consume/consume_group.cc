@@ -364,6 +364,7 @@ int ConsumeAsMember(const Globals& globals, const ConsumeArguments& arguments) {
     options.instance_id = arguments.instance_id;
     options.assignor = arguments.assignor;
     options.consumer.read_committed = !arguments.uncommitted;
+    options.consumer.rack = arguments.rack;
     options.session_timeout = Duration::Milliseconds(arguments.session_timeout_ms);
     options.commit_timeout = Duration::Seconds(globals.timeout_seconds);
     options.max_poll_interval = arguments.max_poll_interval_ms

@@ -405,8 +405,8 @@ int FindPartitions(const Globals& globals, DataSession& session, const ConsumeAr
 
 int ConsumePartitions(const Globals& globals, const ConsumeArguments& arguments) {
   return WithDataSession(globals, [&](DataSession& session) -> int {
-    client::Consumer& consumer =
-        session.MakeConsumer(ResetOf(arguments), kTopicCheckInterval, !arguments.uncommitted);
+    client::Consumer& consumer = session.MakeConsumer(ResetOf(arguments), kTopicCheckInterval,
+                                                      !arguments.uncommitted, arguments.rack);
     Partitions partitions;
     const int exit_code = FindPartitions(globals, session, arguments, partitions);
     if (exit_code != kDone) return exit_code;

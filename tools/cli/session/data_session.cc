@@ -70,9 +70,10 @@ client::TransactionalProducer& DataSession::MakeTransactionalProducer(
 }
 
 client::Consumer& DataSession::MakeConsumer(client::ResetPolicy reset, Duration metadata_max_age,
-                                            bool read_committed) {
+                                            bool read_committed, const std::string& rack) {
   client::ConsumerOptions options;
   options.read_committed = read_committed;
+  options.rack = rack;
   options.reset = reset;
   options.metadata_max_age = metadata_max_age;
   // Some brokers may not know a new topic yet.

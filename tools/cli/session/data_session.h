@@ -60,7 +60,7 @@ class DataSession {
   client::Consumer& MakeConsumer(
       client::ResetPolicy reset,
       Duration metadata_max_age = client::ConsumerOptions().metadata_max_age,
-      bool read_committed = true);
+      bool read_committed = true, const std::string& rack = "");
   client::GroupConsumer& MakeGroupConsumer(client::GroupConsumerOptions options);
   // MakeConsumer() must have been called. Use the consumer only on the executor.
   client::Consumer& consumer() { return *consumer_; }
