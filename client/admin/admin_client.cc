@@ -171,6 +171,22 @@ void AdminClient::CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResp
   Call(admin_methods::kCheckStop, std::move(request), Repeatable::kYes, std::move(done));
 }
 
+void AdminClient::GetBalance(v1::GetBalanceRequest request, Done<v1::GetBalanceResponse> done) {
+  Call(admin_methods::kGetBalance, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::AlterBalance(v1::AlterBalanceRequest request,
+                               Done<v1::AlterBalanceResponse> done) {
+  // A repetition sets the same values.
+  Call(admin_methods::kAlterBalance, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::DecommissionBroker(v1::DecommissionBrokerRequest request,
+                                     Done<v1::DecommissionBrokerResponse> done) {
+  // A repetition finds the goal stored or removed, and changes nothing.
+  Call(admin_methods::kDecommissionBroker, std::move(request), Repeatable::kYes, std::move(done));
+}
+
 void AdminClient::AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done) {
   // A repeated removal would report that there was nothing to remove.
   Call(security_methods::kAlterUsers, std::move(request), Repeatable::kNo, std::move(done));

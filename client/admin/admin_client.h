@@ -18,6 +18,7 @@
 #include "common/types/ids.h"
 #include "common/types/time.h"
 #include "conclave/v1/admin.pb.h"
+#include "conclave/v1/balance.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/security.pb.h"
 
@@ -90,6 +91,15 @@ class AdminClient {
   // Finds everything in the cluster that does not work as it should; see health.proto.
   void GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResponse> done);
   void CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResponse> done);
+
+  // These methods describe and control the balancer; see balance.proto.
+  void GetBalance(v1::GetBalanceRequest request, Done<v1::GetBalanceResponse> done);
+  void AlterBalance(v1::AlterBalanceRequest request, Done<v1::AlterBalanceResponse> done);
+  // Stores the goal to empty a broker or a directory; GetBalance reports the progress. If the
+  // client had to repeat the request, `has_changed` may be false, and an empty broker may already
+  // have been removed (BROKER_ID_NOT_REGISTERED).
+  void DecommissionBroker(v1::DecommissionBrokerRequest request,
+                          Done<v1::DecommissionBrokerResponse> done);
 
   // Users, ACLs and quotas; see security.proto and security_requests.h.
   void AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done);

@@ -50,12 +50,13 @@ class Cluster:
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
     they have --client-config."""
 
-    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1):
+    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
                                      "--controllers", controllers, "--brokers", brokers,
                                      *(["--data-dirs", data_dirs] if data_dirs > 1 else []),
+                                     *(["--racks", racks] if racks else []),
                                      *(["--secure"] if secure else []))
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
@@ -116,6 +117,12 @@ class Cluster:
 
     def restart(self, name="--all"):
         self.must("cluster", "restart", name, "--dir", self.dir)
+
+    def add_broker(self, *options):
+        """Adds a broker, and returns its description."""
+        self.description = self.json("cluster", "add-broker", "--dir", self.dir, *options)
+        self.bootstrap = self.description["bootstrap"]
+        return self.description["nodes"][-1]
 
     def configure(self, name, old, new):
         """Replaces text in a node's configuration file."""

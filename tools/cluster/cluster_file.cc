@@ -58,6 +58,7 @@ absl::StatusOr<std::vector<ClusterFileNode>> ReadClusterFile(FileSystem& fs,
       node->process.pid = entry.at("pid");
       node->process.start_time = entry.at("start_time");
       node->stopping = entry.value("stopping", false);
+      node->is_decommissioned = entry.value("decommissioned", false);
       if (version == kVersionWithPaths) node->former_data_dir = entry.at("data_dir");
       nodes.push_back(*std::move(node));
     }
@@ -75,6 +76,7 @@ absl::Status WriteClusterFile(FileSystem& fs, const std::string& directory,
                              {"pid", node.process.pid},
                              {"start_time", node.process.start_time},
                              {"stopping", node.stopping}});
+    if (node.is_decommissioned) json["nodes"].back()["decommissioned"] = true;
   }
   return WriteFileAtomically(fs, JoinPath(directory, kClusterFileName), json.dump(2) + "\n");
 }

@@ -24,6 +24,8 @@ struct ClusterFileNode {
   ProcessId process = {};
   // True if a command has asked this process to stop.
   bool stopping = false;
+  // True if a decommission has removed the broker. Its folder may have been deleted since then.
+  bool is_decommissioned = false;
   // The absolute path of the node's data directory, which only version 1 of the file contains. The
   // node's configuration may contain it, too. It is wrong if the cluster was moved or copied.
   std::string former_data_dir = {};

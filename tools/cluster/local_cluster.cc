@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -62,6 +63,27 @@ bool UsesHost(const Endpoint& endpoint, const std::string& host) {
 int FirstKafkaPort(const std::string& host) {
   const bool is_private = host.starts_with("127.") && host != LocalCluster::kDefaultHost;
   return is_private ? kFirstPrivateKafkaPort : kFirstKafkaPort;
+}
+
+absl::Status ChooseAddresses(const std::string& host, PortChooser& ports, LocalNode& node) {
+  const int usual = LocalCluster::UsualPort(node);
+  ASSIGN_OR_RETURN(const auto port, ports.Choose(usual));
+  node.listener = Endpoint{host, port};
+  ASSIGN_OR_RETURN(const auto http, ports.Choose(usual + kHttpPortDistance));
+  node.http = Endpoint{host, http};
+  if (node.role == NodeRole::kController) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
+  node.kafka = Endpoint{host, kafka};
+  return absl::OkStatus();
+}
+
+void AddPorts(const std::vector<LocalNode>& nodes, const std::string& host,
+              std::set<uint16_t>& ports) {
+  for (const LocalNode& node : nodes) {
+    for (const std::optional<Endpoint>& address : {node.listener, node.http, node.kafka}) {
+      if (address && UsesHost(*address, host)) ports.insert(address->port);
+    }
+  }
 }
 
 // The processes that cluster.json names and that run as nodes.
@@ -235,12 +257,7 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
   for (const std::string& directory : *clusters) {
     const auto cluster = Read(fs, directory);
     // Skips a cluster that cannot be read. Commands that use that cluster report the error.
-    if (!cluster.ok()) continue;
-    for (const LocalNode& node : cluster->nodes_) {
-      for (const std::optional<Endpoint>& address : {node.listener, node.http, node.kafka}) {
-        if (address && UsesHost(*address, host)) ports.insert(address->port);
-      }
-    }
+    if (cluster.ok()) AddPorts(cluster->nodes_, host, ports);
   }
   return ports;
 }
@@ -248,7 +265,7 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
 absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::string& dir,
                                                   const std::string& host, int controllers,
                                                   int brokers, Random& random,
-                                                  Protection protection, int data_dirs) {
+                                                  Protection protection, int data_dirs, int racks) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(JoinPath(cluster.dir_, kClusterFileName)));
@@ -265,16 +282,10 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
     LocalNode node =
         ReadLocalNode(cluster.dir_, {.role = controller ? NodeRole::kController : NodeRole::kBroker,
                                      .id = controller ? i : i - controllers});
-    ASSIGN_OR_RETURN(const auto port, ports.Choose(UsualPort(node)));
-    node.listener = Endpoint{host, port};
-    ASSIGN_OR_RETURN(const auto http, ports.Choose(UsualPort(node) + kHttpPortDistance));
-    node.http = Endpoint{host, http};
+    RETURN_IF_ERROR(ChooseAddresses(host, ports, node));
     node.has_tls = protection == Protection::kSecure;
-    if (!controller) {
-      ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
-      node.kafka = Endpoint{host, kafka};
-      SetNewDataDirs(node, data_dirs);
-    }
+    if (!controller) SetNewDataDirs(node, data_dirs);
+    if (!controller && racks > 0) node.rack = absl::StrCat("rack-", (node.id - 1) % racks + 1);
     cluster.nodes_.push_back(std::move(node));
   }
   RETURN_IF_ERROR(cluster.Format(fs, random, protection));
@@ -297,6 +308,78 @@ absl::Status LocalCluster::Format(FileSystem& fs, Random& random, Protection pro
                                            : absl::OkStatus();
 }
 
+absl::Status LocalCluster::AddBroker(FileSystem& fs, const std::string& rack, Random& random) {
+  // The brokers follow the controllers, so the last node is a broker if there is one.
+  const auto model = std::find_if(nodes_.rbegin(), nodes_.rend(),
+                                  [](const LocalNode& node) { return node.listener.has_value(); });
+  const auto cluster_id = ClusterId::Parse(cluster_id_);
+  if (model == nodes_.rend() || !cluster_id) {
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat("the files of the nodes in ", dir_,
+                                  " cannot be read; 'conclave cluster start' shows the cause"));
+  }
+  ASSIGN_OR_RETURN(const Protection protection, ProtectionOfNewNode());
+  ASSIGN_OR_RETURN(const int32_t id, UnusedBrokerId(fs));
+  ASSIGN_OR_RETURN(const Endpoint address, ParseEndpoint(model->endpoint()));
+  LocalNode node = ReadLocalNode(dir_, {.role = NodeRole::kBroker, .id = id});
+  SetNewDataDirs(node, static_cast<int>(model->data_dirs.size()));
+  node.rack = rack.empty() ? RackWithFewestBrokers() : rack;
+  node.has_tls = protection == Protection::kSecure;
+  // As in Create(), the lock prevents that two commands choose the same ports.
+  const ClusterRegistry registry(fs, ClusterRegistry::UserDirectory());
+  const auto lock = registry.Lock();
+  std::set<uint16_t> reserved = PortsOfOtherClusters(fs, registry, address.host);
+  AddPorts(nodes_, address.host, reserved);
+  PortChooser ports(address.host, std::move(reserved));
+  RETURN_IF_ERROR(ChooseAddresses(address.host, ports, node));
+  RETURN_IF_ERROR(FormatNode(fs, node, *cluster_id, "", random));
+  RETURN_IF_ERROR(WriteNodeConfiguration(fs, node, Endpoints(NodeRole::kController), protection));
+  if (node.has_tls) RETURN_IF_ERROR(security().AddNode(node));
+  nodes_.push_back(std::move(node));
+  return Save(fs);
+}
+
+absl::StatusOr<Protection> LocalCluster::ProtectionOfNewNode() const {
+  if (security().Exists()) return Protection::kSecure;
+  if (std::ranges::any_of(nodes_, &LocalNode::has_tls)) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("the cluster in ", dir_,
+                                  " was not created with --secure, so this command cannot issue a "
+                                  "certificate. Add the broker as docs/operations.md describes"));
+  }
+  return std::ranges::any_of(nodes_, &LocalNode::is_insecure) ? Protection::kInsecure
+                                                              : Protection::kLoopback;
+}
+
+absl::StatusOr<int32_t> LocalCluster::UnusedBrokerId(FileSystem& fs) const {
+  int32_t id = 1;
+  for (const auto* nodes : {&nodes_, &decommissioned_}) {
+    for (const LocalNode& node : *nodes) {
+      if (node.role == NodeRole::kBroker) id = std::max(id, node.id + 1);
+    }
+  }
+  // An interrupted command may have left a folder that cluster.json does not list.
+  for (;; ++id) {
+    ASSIGN_OR_RETURN(const bool exists, fs.Exists(JoinPath(dir_, NodeName(NodeRole::kBroker, id))));
+    if (!exists) return id;
+  }
+}
+
+std::string LocalCluster::RackWithFewestBrokers() const {
+  std::map<std::string, int> brokers;
+  for (const LocalNode& node : nodes_) {
+    if (!node.rack.empty()) ++brokers[node.rack];
+  }
+  if (brokers.empty()) return "";
+  return std::ranges::min_element(brokers, {}, [](const auto& rack) { return rack.second; })->first;
+}
+
+void LocalCluster::LeaveOutDecommissioned() {
+  for (LocalNode& node : std::exchange(nodes_, {})) {
+    (node.IsDecommissioned() ? decommissioned_ : nodes_).push_back(std::move(node));
+  }
+}
+
 absl::StatusOr<LocalCluster> LocalCluster::Read(FileSystem& fs, const std::string& dir) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
@@ -308,10 +391,15 @@ absl::StatusOr<LocalCluster> LocalCluster::Read(FileSystem& fs, const std::strin
   }
   if (!nodes.ok()) return nodes.status();
   for (const ClusterFileNode& node : *nodes) {
+    if (node.is_decommissioned) {
+      cluster.decommissioned_.push_back(ReadLocalNode(cluster.dir_, node));
+      continue;
+    }
     cluster.nodes_.push_back(ReadLocalNode(cluster.dir_, node));
     if (cluster.cluster_id_.empty())
       cluster.cluster_id_ = StoredClusterId(fs, cluster.nodes_.back());
   }
+  cluster.LeaveOutDecommissioned();
   return cluster;
 }
 
@@ -476,6 +564,9 @@ absl::Status LocalCluster::Save(FileSystem& fs) const {
   std::vector<ClusterFileNode> nodes;
   for (const LocalNode& node : nodes_) {
     nodes.push_back({node.role, node.id, node.process, node.stopping});
+  }
+  for (const LocalNode& node : decommissioned_) {
+    nodes.push_back({.role = node.role, .id = node.id, .is_decommissioned = true});
   }
   return WriteClusterFile(fs, dir_, nodes);
 }

@@ -47,16 +47,25 @@ class LocalCluster {
   // Creates and formats a new cluster whose nodes listen on `host`, an IPv4 address of this
   // machine. A node gets its usual port, or another one if that is in use or belongs to another
   // local cluster of this user, running or not. Each broker gets `data_dirs` data directories. Only
-  // this function formats directories: one that is empty later may be a disk that is not mounted.
+  // new nodes are formatted: a directory that is empty later may be a disk that is not mounted.
+  // The brokers get the racks rack-1 to rack-`racks` in turn, or none if `racks` is 0.
   // INVALID_REQUEST if `dir` already contains a cluster.
   static absl::StatusOr<LocalCluster> Create(FileSystem& fs, const std::string& dir,
                                              const std::string& host, int controllers, int brokers,
                                              Random& random,
                                              Protection protection = Protection::kLoopback,
-                                             int data_dirs = 1);
+                                             int data_dirs = 1, int racks = 0);
   // NotFound if there is no cluster in `dir`. INVALID_REQUEST, naming the other directory, if
   // another copy of this cluster is running.
   static absl::StatusOr<LocalCluster> Load(FileSystem& fs, const std::string& dir);
+
+  // Adds and formats a broker like the existing ones, with an id that the cluster has never used.
+  // If `rack` is empty, the broker gets the rack with the fewest brokers, if there are racks. The
+  // broker becomes the last of nodes(), and is not started. Pointers to nodes become invalid.
+  absl::Status AddBroker(FileSystem& fs, const std::string& rack, Random& random);
+  // Moves the brokers that a decommission has removed from nodes() to decommissioned(). Load() has
+  // done this already. Pointers to nodes become invalid.
+  void LeaveOutDecommissioned();
 
   const std::string& dir() const { return dir_; }
   // Empty if no node's data directory can be read.
@@ -64,6 +73,8 @@ class LocalCluster {
   LocalSecurity security() const { return LocalSecurity(dir_); }
   std::vector<LocalNode>& nodes() { return nodes_; }
   const std::vector<LocalNode>& nodes() const { return nodes_; }
+  // These brokers stay in cluster.json, so that no new broker gets one of their ids.
+  const std::vector<LocalNode>& decommissioned() const { return decommissioned_; }
   LocalNode* Find(const std::string& name);
   // Returns the endpoints of the nodes of a role, in order of id.
   std::vector<std::string> Endpoints(NodeRole role) const;
@@ -107,12 +118,16 @@ class LocalCluster {
                                                  const std::string& host);
   // Gives the cluster its id, and each node its configuration and formatted data directories.
   absl::Status Format(FileSystem& fs, Random& random, Protection protection);
+  absl::StatusOr<Protection> ProtectionOfNewNode() const;
+  absl::StatusOr<int32_t> UnusedBrokerId(FileSystem& fs) const;
+  std::string RackWithFewestBrokers() const;
   absl::Status CheckNoOtherCopyRuns(FileSystem& fs);
   absl::Status Save(FileSystem& fs) const;
 
   std::string dir_;
   std::string cluster_id_;
   std::vector<LocalNode> nodes_;
+  std::vector<LocalNode> decommissioned_;
   std::vector<std::string> copies_;
 };
 

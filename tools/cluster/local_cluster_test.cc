@@ -70,6 +70,56 @@ TEST_F(LocalClusterTest, LoadReadsWhatCreateWrote) {
   EXPECT_TRUE(absl::IsNotFound(LocalCluster::Load(fs_, Path("b")).status()));
 }
 
+TEST_F(LocalClusterTest, NewBrokerIsLikeTheOthersAndJoinsTheSmallestRack) {
+  auto cluster = LocalCluster::Create(fs_, Path("a"), host_, 1, 3, random_, Protection::kSecure,
+                                      /*data_dirs=*/2, /*racks=*/2);
+  ASSERT_TRUE(cluster.ok()) << cluster.status();
+  ASSERT_TRUE(cluster->AddBroker(fs_, "", random_).ok());
+  ASSERT_TRUE(cluster->AddBroker(fs_, "west", random_).ok());
+  const auto loaded = LocalCluster::Load(fs_, Path("a"));
+  ASSERT_TRUE(loaded.ok()) << loaded.status();
+  std::vector<std::string> racks;
+  std::set<uint16_t> ports;
+  for (const LocalNode& node : loaded->nodes()) {
+    racks.push_back(node.rack);
+    EXPECT_TRUE(ports.insert(node.listener->port).second) << node.name;
+  }
+  EXPECT_EQ(racks, (std::vector<std::string>{"", "rack-1", "rack-2", "rack-1", "rack-2", "west"}));
+  const LocalNode& added = loaded->nodes().back();
+  EXPECT_EQ(added.name, "broker-5");
+  EXPECT_EQ(added.kafka->host, host_);
+  EXPECT_TRUE(added.has_tls);
+  EXPECT_TRUE(*fs_.Exists(Path("a/broker-5/tls/tls.crt")));
+  EXPECT_TRUE(*fs_.Exists(Path("a/broker-5/data-2/meta.properties")));
+}
+
+TEST_F(LocalClusterTest, NewBrokerOfAnInsecureClusterIsInsecure) {
+  ASSERT_TRUE(
+      LocalCluster::Create(fs_, Path("a"), host_, 1, 0, random_, Protection::kInsecure).ok());
+  ASSERT_TRUE(LocalCluster::Load(fs_, Path("a"))->AddBroker(fs_, "", random_).ok());
+  const LocalNode added = LocalCluster::Load(fs_, Path("a"))->nodes().back();
+  EXPECT_EQ(added.name, "broker-1");
+  EXPECT_TRUE(added.is_insecure);
+  EXPECT_EQ(added.rack, "");
+}
+
+TEST_F(LocalClusterTest, DecommissionedBrokerIsLeftOutAndKeepsItsId) {
+  Create("a");
+  const std::string marker = JoinPath(Path("a/broker-2/data"), kDecommissionedFileName);
+  ASSERT_TRUE(WriteFileAtomically(fs_, marker, "").ok());
+  auto cluster = LocalCluster::Load(fs_, Path("a"));
+  ASSERT_TRUE(cluster.ok()) << cluster.status();
+  EXPECT_EQ(cluster->Find("broker-2"), nullptr);
+  EXPECT_EQ(cluster->Bootstrap(), cluster->Find("broker-1")->endpoint());
+  ASSERT_TRUE(cluster->AddBroker(fs_, "", random_).ok());
+  EXPECT_EQ(cluster->nodes().back().name, "broker-3");
+  // The owner may delete the folder to free its space.
+  std::filesystem::remove_all(Path("a/broker-2"));
+  cluster = LocalCluster::Load(fs_, Path("a"));
+  EXPECT_EQ(cluster->Find("broker-2"), nullptr);
+  EXPECT_EQ(cluster->decommissioned().size(), 1u);
+}
+
 TEST_F(LocalClusterTest, CopiesFindEachOther) {
   Create("a");
   const auto boot = [&](const std::string& name) { return Path(name + "/broker-1/data/boot"); };

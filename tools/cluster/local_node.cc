@@ -1,5 +1,8 @@
 #include "tools/cluster/local_node.h"
 
+#include <algorithm>
+#include <filesystem>
+
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -39,6 +42,13 @@ std::string LocalNode::endpoint() const { return AddressToConnect(listener, adve
 
 std::string LocalNode::kafka_endpoint() const { return AddressToConnect(kafka, kafka_advertised); }
 
+bool LocalNode::IsDecommissioned() const {
+  return std::ranges::any_of(data_dirs, [](const std::string& directory) {
+    std::error_code ignored;
+    return std::filesystem::exists(JoinPath(directory, kDecommissionedFileName), ignored);
+  });
+}
+
 LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_file) {
   LocalNode node;
   node.name = NodeName(in_file.role, in_file.id);
@@ -58,7 +68,9 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   if (settings->IsGiven("http.listener")) node.http = settings->EndpointOf("http.listener");
   node.advertised = settings->EndpointOf("advertised.listener");
   node.has_tls = settings->IsGiven("tls.dir");
+  node.is_insecure = settings->Boolean("security.insecure");
   if (node.role == NodeRole::kBroker) {
+    node.rack = settings->Text("rack").value_or("");
     node.kafka = settings->EndpointOf("kafka.listener");
     node.kafka_advertised = settings->EndpointOf("kafka.advertised.listener");
   }
@@ -93,6 +105,7 @@ absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
   if (node.role == NodeRole::kBroker) {
     absl::StrAppend(&text, "controllers = [\"", absl::StrJoin(controllers, "\", \""), "\"]\n");
   }
+  if (!node.rack.empty()) absl::StrAppend(&text, "rack = \"", node.rack, "\"\n");
   if (node.kafka) {
     absl::StrAppend(&text, "kafka.listener = \"", ToString(*node.kafka),
                     "\"\nauto.create.topics.enable = true\n");

@@ -52,6 +52,10 @@ struct LocalNode {
   std::optional<Endpoint> kafka_advertised;
   // True if the configuration file sets tls.dir.
   bool has_tls = false;
+  // True if the configuration file sets security.insecure to true.
+  bool is_insecure = false;
+  // The rack of a broker; empty if it has none.
+  std::string rack;
   // The process that was started last; it may have ended.
   ProcessId process;
   // True if a command has asked this process to stop.
@@ -63,6 +67,9 @@ struct LocalNode {
   std::string endpoint() const;
   // Returns the host:port for Kafka clients on this machine; empty without a Kafka listener.
   std::string kafka_endpoint() const;
+  // Returns true if the broker has learned that a decommission removed it. This reads the disk,
+  // because a broker that was down at that time learns it only during its next start.
+  bool IsDecommissioned() const;
 };
 
 // Returns a node of the cluster in the directory `cluster`, an absolute path. Reads the node's

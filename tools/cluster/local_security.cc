@@ -37,6 +37,12 @@ std::string JaasPassword(const std::string& password) {
                       absl::StrReplaceAll(password, {{R"(\)", R"(\\\\)"}, {"\"", R"(\\")"}}), "\"");
 }
 
+absl::Status IssueCertificate(const Authority& authority, const LocalNode& node) {
+  std::vector<std::string> hosts = {node.listener->host};
+  if (hosts.front() == "127.0.0.1") hosts.push_back("localhost");
+  return authority.IssueNode(JoinPath(node.folder, kTlsFolder), node.role, node.id, hosts);
+}
+
 }  // namespace
 
 bool LocalSecurity::Exists() const { return FileExists(folder_); }
@@ -45,16 +51,16 @@ absl::Status LocalSecurity::Create(ClusterId cluster_id,
                                    const std::vector<LocalNode>& nodes) const {
   if (mkdir(folder_.c_str(), 0700) != 0) return CannotChange(folder_);
   ASSIGN_OR_RETURN(const Authority authority, Authority::Create(authority_dir(), cluster_id));
-  for (const LocalNode& node : nodes) {
-    std::vector<std::string> hosts = {node.listener->host};
-    if (hosts.front() == "127.0.0.1") hosts.push_back("localhost");
-    RETURN_IF_ERROR(
-        authority.IssueNode(JoinPath(node.folder, kTlsFolder), node.role, node.id, hosts));
-  }
+  for (const LocalNode& node : nodes) RETURN_IF_ERROR(IssueCertificate(authority, node));
   RETURN_IF_ERROR(authority.IssueAdmin(admin_dir(), kAdminUser));
   RETURN_IF_ERROR(CreatePasswordFile(password_file()).status());
   return WritePemFiles({{pending_file(), "The next start creates the user admin.\n"}},
                        ExistingFile::kRefuse);
+}
+
+absl::Status LocalSecurity::AddNode(const LocalNode& node) const {
+  ASSIGN_OR_RETURN(const Authority authority, Authority::Open(authority_dir()));
+  return IssueCertificate(authority, node);
 }
 
 bool LocalSecurity::MustCreateAdmin() const { return FileExists(pending_file()); }

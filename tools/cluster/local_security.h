@@ -28,6 +28,8 @@ class LocalSecurity {
   // Creates the authority, the certificates of the nodes and of the administrator, and the
   // password of the user `admin`.
   absl::Status Create(ClusterId cluster_id, const std::vector<LocalNode>& nodes) const;
+  // Creates the certificate of a node that is added later.
+  absl::Status AddNode(const LocalNode& node) const;
 
   // Returns true until MarkAdminCreated(), so that an interrupted first start is completed later.
   bool MustCreateAdmin() const;

@@ -81,7 +81,7 @@ using Check = std::function<std::optional<Missing>(Prober&)>;
 
 absl::Status CheckProcesses(FileSystem& fs, const std::vector<const LocalNode*>& nodes) {
   for (const LocalNode* node : nodes) {
-    if (StateOf(node->process) != ProcessState::kGone) continue;
+    if (StateOf(node->process) != ProcessState::kGone || node->IsDecommissioned()) continue;
     return MakeError(v1::NOT_READY, absl::StrCat(node->name, " has ended: ",
                                                  LocalCluster::LastLogMessage(fs, *node),
                                                  " (the whole log is in ", node->log_file, ")"));
@@ -152,7 +152,7 @@ std::optional<Missing> WhatIsMissing(const LocalCluster& cluster,
   v1::DescribeClusterResponse description;
   if (auto missing = AskControllers(cluster, prober, description)) return missing;
   for (const LocalNode* node : nodes) {
-    if (node->role != NodeRole::kBroker) continue;
+    if (node->role != NodeRole::kBroker || node->IsDecommissioned()) continue;
     std::string missing = "is not active yet";
     for (const v1::BrokerDescription& broker : description.brokers()) {
       if (broker.broker_id() != node->id || broker.state() != v1::BROKER_LIFECYCLE_ACTIVE) continue;
@@ -168,21 +168,11 @@ std::optional<Missing> WhatIsMissing(const LocalCluster& cluster,
 }
 
 std::optional<Missing> DoesNotAnswer(const LocalNode& node, Prober& prober) {
+  if (node.IsDecommissioned()) return std::nullopt;
   const auto answer = prober.Ask(node.endpoint(), admin_methods::kDescribeQuorum);
   const v1::ErrorCode code = ErrorCodeOf(answer.status());
   if (code != v1::NETWORK_EXCEPTION && code != v1::REQUEST_TIMED_OUT) return std::nullopt;
   return Missing{&node, "does not answer"};
-}
-
-bool QuorumRuns(const LocalCluster& cluster) {
-  size_t controllers = 0;
-  size_t running = 0;
-  for (const LocalNode& node : cluster.nodes()) {
-    if (node.role != NodeRole::kController) continue;
-    ++controllers;
-    running += StateOf(node.process) == ProcessState::kRunning;
-  }
-  return 2 * running > controllers;
 }
 
 // Returns the first error in the response of a controller.
@@ -222,6 +212,17 @@ std::optional<Missing> RefusesLogin(const LocalCluster& cluster, Prober& prober)
 }
 
 }  // namespace
+
+bool QuorumRuns(const LocalCluster& cluster) {
+  size_t controllers = 0;
+  size_t running = 0;
+  for (const LocalNode& node : cluster.nodes()) {
+    if (node.role != NodeRole::kController) continue;
+    ++controllers;
+    running += StateOf(node.process) == ProcessState::kRunning;
+  }
+  return 2 * running > controllers;
+}
 
 absl::Status WaitUntilClusterIsReady(FileSystem& fs, const LocalCluster& cluster,
                                      const ClientSecurity& login, Duration timeout) {

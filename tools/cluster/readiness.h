@@ -11,7 +11,11 @@
 
 namespace conclave::tools {
 
-// All functions log in with `login`.
+// Returns true if the processes of a majority of the controllers are running.
+bool QuorumRuns(const LocalCluster& cluster);
+
+// The following functions log in with `login`. They do not wait for a broker that a decommission
+// has removed.
 
 // Waits until a controller of this cluster is active, every broker is active, and all processes are
 // running. The error names what is missing and contains the end of the node's log. NOT_READY is

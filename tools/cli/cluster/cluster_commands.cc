@@ -7,7 +7,9 @@
 #include <iostream>
 #include <map>
 #include <memory>
+#include <set>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "common/clock/system_clock.h"
 #include "common/error/error.h"
@@ -32,6 +34,9 @@ struct ClusterArguments {
   int controllers = 3;
   int brokers = 3;
   int data_dirs = 1;
+  // 0: the brokers have no racks.
+  int racks = 0;
+  std::string rack;
   std::string host = LocalCluster::kDefaultHost;
   bool secure = false;
   bool insecure = false;
@@ -78,9 +83,27 @@ void AddCredentials(const LocalSecurity& security, Json& json) {
   add("kcat_config_file", security.kcat_config_file());
 }
 
+// Prints the table of the nodes. It has the column RACK only if there are racks.
+void PrintNodes(const LocalCluster& cluster) {
+  const bool has_racks = std::ranges::any_of(
+      cluster.nodes(), [](const LocalNode& node) { return !node.rack.empty(); });
+  const auto with_rack = [has_racks](std::vector<std::string> row, const std::string& rack) {
+    if (has_racks) row.insert(row.end() - 1, rack.empty() ? "-" : rack);
+    return row;
+  };
+  std::vector<std::vector<std::string>> rows;
+  for (const LocalNode& node : cluster.nodes()) {
+    const ProcessState state = StateOf(node.process);
+    rows.push_back(with_rack({node.name, StateName(state),
+                              state == ProcessState::kGone ? "-" : std::to_string(node.process.pid),
+                              node.listener ? node.endpoint() : "-", node.log_file},
+                             node.rack));
+  }
+  PrintTable(with_rack({"NODE", "STATE", "PID", "ENDPOINT", "LOG"}, "RACK"), rows);
+}
+
 void Show(const Globals& globals, const LocalCluster& cluster) {
   Json nodes = Json::Array();
-  std::vector<std::vector<std::string>> rows;
   for (const LocalNode& node : cluster.nodes()) {
     const ProcessState state = StateOf(node.process);
     Json data_dirs = Json::Array();
@@ -93,12 +116,10 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
                {"endpoint", node.listener ? Json(node.endpoint()) : Json(nullptr)},
                {"http", node.http ? Json(ToString(*node.http)) : Json(nullptr)},
                {"kafka", node.kafka ? Json(node.kafka_endpoint()) : Json(nullptr)},
+               {"rack", node.rack.empty() ? Json(nullptr) : Json(node.rack)},
                {"data_dir", node.data_dirs.front()},
                {"data_dirs", data_dirs},
                {"log_file", node.log_file}});
-    rows.push_back({node.name, StateName(state),
-                    state == ProcessState::kGone ? "-" : std::to_string(node.process.pid),
-                    node.listener ? node.endpoint() : "-", node.log_file});
   }
   const std::string kafka = cluster.KafkaBootstrap();
   const LocalSecurity security = cluster.security();
@@ -111,7 +132,7 @@ void Show(const Globals& globals, const LocalCluster& cluster) {
     PrintJson(json);
     return;
   }
-  PrintTable({"NODE", "STATE", "PID", "ENDPOINT", "LOG"}, rows);
+  PrintNodes(cluster);
   if (cluster.Running().empty()) return;
   if (!kafka.empty()) std::cout << "\nKafka clients: bootstrap.servers=" << kafka << "\n";
   if (security.Exists()) {
@@ -266,9 +287,13 @@ absl::Status CheckNumbers(const LocalCluster& cluster, const ClusterArguments& a
     if (!given || there == wanted) return absl::OkStatus();
     return MakeError(
         v1::INVALID_REQUEST,
-        absl::StrCat("the cluster in ", arguments.dir, " was created with ", option, " ", there,
-                     ", which cannot be changed; use another --dir to create a cluster with ",
-                     wanted));
+        absl::StrCat(
+            "the cluster in ", arguments.dir, " has ", option, " ", there,
+            ", which cannot be changed by a start; use another --dir to create a cluster with ",
+            wanted,
+            role == NodeRole::kBroker
+                ? ", or use 'conclave cluster add-broker' or 'conclave broker decommission'"
+                : ""));
   };
   RETURN_IF_ERROR(check(NodeRole::kController, "--controllers", arguments.controllers_given,
                         arguments.controllers));
@@ -288,6 +313,19 @@ absl::Status CheckDataDirs(const LocalCluster& cluster, const ClusterArguments& 
                      "; use another --dir, or follow 'Add a disk' in docs/operations.md"));
   }
   return absl::OkStatus();
+}
+
+// Checks that --racks matches an existing cluster.
+absl::Status CheckRacks(const LocalCluster& cluster, const ClusterArguments& arguments) {
+  std::set<std::string> racks;
+  for (const LocalNode& node : cluster.nodes()) {
+    if (!node.rack.empty()) racks.insert(node.rack);
+  }
+  if (arguments.racks == 0 || std::ssize(racks) == arguments.racks) return absl::OkStatus();
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat("--racks cannot change the existing cluster in ", arguments.dir, ", which has ",
+                   racks.size(), "; use another --dir, or 'conclave cluster add-broker --rack'"));
 }
 
 // Checks that --host matches an existing cluster.
@@ -333,6 +371,17 @@ ValueCheck HostAddress() {
   }};
 }
 
+ValueCheck RackName() {
+  return {[](const std::string& text) -> std::string {
+    const bool is_valid =
+        !text.empty() && text.size() <= 64 && std::ranges::all_of(text, [](char c) {
+          return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_' ||
+                 c == '.';
+        });
+    return is_valid ? "" : "write 1 to 64 letters, digits, '-', '_' or '.', such as rack-1";
+  }};
+}
+
 // Waits until the cluster is ready. A secure one also gets its first user and the files for
 // clients.
 absl::Status FinishStart(FileSystem& fs, const Globals& globals, const LocalCluster& cluster) {
@@ -353,15 +402,21 @@ int Start(const Globals& globals, const ClusterArguments& arguments) {
   if (!lock.ok()) return Report(lock.status());
   auto cluster = LocalCluster::Load(fs, arguments.dir);
   const bool made = absl::IsNotFound(cluster.status());
+  if (made && arguments.racks > arguments.brokers) {
+    Report(MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("--racks ", arguments.racks, " needs at least --brokers ", arguments.racks)));
+    return kWrongUsage;
+  }
   if (made) {
     Random random(EntropySeed());
     cluster = LocalCluster::Create(fs, arguments.dir, arguments.host, arguments.controllers,
                                    arguments.brokers, random, ProtectionOf(arguments),
-                                   arguments.data_dirs);
+                                   arguments.data_dirs, arguments.racks);
   }
   if (!cluster.ok()) return Report(cluster.status());
   if (made) ReportUnusualPorts(*cluster);
-  for (const auto check : {CheckNumbers, CheckDataDirs, CheckHost, CheckProtection}) {
+  for (const auto check : {CheckNumbers, CheckDataDirs, CheckRacks, CheckHost, CheckProtection}) {
     if (const absl::Status fits = check(*cluster, arguments); !fits.ok()) return Report(fits);
   }
   const absl::Status stopped = WaitForEarlierStop(globals, AllNodes(*cluster));
@@ -385,7 +440,46 @@ int Start(const Globals& globals, const ClusterArguments& arguments) {
     EndStarted(to_start);
     return ReportStart(status);
   }
+  cluster->LeaveOutDecommissioned();
   Show(globals, *cluster);
+  return kDone;
+}
+
+// Starts the broker that was just added, and waits until it is active.
+absl::Status StartNewBroker(FileSystem& fs, const Globals& globals, const ProgramPaths& programs,
+                            LocalCluster& cluster) {
+  LocalNode& node = cluster.nodes().back();
+  std::cerr << "conclave: added " << node.name << (node.rack.empty() ? "" : " in rack ")
+            << node.rack
+            << "; 'conclave balance status' shows how it gets its share of the replicas"
+            << std::endl;
+  ASSIGN_OR_RETURN(const auto login, LoginForNodes(globals, cluster));
+  RETURN_IF_ERROR(
+      cluster.security().WriteClientFiles(cluster.Bootstrap(), cluster.KafkaBootstrap()));
+  RETURN_IF_ERROR(cluster.Start(fs, programs, node));
+  return WaitUntilNodesTakePart(fs, cluster, login, {&node},
+                                Duration::Seconds(globals.timeout_seconds));
+}
+
+int AddBroker(const Globals& globals, const ClusterArguments& arguments) {
+  PosixFileSystem fs;
+  const auto programs = FindPrograms(fs);
+  if (!programs.ok()) return Report(programs.status());
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  if (!QuorumRuns(cluster)) {
+    return Report(MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("a new broker needs a majority of the controllers, and too few are running; "
+                     "start them with 'conclave cluster start --dir ",
+                     arguments.dir, "'")));
+  }
+  Random random(EntropySeed());
+  absl::Status status = cluster.AddBroker(fs, arguments.rack, random);
+  if (status.ok()) status = StartNewBroker(fs, globals, *programs, cluster);
+  if (!status.ok()) return ReportStart(status);
+  Show(globals, cluster);
   return kDone;
 }
 
@@ -407,6 +501,12 @@ absl::StatusOr<std::vector<LocalNode*>> Chosen(LocalCluster& cluster,
   }
   for (const std::string& name : arguments.names) {
     LocalNode* node = cluster.Find(name);
+    if (std::ranges::count(cluster.decommissioned(), name, &LocalNode::name) > 0) {
+      return MakeError(v1::INVALID_REQUEST,
+                       absl::StrCat(name,
+                                    " was decommissioned, so it cannot run again; 'conclave "
+                                    "cluster add-broker' adds a new broker"));
+    }
     if (node == nullptr) {
       std::string names;
       for (const LocalNode& known : cluster.nodes()) absl::StrAppend(&names, " ", known.name);
@@ -522,6 +622,7 @@ int Restart(const Globals& globals, const ClusterArguments& arguments) {
                                     Duration::Seconds(globals.timeout_seconds));
   }
   if (!status.ok()) return ReportStart(status);
+  cluster.LeaveOutDecommissioned();
   Show(globals, cluster);
   return kDone;
 }
@@ -567,6 +668,11 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
                                       "Number of data directories of each broker in a new cluster")
                           ->Check(Range(1, 16))
                           ->ShowDefault();
+  start
+      ->AddOption("--racks", arguments->racks,
+                  "Number of racks in a new cluster. The brokers get rack-1, rack-2 and so on in "
+                  "turn (default: no racks)")
+      ->Check(Range(1, 99));
   Option* host = start
                      ->AddOption("--host", arguments->host,
                                  "IPv4 address on which the nodes of a new cluster listen. An "
@@ -591,6 +697,13 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
     arguments->data_dirs_given = data_dirs->count() > 0;
     run = [&globals, arguments] { return Start(globals, *arguments); };
   });
+  add("add-broker", "Add a broker to the running local cluster, and wait until it is active",
+      AddBroker)
+      ->AddOption(
+          "--rack", arguments->rack,
+          "Rack of the broker (default: the rack with the fewest brokers, if there are racks)")
+      ->ValueName("NAME")
+      ->Check(RackName());
   add("status", "Show the nodes and whether they are running", Status);
   add("stop", "Stop all nodes and keep their data", Stop);
   for (auto& [verb, help, command] :
