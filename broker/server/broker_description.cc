@@ -112,4 +112,16 @@ void AddConfiguration(const BrokerConfig& config, bool with_settings,
   }
 }
 
+void AddDynamicSettings(const MetadataImage& image, BrokerId self,
+                        v1::DescribeBrokerResponse& response) {
+  const auto stored = image.broker_configs().find(ToString(self));
+  if (stored == image.broker_configs().end()) return;
+  for (const auto& [key, value] : stored->second) {
+    v1::BrokerSetting& setting = *response.add_settings();
+    setting.set_key(key);
+    setting.set_value(value);
+    setting.set_is_given(true);
+  }
+}
+
 }  // namespace conclave::broker

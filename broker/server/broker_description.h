@@ -5,6 +5,7 @@
 
 #include "broker/server/shards/shard_set.h"
 #include "common/config/broker_config.h"
+#include "common/metadata/image.h"
 #include "common/types/time.h"
 #include "conclave/v1/health.pb.h"
 
@@ -19,6 +20,11 @@ void DescribeBroker(ShardSet& shards, bool with_logs,
 // Adds the parts of the description that come from the configuration.
 void AddConfiguration(const BrokerConfig& config, bool with_settings,
                       v1::DescribeBrokerResponse& response);
+
+// Adds the settings that the metadata stores for this broker. These are the throttle rates that
+// Kafka's reassignment tool has set.
+void AddDynamicSettings(const MetadataImage& image, BrokerId self,
+                        v1::DescribeBrokerResponse& response);
 
 }  // namespace conclave::broker
 

@@ -328,6 +328,7 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
       environment_.describe_security(*response.mutable_security());
     if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
     AddConfiguration(config_, with_settings, response);
+    if (with_settings) AddDynamicSettings(image(), config_.broker_id, response);
     respond(std::move(response));
   };
   if (sees_state) return DescribeBroker(shards_, request.with_logs(), finish);

@@ -73,6 +73,25 @@ void ShowAdvertisedListener(Exchange& exchange, std::vector<DescribedSetting>& s
   }
 }
 
+DescribedSetting DescribeBrokerSetting(const v1::BrokerSetting& native) {
+  const SettingDefinition* definition = BrokerSettings().Find(native.key());
+  // Only the throttle rates are not settings of the broker's file.
+  if (definition == nullptr) {
+    SettingDefinition rate;
+    rate.type = SettingType::kInteger;
+    rate.max = INT64_MAX;
+    return {
+        native.key(), native.value(), ConfigSource::kDynamicBroker, KafkaTypeOf(rate),
+        "Set by Kafka's reassignment tool. It limits only moves that a Kafka client starts later."};
+  }
+  return {native.key(),
+          native.has_value() ? std::optional(native.value()) : std::nullopt,
+          native.is_given() ? ConfigSource::kBrokerFile : ConfigSource::kDefault,
+          KafkaTypeOf(*definition),
+          definition->documentation,
+          native.is_given() ? definition->default_value : std::nullopt};
+}
+
 Future<DescribedSettings> DescribeBrokerSettings(const std::string& name, Exchange& exchange) {
   std::vector<DescribedSetting> settings;
   // The empty name asks for the dynamic defaults of all brokers. There are none.
@@ -91,12 +110,7 @@ Future<DescribedSettings> DescribeBrokerSettings(const std::string& name, Exchan
   const auto cluster = co_await exchange.Call(metadata_methods::kGetMetadata, std::move(no_topics));
   if (!cluster.ok()) co_return cluster.status();
   for (const v1::BrokerSetting& native : broker->settings()) {
-    const SettingDefinition& definition = *BrokerSettings().Find(native.key());
-    settings.push_back({native.key(),
-                        native.has_value() ? std::optional(native.value()) : std::nullopt,
-                        native.is_given() ? ConfigSource::kBrokerFile : ConfigSource::kDefault,
-                        KafkaTypeOf(definition), definition.documentation,
-                        native.is_given() ? definition.default_value : std::nullopt});
+    settings.push_back(DescribeBrokerSetting(native));
   }
   ShowAdvertisedListener(exchange, settings);
   AddFixedBrokerSettings(*broker, cluster->brokers_size(), settings);
@@ -128,7 +142,8 @@ void AddConfigs(const DescribeConfigsRequest& request,
     DescribeConfigsResponse::Config& config = result.configs.emplace_back();
     config.name = setting.key;
     config.value = setting.value;
-    config.read_only = asked.resource_type == kBrokerResource;
+    config.read_only =
+        asked.resource_type == kBrokerResource && setting.source != ConfigSource::kDynamicBroker;
     config.config_source = static_cast<int8_t>(setting.source);
     config.config_type = setting.type;
     config.documentation = std::nullopt;

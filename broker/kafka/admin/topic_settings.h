@@ -13,7 +13,7 @@
 namespace conclave::kafka {
 
 // Where the value of a setting comes from, with the numbers of Kafka's protocol.
-enum class ConfigSource : int8_t { kTopic = 1, kBrokerFile = 4, kDefault = 5 };
+enum class ConfigSource : int8_t { kTopic = 1, kDynamicBroker = 2, kBrokerFile = 4, kDefault = 5 };
 
 struct DescribedSetting {
   std::string key;
