@@ -11,6 +11,7 @@ from pathlib import Path
 import topics
 from clusters import TRANSACTION_VERSION, ConclaveCluster, KafkaCluster
 from processes import ProgramFailed
+from rack_cluster import RackCluster
 from secured_cluster import SecuredCluster
 from table import FAILED, PASSED, SKIPPED
 
@@ -56,6 +57,11 @@ class Session:
         cluster = (KafkaCluster(self.programs, directory) if system == "kafka"
                    else ConclaveCluster(self.programs, directory, self._conclave))
         return self._running(cluster, brokers, settings)
+
+    def cluster_with_racks(self):
+        """Runs a new RackCluster while the block runs."""
+        cluster = RackCluster(self.programs, self.new_directory("racks"), self._conclave)
+        return self._running(cluster, 3, None)
 
     @contextlib.contextmanager
     def cluster_with_transactions(self, version):

@@ -106,13 +106,21 @@ def kafka_delete_records_and_get_offsets(it):
         it.run("GetOffsetShell", f"--topic {topic} --time {when}", f"^{topic}:0:3$")
 
 
-def _reassign(it, topic, replicas, options=""):
+def _replicas(it, topic):
+    return topics.partitions(it.cluster, topic)[0]["replica_nodes"]
+
+
+def _start_reassignment(it, topic, replicas, options=""):
     plan = it.json_file({"version": 1, "partitions": [
         {"topic": topic, "partition": 0, "replicas": replicas}]})
     it.run(_REASSIGN, f"--execute --additional --reassignment-json-file {plan} {options}",
            "Successfully started")
-    wait_until(lambda: topics.partitions(it.cluster, topic)[0]["replica_nodes"] == replicas,
-               "the reassignment is complete")
+    return plan
+
+
+def _reassign(it, topic, replicas, options=""):
+    plan = _start_reassignment(it, topic, replicas, options)
+    wait_until(lambda: _replicas(it, topic) == replicas, "the reassignment is complete")
     return plan
 
 
@@ -128,8 +136,39 @@ def kafka_reassign_partitions(it):
            "Clearing topic-level throttles")
 
 
+def _expect_no_throttle(it, topic):
+    for entity in ("--entity-type brokers", f"--topic {topic}"):
+        output = it.run("ConfigCommand", f"--describe {entity}")
+        assert "replication.throttled" not in output, f"a throttle is left: {output}"
+
+
+def _throttle_and_cancel(it):
+    topic = topics.create(it.cluster, "throttled", replicas=[1])
+    for _ in range(40):
+        topics.write(it.cluster, topic, 0, [bytes(500_000)], round(time.time() * 1000))
+    # At this rate, the move would take half an hour.
+    slow = "--throttle 10000"
+    plan = f"--reassignment-json-file {_start_reassignment(it, topic, [2], slow)}"
+    it.run(_REASSIGN, f"--verify {plan}", "is still in progress")
+    it.run(_REASSIGN, "--list", rf"^{topic}-0: .*adding: 2\. removing: 1\.")
+    it.run("ConfigCommand", "--describe --broker 1", "leader.replication.throttled.rate=10000 ")
+    it.run(_REASSIGN, f"--cancel {plan}", "Successfully cancelled", "Clearing broker-level")
+    wait_until(lambda: _replicas(it, topic) == [1], "the partition has its old replicas")
+    _expect_no_throttle(it, topic)
+    # A higher throttle also applies to a move that is already running.
+    _start_reassignment(it, topic, [2], slow)
+    it.run(_REASSIGN, f"--verify {plan}", "is still in progress")
+    _reassign(it, topic, [2], "--throttle 100000000")
+    it.run(_REASSIGN, f"--verify {plan}", "is completed", "Clearing broker-level")
+    _expect_no_throttle(it, topic)
+    expect_equal(len(topics.read(it.cluster, topic)), 40, "the number of records")
+
+
 def kafka_reassign_partitions_with_throttle(it):
-    _reassign(it, it.filled_topic("throttled", replicas=[1]), [2], "--throttle 1000000")
+    # The tool clears throttles only while the whole cluster has no reassignment, so this test must
+    # not share its cluster.
+    with it.session.cluster(brokers=2) as cluster:
+        _throttle_and_cancel(_Tools(it.session, cluster))
 
 
 def kafka_leader_election(it):

@@ -1,0 +1,36 @@
+"""A local Conclave cluster in which each of three brokers has a rack of its own."""
+
+import re
+import urllib.request
+
+from clusters import ConclaveCluster
+
+
+class RackCluster(ConclaveCluster):
+    """`racks` maps each broker's id to its rack. `grpc_bootstrap` has the addresses for Conclave's
+    own clients."""
+
+    def __init__(self, programs, directory, conclave):
+        super().__init__(programs, directory, conclave)
+        self._nodes = {}
+        self.racks = {}
+        self.grpc_bootstrap = ""
+
+    def _create(self, *options):
+        description = super()._create("--racks", 3, *options)
+        self._nodes = {it["id"]: it for it in description["nodes"] if it["role"] == "broker"}
+        self.racks = {broker: node["rack"] for broker, node in self._nodes.items()}
+        self.grpc_bootstrap = ",".join(node["endpoint"] for node in self._nodes.values())
+        return description
+
+    def client_command(self, *arguments):
+        """Returns the command line that runs the conclave command against this cluster."""
+        return [self._conclave, "--bootstrap", self.grpc_bootstrap, *arguments]
+
+    def metric(self, broker, series):
+        """Returns a broker's value of a series, which is a name with its labels."""
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(f"http://{self._nodes[broker]['http']}/metrics", timeout=60) as page:
+            values = re.findall(rf"(?m)^{re.escape(series)} (\S+)$", page.read().decode())
+        assert len(values) == 1, f"broker {broker} has {len(values)} values of {series}"
+        return float(values[0])
