@@ -205,9 +205,11 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
                      absl::StrCat("broker ", id.value(), " is not registered"));
   }
   if (!broker->fenced || sessions.IsLive(id)) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("broker ", id.value(), " at ", broker->endpoint,
-                                  " is running; stop it first"));
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("broker ", id.value(), " at ", broker->endpoint,
+                     " is running; stop it first, or let 'conclave broker decommission ",
+                     id.value(), "' empty and remove it"));
   }
   if (const auto& held = image.PartitionsOn(id); !held.empty()) {
     const PartitionId& first = *held.begin();

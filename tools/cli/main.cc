@@ -4,6 +4,7 @@
 
 #include "common/feature/release.h"
 #include "common/transport/grpc_log.h"
+#include "tools/cli/balance/commands.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
@@ -42,7 +43,7 @@ int main(int argc, char** argv) {
   root.AddOption("--bootstrap", globals.bootstrap,
                  "Addresses of one or more brokers, as host:port, separated by commas (default: "
                  "$CONCLAVE_BOOTSTRAP, the credentials file, or the local cluster in ./.conclave). "
-                 "'topic', 'broker' and "
+                 "'topic', 'broker', 'balance' and "
                  "'quorum' also accept controllers")
       ->Check(NotEmpty());
   root.AddOption("--client-config", globals.client_config,
@@ -72,6 +73,7 @@ int main(int argc, char** argv) {
   AddGroupCommands(root, globals, run);
   AddTransactionCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
+  AddBalanceCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);
   AddUserCommands(root, globals, run);
   AddAclCommands(root, globals, run);

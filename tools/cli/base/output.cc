@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -13,6 +12,7 @@
 #include "common/process/process.h"
 #include "common/types/ids.h"
 #include "tools/cli/base/cli.h"
+#include "tools/cli/base/table_text.h"
 
 namespace conclave::tools {
 namespace {
@@ -76,28 +76,7 @@ int FinishOutput(int exit_code) {
 
 void PrintTable(const std::vector<std::string>& headings,
                 const std::vector<std::vector<std::string>>& cells) {
-  std::vector<std::vector<std::string>> rows = cells;
-  for (auto& row : rows) {
-    for (std::string& cell : row) cell = Printable(cell);
-  }
-  std::vector<size_t> widths;
-  for (const std::string& heading : headings) widths.push_back(heading.size());
-  for (const auto& row : rows) {
-    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
-  }
-  const auto print = [&](const std::vector<std::string>& row) {
-    std::string line;
-    for (size_t i = 0; i < row.size(); ++i) {
-      line += row[i];
-      if (i + 1 < row.size()) line += std::string(widths[i] - row[i].size() + 2, ' ');
-    }
-    // Removes trailing spaces, because the last cells may be empty.
-    line.erase(line.find_last_not_of(' ') + 1);
-    std::cout << line << '\n';
-  };
-  print(headings);
-  for (const auto& row : rows) print(row);
-  std::cout.flush();
+  std::cout << TableText(headings, cells) << std::flush;
 }
 
 void PrintJson(const Json& json) { std::cout << PrintableJson(json.ToPrettyText()) << std::endl; }

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/identity/identity.h"
+#include "tools/cli/balance/commands.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/size_text.h"
@@ -48,6 +49,8 @@ Json BrokerJson(const v1::BrokerDescription& broker) {
   return {{"id", broker.broker_id()},
           {"endpoint", broker.endpoint()},
           {"state", LifecycleName(broker.state())},
+          {"decommissioned", broker.is_decommissioned()},
+          {"rack", broker.rack().empty() ? Json() : Json(broker.rack())},
           {"broker_epoch", broker.broker_epoch()},
           {"leads", broker.leads()},
           {"replicas", broker.replicas()},
@@ -58,13 +61,15 @@ void PrintBrokerTable(const std::vector<v1::BrokerDescription>& brokers) {
   std::vector<std::vector<std::string>> rows;
   for (const v1::BrokerDescription& b : brokers) {
     const std::vector<std::string> further = FurtherListenerTexts(b);
-    rows.push_back({std::to_string(b.broker_id()), b.endpoint(), LifecycleName(b.state()),
-                    std::to_string(b.broker_epoch()), std::to_string(b.leads()),
-                    std::to_string(b.replicas()),
-                    further.empty() ? "-" : absl::StrJoin(further, ",")});
+    rows.push_back(
+        {std::to_string(b.broker_id()), b.endpoint(),
+         absl::StrCat(LifecycleName(b.state()), b.is_decommissioned() ? ",decommissioned" : ""),
+         std::to_string(b.broker_epoch()), std::to_string(b.leads()), std::to_string(b.replicas()),
+         b.rack().empty() ? "-" : b.rack(), further.empty() ? "-" : absl::StrJoin(further, ",")});
   }
-  PrintTable({"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS", "FURTHER LISTENERS"},
-             rows);
+  PrintTable(
+      {"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS", "RACK", "FURTHER LISTENERS"},
+      rows);
 }
 
 int ListBrokers(const Globals& globals) {
@@ -209,10 +214,10 @@ int Unregister(const Globals& globals, int32_t broker) {
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
   Command* broker = app.AddGroup(
       "broker", "List or describe brokers, check whether one can be stopped, or remove one");
-  Command* list =
-      broker->AddCommand("list",
-                         "List all brokers with their advertised addresses, their state, and the "
-                         "numbers of partitions that they lead and store");
+  Command* list = broker->AddCommand(
+      "list",
+      "List all brokers with their advertised addresses, their state, their rack, and the "
+      "numbers of partitions that they lead and store");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListBrokers(globals); }; });
   auto id = std::make_shared<int32_t>();
   Command* describe = broker->AddCommand(
@@ -232,9 +237,11 @@ void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
     };
   });
   AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
+  AddDecommissionCommand(*broker, globals, run);
   Command* unregister = broker->AddCommand(
       "unregister",
-      "Remove a broker from the cluster. It must be permanently stopped and have no replicas");
+      "Remove a broker from the cluster. It must be permanently stopped and have no replicas. "
+      "'conclave broker decommission' also moves the replicas away");
   unregister->AddOption("id", *id, "The broker.id of the broker")
       ->Required()
       ->Check(Range(0, INT32_MAX));

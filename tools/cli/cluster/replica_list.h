@@ -17,7 +17,8 @@ struct ListedReplica {
   std::string directory;
   std::string topic;
   int32_t partition = 0;
-  // "leader", "in sync" or "not in sync".
+  // "leader", "in sync", "not in sync", or "future" for the copy in the directory to which the
+  // replica is moving.
   std::string state;
   // nullopt if the broker does not report the log.
   std::optional<uint64_t> size_bytes;

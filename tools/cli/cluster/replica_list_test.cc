@@ -30,6 +30,28 @@ TEST(ReplicaListTest, AlsoListsReplicasThatTheBrokerDoesNotReport) {
   EXPECT_EQ(listed[1].size_bytes, std::nullopt);
 }
 
+TEST(ReplicaListTest, ListsAFutureReplicaWithItsOwnSize) {
+  v1::DescribeTopicsResponse topics;
+  v1::PartitionDescription& partition = *topics.add_topics()->add_partitions();
+  partition.add_replicas()->set_directory_id("a");
+  partition.mutable_move()->mutable_future()->set_directory_id("b");
+  v1::DescribeBrokerResponse report;
+  for (const std::string id : {"a", "b"}) {
+    v1::LogDescription& log = *report.add_logs();
+    log.set_directory(report.directories_size());
+    log.set_is_future(id == "b");
+    log.set_size_bytes(id == "b" ? 3 : 7);
+    report.add_directories()->set_id(id);
+    report.mutable_directories(log.directory())->set_path("/" + id);
+  }
+  const std::vector<ListedReplica> listed = ListReplicas(0, topics, report);
+  ASSERT_EQ(listed.size(), 2u);
+  EXPECT_EQ(listed[0].state, "leader");
+  EXPECT_EQ(listed[0].size_bytes, 7u);
+  EXPECT_EQ(listed[1].state, "future");
+  EXPECT_EQ(listed[1].size_bytes, 3u);
+}
+
 }  // namespace
 
 }  // namespace conclave::tools

@@ -6,6 +6,7 @@ DescribedLogs::DescribedLogs(const client::BrokerAnswers& answers) {
   for (const auto& [broker, answer] : answers) {
     if (!answer.ok()) continue;
     for (const v1::LogDescription& log : answer->logs()) {
+      if (log.is_future()) continue;
       logs_[{broker.value(), log.topic_id(), log.partition()}] = &log;
     }
   }

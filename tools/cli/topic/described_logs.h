@@ -12,7 +12,8 @@
 
 namespace conclave::tools {
 
-// Finds the logs that brokers have described. The answers must outlive the object.
+// Finds the logs that brokers have described, without future replicas. The answers must outlive the
+// object.
 class DescribedLogs {
  public:
   explicit DescribedLogs(const client::BrokerAnswers& answers);

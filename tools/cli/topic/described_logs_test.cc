@@ -15,6 +15,9 @@ TEST(DescribedLogsTest, FindsTheLogOfTheLeader) {
     log.set_topic_id("topic id");
     log.set_partition(7);
     log.set_size_bytes(static_cast<uint64_t>(broker) * 100);
+    v1::LogDescription& future = *answer.add_logs() = log;
+    future.set_is_future(true);
+    future.set_size_bytes(1);
     answers.emplace(BrokerId(broker), answer);
   }
   answers.emplace(BrokerId(3), MakeError(v1::NETWORK_EXCEPTION, "connection refused"));

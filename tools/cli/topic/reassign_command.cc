@@ -6,51 +6,20 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "tools/cli/balance/rate.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/topic_error.h"
 #include "tools/cli/topic/commands.h"
+#include "tools/cli/topic/reassign_arguments.h"
+#include "tools/cli/topic/reassign_report.h"
 
 namespace conclave::tools {
 namespace {
-
-struct ReassignArguments {
-  std::vector<std::string> topics;
-  bool all = false;
-  std::vector<int32_t> partitions;
-  int32_t replicas = 0;
-  std::vector<int32_t> to;
-  std::vector<int32_t> without;
-  bool validate_only = false;
-};
-
-std::string BrokersText(const google::protobuf::RepeatedField<int32_t>& brokers) {
-  return brokers.empty() ? "-" : absl::StrJoin(brokers, ",");
-}
-
-Json BrokersJson(const google::protobuf::RepeatedField<int32_t>& brokers) {
-  Json json = Json::Array();
-  for (const int32_t broker : brokers) json.Add(broker);
-  return json;
-}
-
-v1::ReassignPartitionsRequest RequestOf(const Globals& globals, const ReassignArguments& arguments,
-                                        const std::string& topic) {
-  v1::ReassignPartitionsRequest request;
-  request.set_topic(topic);
-  for (const int32_t partition : arguments.partitions) request.add_partitions(partition);
-  for (const int32_t broker : arguments.to) request.add_brokers(broker);
-  for (const int32_t broker : arguments.without) request.add_without(broker);
-  if (arguments.to.empty()) request.set_replication_factor(arguments.replicas);
-  request.set_validate_only(arguments.validate_only);
-  request.set_timeout_ms(globals.timeout_seconds * 1000);
-  return request;
-}
 
 absl::StatusOr<std::vector<std::string>> TopicsOf(AdminSession& session,
                                                   const ReassignArguments& arguments) {
@@ -88,7 +57,7 @@ int CheckTopics(AdminSession& session, const Globals& globals, ReassignArguments
   arguments.validate_only = true;
   for (const std::string& topic : topics) {
     const auto planned = session.Call(&client::AdminClient::ReassignPartitions,
-                                      RequestOf(globals, arguments, topic));
+                                      arguments.RequestFor(topic, globals.timeout_seconds));
     const absl::Status status =
         planned.ok() ? CheckNoReplicaIsDropped(arguments, topic, *planned) : planned.status();
     if (!status.ok()) exit_code = ReportTopicError(globals, topic, status);
@@ -104,42 +73,25 @@ int Reassign(const Globals& globals, const ReassignArguments& arguments) {
     if (!topics.ok()) return Report(topics.status());
     int exit_code = CheckTopics(session, globals, arguments, *topics);
     if (exit_code != kDone) return exit_code;
-    size_t moving = 0;
-    Json json = Json::Array();
-    std::vector<std::vector<std::string>> rows;
+    ReassignReport report(arguments);
     for (const std::string& topic : *topics) {
       const auto response = session.Call(&client::AdminClient::ReassignPartitions,
-                                         RequestOf(globals, arguments, topic));
+                                         arguments.RequestFor(topic, globals.timeout_seconds));
       if (!response.ok()) {
         exit_code = ReportTopicError(globals, topic, response.status());
         // The same error would occur for every topic.
         if (ErrorCodeOf(response.status()) == v1::BROKER_ID_NOT_REGISTERED) break;
         continue;
       }
-      for (const v1::PartitionReassignment& partition : response->partitions()) {
-        if (!partition.done()) ++moving;
-        json.Add({{"topic", topic},
-                  {"partition", partition.partition()},
-                  {"replicas", BrokersJson(partition.brokers())},
-                  {"adding", BrokersJson(partition.adding())},
-                  {"removing", BrokersJson(partition.removing())},
-                  {"done", partition.done()}});
-        rows.push_back({topic, std::to_string(partition.partition()),
-                        BrokersText(partition.brokers()), BrokersText(partition.adding()),
-                        BrokersText(partition.removing())});
-      }
+      report.Add(topic, *response);
     }
     if (globals.json()) {
-      PrintJson({{"partitions", json}});
-    } else if (!rows.empty()) {
-      PrintTable({"TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING"}, rows);
+      PrintJson(report.ToJson());
+    } else {
+      std::cout << report.Table() << std::flush;
     }
-    if (moving > 0 && !arguments.validate_only) {
-      std::cerr
-          << "conclave: " << moving << (moving == 1 ? " partition moves" : " partitions move")
-          << " when all new replicas are in sync; 'conclave topic describe' shows the progress"
-          << std::endl;
-    }
+    if (exit_code != kDone) return exit_code;
+    for (const std::string& hint : report.Hints()) std::cerr << "conclave: " << hint << std::endl;
     return exit_code;
   });
 }
@@ -150,17 +102,24 @@ void DropRepeated(std::vector<std::string>& topics) {
   }
 }
 
-void CheckReassignArguments(const ReassignArguments& arguments) {
-  if (arguments.topics.empty() != arguments.all) {
-    throw WrongUsage("name one or more topics, or use --all");
-  }
-  if (arguments.replicas == 0 && arguments.to.empty() && arguments.without.empty()) {
-    throw WrongUsage("say how to place the replicas: use --replicas, --without or --to");
-  }
-  if (arguments.replicas > 0 && !arguments.to.empty() &&
-      static_cast<size_t>(arguments.replicas) != arguments.to.size()) {
-    throw WrongUsage("--to must name as many brokers as --replicas says");
-  }
+void AddMoveOptions(Command& reassign, ReassignArguments& arguments) {
+  reassign
+      .AddOption("--directory", arguments.directory,
+                 "Move the replicas on one broker to another of its data directories, such as "
+                 "2:/mnt/disk2")
+      ->ValueName("BROKER:PATH")
+      ->Check(Utf8Text());
+  reassign
+      .AddOption("--throttle", arguments.throttle,
+                 "Limit the copying to these bytes per second for each broker, such as 50MiB, or "
+                 "none. Without other options, it changes the limit of moves that this command has "
+                 "started; for those of the balancer, use 'conclave balance throttle'")
+      ->Transform(ConvertRate)
+      ->ValueName("RATE");
+  reassign.AddFlag("--cancel", arguments.cancel,
+                   "Cancel the running moves, and return to the previous replicas");
+  reassign.AddFlag("--automatic", arguments.automatic,
+                   "Let the balancer move replicas again that were placed by hand");
 }
 
 }  // namespace
@@ -191,8 +150,10 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
       ->Check(Range(1, INT32_MAX));
   Option* without =
       reassign
-          ->AddOption("--without", arguments->without,
-                      "Move all replicas from these brokers to others (comma-separated)")
+          ->AddOption(
+              "--without", arguments->without,
+              "Move all replicas from these brokers to others (comma-separated). The balancer may "
+              "refill them; to remove a broker, use 'conclave broker decommission'")
           ->SplitAt(',')
           ->OneValuePerUse()
           ->Check(WholeNumber(0));
@@ -205,11 +166,13 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
       ->OneValuePerUse()
       ->Check(WholeNumber(0))
       ->Excludes(without);
+  AddMoveOptions(*reassign, *arguments);
   reassign->AddFlag("--validate-only", arguments->validate_only,
                     "Show the new assignment without changing anything");
   reassign->OnParsed([&globals, &run, arguments] {
     DropRepeated(arguments->topics);
-    CheckReassignArguments(*arguments);
+    if (const std::string problem = arguments->Problem(); !problem.empty())
+      throw WrongUsage(problem);
     run = [&globals, arguments] { return Reassign(globals, *arguments); };
   });
 }

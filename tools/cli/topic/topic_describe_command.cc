@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <memory>
@@ -8,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "tools/cli/balance/move_text.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
@@ -16,6 +16,7 @@
 #include "tools/cli/session/topic_error.h"
 #include "tools/cli/topic/commands.h"
 #include "tools/cli/topic/partition_filter.h"
+#include "tools/cli/topic/partition_note.h"
 #include "tools/cli/topic/topic_settings.h"
 
 namespace conclave::tools {
@@ -33,14 +34,20 @@ std::string Joined(const google::protobuf::RepeatedField<int32_t>& ids) {
   return text.empty() ? "-" : text;
 }
 
-bool Contains(const google::protobuf::RepeatedField<int32_t>& ids, int32_t id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
-
 Json ToJson(const google::protobuf::RepeatedField<int32_t>& ids) {
   Json json = Json::Array();
   for (const int32_t id : ids) json.Add(id);
   return json;
+}
+
+Json ToJson(const v1::PartitionMove& move) {
+  const Json future = {{"broker_id", move.future().broker_id()},
+                       {"directory_id", IdText(move.future().directory_id())}};
+  return {
+      {"reason", ReasonName(move.reason())},
+      {"from", ToJson(move.previous())},
+      {"bytes_per_second", move.bytes_per_second() == 0 ? Json() : Json(move.bytes_per_second())},
+      {"future", move.has_future() ? future : Json()}};
 }
 
 Json ToJson(const v1::PartitionDescription& partition) {
@@ -62,6 +69,8 @@ Json ToJson(const v1::PartitionDescription& partition) {
       {"log_end_offset", offset(partition.has_log_end_offset(), partition.log_end_offset())}};
   if (partition.adding_size() > 0) json.Set("adding", ToJson(partition.adding()));
   if (partition.removing_size() > 0) json.Set("removing", ToJson(partition.removing()));
+  if (partition.has_move()) json.Set("move", ToJson(partition.move()));
+  if (partition.is_placed_by_hand()) json.Set("placed_by_hand", true);
   if (partition.stopped_uncleanly_size() > 0) {
     json.Set("stopped_uncleanly", ToJson(partition.stopped_uncleanly()));
   }
@@ -87,30 +96,6 @@ Json ToJson(const v1::TopicDescription& topic) {
   return json;
 }
 
-// Returns the text of the NOTE column: the progress of a reassignment, and the controller's note.
-std::string NoteOf(const v1::PartitionDescription& partition) {
-  std::string note;
-  const auto add = [&note](const std::string& text) {
-    absl::StrAppend(&note, note.empty() ? "" : "; ", text);
-  };
-  google::protobuf::RepeatedField<int32_t> copied;
-  for (const int32_t broker : partition.adding()) {
-    if (!Contains(partition.isr(), broker) && !Contains(partition.removing(), broker)) {
-      copied.Add(broker);
-    }
-  }
-  if (!copied.empty())
-    add(absl::StrCat(
-        partition.leader() < 0 ? "waits for a leader, and then copies to " : "copying to ",
-        Joined(copied)));
-  if (partition.removing_size() > 0) {
-    add(absl::StrCat("removing from ", Joined(partition.removing()),
-                     " when the others are in sync"));
-  }
-  if (!partition.note().empty()) add(partition.note());
-  return note;
-}
-
 using Row = std::vector<std::string>;
 
 Row Headings() {
@@ -134,7 +119,7 @@ Row RowOf(const v1::PartitionDescription& p) {
           Joined(p.elr()),
           offset(p.has_log_start_offset(), p.log_start_offset()),
           offset(p.has_high_watermark(), p.high_watermark()),
-          NoteOf(p)};
+          PartitionNote(p)};
 }
 
 void PrintTopic(const v1::TopicDescription& topic) {
