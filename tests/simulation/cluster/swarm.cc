@@ -77,6 +77,8 @@ void DrawTransactions(Random random, Swarm& swarm) {
 void DrawBalance(Random random, Swarm& swarm) {
   swarm.balances = random.Chance(0.2);
   if (!swarm.balances) return;
+  // A lost broker prevents an upgrade, as it should.
+  swarm.upgrades = false;
   swarm.cluster.brokers = static_cast<int>(random.Between(4, 6));
   swarm.cluster.spare_brokers = static_cast<int>(random.Between(0, swarm.cluster.brokers - 3));
   if (random.Chance(0.7)) swarm.cluster.racks = static_cast<int>(random.Between(2, 3));
