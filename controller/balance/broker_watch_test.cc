@@ -28,15 +28,16 @@ class BrokerWatchTest : public ::testing::Test, protected CoreHarness {
   }
   void Fence(int id, bool fenced = true) {
     if (fenced) {
-      Break(id);
-      Wait(250);
-      Tick();
+      for (int second = 0; second < 8; ++second) {
+        Wait(1'000);
+        for (int other = 1; other <= 9; ++other) {
+          if (other != id && !core.committed().FindBroker(BrokerId(other))->fenced) Beat(other);
+        }
+        Tick();
+      }
     } else {
       Open(id);
-    }
-    for (int other = 1; other <= 9; ++other) {
-      if (other == id ? !fenced : !core.committed().FindBroker(BrokerId(other))->fenced)
-        Beat(other);
+      Beat(id);
     }
     ASSERT_EQ(core.committed().FindBroker(BrokerId(id))->fenced, fenced);
     watch_->Observe(core.committed(), time_);

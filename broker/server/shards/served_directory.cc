@@ -13,11 +13,13 @@
 namespace conclave::broker {
 namespace {
 
-std::string AbsolutePath(const std::string& path) {
+std::string AbsolutePath(const DirectorySetup& setup) {
+  const std::filesystem::path path = std::filesystem::path(setup.working_directory) / setup.path;
   std::error_code unknown;
   const std::filesystem::path absolute = std::filesystem::absolute(path, unknown);
   // The path must be the same with and without a slash at its end.
-  return ToValidUtf8(unknown ? path : (absolute / "").lexically_normal().parent_path().string());
+  return ToValidUtf8(unknown ? setup.path
+                             : (absolute / "").lexically_normal().parent_path().string());
 }
 
 }  // namespace
@@ -176,7 +178,7 @@ void ServedDirectory::EndClosing(const absl::Status& result) {
 void ServedDirectory::DescribeAtStart(v1::RegisterBrokerRequest& registration) const {
   v1::DirectoryAtStart& found = *registration.add_directories();
   if (setup_.id.ok()) found.set_id(id().ToBytes());
-  found.set_path(AbsolutePath(setup_.path));
+  found.set_path(AbsolutePath(setup_));
   found.set_shards(shard_count());
   found.set_offline(!failure_.ok());
   if (!failure_.ok()) return;
@@ -208,7 +210,7 @@ v1::DirectoryReport ServedDirectory::Report() const {
 
 v1::DirectoryDescription ServedDirectory::Describe() const {
   v1::DirectoryDescription described;
-  described.set_path(AbsolutePath(setup_.path));
+  described.set_path(AbsolutePath(setup_));
   if (setup_.id.ok()) described.set_id(id().ToBytes());
   described.set_shards(shard_count());
   const auto set_problem = [&](v1::DirectoryState state, const absl::Status& why) {

@@ -15,7 +15,7 @@ class BalanceScenario : public Scenario {
  protected:
   static constexpr int kSpare = kFirstBroker + 4;
 
-  static ControlPlane::Options Setup() {
+  static ControlPlane::Options FiveBrokers() {
     ControlPlane::Options options = OptionsOf(5, true);
     options.spare_brokers = 1;
     options.racks = 3;
@@ -24,7 +24,7 @@ class BalanceScenario : public Scenario {
     options.balance = {Duration::Seconds(1), Duration::Seconds(2), Duration::Seconds(20)};
     return options;
   }
-  BalanceScenario() : Scenario(Setup()) {}
+  BalanceScenario() : Scenario(FiveBrokers()) {}
 
   const Partition& State() { return *cluster_.StateOf("t", 0); }
   int Leader() { return cluster_.LeaderOf("t", 0); }
@@ -156,6 +156,8 @@ TEST_P(BalanceScenario, ACancelledMoveBetweenDirectoriesLeavesNoCopy) {
 
 TEST_P(BalanceScenario, OnlyAFollowerInSyncServesItsRack) {
   CreateAndFill();
+  // The follower learns the last high watermark a little later.
+  cluster_.RunFor(Duration::Seconds(1));
   const int follower = Follower();
   EXPECT_EQ(Fetch(Leader(), follower, 0).preferred_replica(), follower);
   EXPECT_FALSE(Fetch(Leader(), Leader(), 0).has_preferred_replica());

@@ -102,8 +102,9 @@ void BalanceWorkload::DecommissionBroker() {
 }
 
 std::string BalanceWorkload::AnyPath(int broker) {
-  return plane_.DisksOf(broker)[random().Below(static_cast<uint64_t>(plane_.options().directories))]
-      .path;
+  return "/" +
+         plane_.DisksOf(broker)[random().Below(static_cast<uint64_t>(plane_.options().directories))]
+             .path;
 }
 
 void BalanceWorkload::DecommissionDirectory() {

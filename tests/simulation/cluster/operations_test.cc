@@ -248,6 +248,13 @@ class Operations : public Scenario {
     alter.set_name("made");
     (*alter.mutable_set())["segment.ms"] = "3600000";
     Try(admin_methods::kAlterConfigs, alter);
+    Try(admin_methods::kAlterBrokerConfigs, v1::AlterConfigsRequest());
+    Try(admin_methods::kAlterBalance, v1::AlterBalanceRequest());
+    EXPECT_EQ(Try(admin_methods::kGetBalance, v1::GetBalanceRequest()).brokers_size(), 3);
+    v1::DecommissionBrokerRequest decommission;
+    decommission.set_broker_id(broker_);
+    decommission.set_cancel(true);
+    EXPECT_FALSE(Try(admin_methods::kDecommissionBroker, decommission).has_changed());
     v1::ElectLeadersRequest elect;
     elect.set_type(v1::ELECTION_TYPE_PREFERRED);
     elect.set_topic("made");

@@ -318,6 +318,8 @@ broker::ShardSet::Setup ControlPlane::StartDisks(int node) {
         });
     const auto shards = static_cast<int>(random.Between(options_.min_shards, options_.max_shards));
     setup.directories.push_back(disk.Start(shards, fast, [&] { return SlowDisk(node, disk); }));
+    // The paths are in the metadata, so a run must not depend on where it was started.
+    setup.directories.back().working_directory = "/";
   }
   for (int i = 0; i < 2; ++i) setup.routers.push_back(h.routers.emplace_back(fast()).get());
   return setup;
