@@ -40,6 +40,13 @@ KAFKA_RULES = {
     ("cluster", "alter-configs"): "AlterClientQuotas",
     None: "DescribeCluster ListConfigResources",
 }
+# The permissions of the gRPC methods that control the balancer and the limits of moves.
+BALANCE_RULES = {
+    "GetBalance": ("cluster", "describe"),
+    "AlterBalance": ("cluster", "alter"),
+    "DecommissionBroker": ("cluster", "alter"),
+    "AlterBrokerConfigs": ("cluster", "alter-configs"),
+}
 BEFORE_LOGIN = {"ApiVersions", "SaslHandshake", "SaslAuthenticate"}
 KAFKA_VALUES = {
     **dict.fromkeys(["name", "topic", "resource_name", "group_id", "key", "member_id", "transactional_id",
@@ -166,6 +173,15 @@ class AccessTableTest(unittest.TestCase):
         finally:
             stream.cancel()
 
+    def status_without_login(self, node, client, method, classes):
+        """The node closes a connection that has not logged in after some time, or after some
+        calls. That may happen during this call, which is then repeated on a new connection."""
+        status = self.call(node, client, method, classes)[0]
+        if status != "UNAVAILABLE":
+            return status
+        self.channels.pop((node, client)).close()
+        return self.call(node, client, method, classes)[0]
+
     def check_method(self, node, method, classes):
         # The only option is `access`. Its tag and its length have four bytes.
         rule = classes("conclave.v1.AccessRule").FromString(method.GetOptions().SerializeToString()[4:])
@@ -173,8 +189,10 @@ class AccessTableTest(unittest.TestCase):
         if ask("admin")[0] == "UNIMPLEMENTED":
             return
         self.tried.add(method.name)
-        self.assertEqual([ask(client)[0] for client in (None, "other-cluster", "other-authority", "expired")],
-                         ["UNAUTHENTICATED", "UNAUTHENTICATED", "UNAVAILABLE", "UNAVAILABLE"])
+        for client in (None, "other-cluster"):
+            self.assertEqual(self.status_without_login(node, client, method, classes), "UNAUTHENTICATED", client)
+        for client in ("other-authority", "expired"):
+            self.assertEqual(ask(client)[0], "UNAVAILABLE", client)
         if rule.callers != rule.USERS:
             role, other = ("broker", "controller") if rule.callers == rule.BROKERS else ("controller", "broker")
             for client in ["admin", "nobody", other] + ["other-" + role] * bool(rule.node_id_field):
@@ -191,6 +209,7 @@ class AccessTableTest(unittest.TestCase):
             if status == "PERMISSION_DENIED":
                 return f"on {resource}" in text.replace("the ", "") or method.name == "InitProducerId"
             return f"{resource.upper().replace('-', '_')}_AUTHORIZATION_FAILED" in errors
+        self.assertEqual((resource, operation), BALANCE_RULES.get(method.name, (resource, operation)))
         self.assertEqual([is_denied(client) for client in
                           ("nobody", f"lacks-{resource}-{operation}", f"has-{resource}-{operation}")], [True, True, False])
 
@@ -220,6 +239,7 @@ class AccessTableTest(unittest.TestCase):
                 with self.subTest(node=node.role, method=method.name):
                     self.check_method(node, method, server.message_class)
         self.assertEqual(self.tried, known)
+        self.assertLessEqual(set(BALANCE_RULES), known)
         self.assertGreater(len(known), 50)
 
     def test_reflection_needs_a_login_but_health_does_not(self):
