@@ -26,7 +26,9 @@ class BalanceTestCase(unittest.TestCase):
         self.cluster = cluster = self.enterContext(Cluster(controllers=controllers, **options))
         for number in range(1, controllers + 1):
             cluster.configure(f"controller-{number}", "node.id", SETTINGS + "node.id")
-        cluster.kill()
+        # After a kill, a broker could still seem active, and lose the leaders of the new topic when
+        # it registers again.
+        cluster.must("cluster", "stop", "--dir", cluster.dir)
         cluster.restart()
         cluster.must("topic", "create", "t", "--partitions", PARTITIONS, "--replicas", replicas)
         cluster.must("produce", "t", "--key-separator", ":", stdin="\n".join(LINES) + "\n")
