@@ -58,7 +58,7 @@ class BalanceScenario : public Scenario {
     request.set_topic("t");
     request.mutable_directory()->set_broker_id(broker);
     request.mutable_directory()->set_path(
-        plane().DisksOf(broker)[DiskOf(broker) == 0 ? 1 : 0].path);
+        "/" + plane().DisksOf(broker)[DiskOf(broker) == 0 ? 1 : 0].path);
     request.set_bytes_per_second(bytes_per_second);
     ASSERT_EQ(cluster_.Reassign(request), "");
   }
