@@ -141,7 +141,7 @@ groups:
           description: >-
             Other brokers lead the partitions of these brokers, if they have replicas. Run 'conclave
             cluster health' to see which brokers are missing, and start them. If a broker will not
-            return, see 'Move replicas to other brokers' in docs/operations.md.
+            return, see 'A broker will not return' in docs/emergencies.md.
 
       - alert: ConclaveUnreachableLeaders
         expr: conclave_unreachable_leaders > 0

@@ -130,7 +130,7 @@ struct ConsumerOptions {
   // The maximum age of the cached metadata (metadata.max.age.ms). Partitions that are added to a
   // topic are noticed after this time at the latest.
   Duration metadata_max_age = Duration::Seconds(300);
-  // The rack of the consumer, as in the brokers' setting broker.rack (client.rack, KIP-392). If a
+  // The rack of the consumer, as in the brokers' setting `rack` (client.rack, KIP-392). If a
   // partition's leader is in another rack, the consumer reads from an in-sync follower in this one.
   // It reads from the leader while no such follower works. Empty: it always reads from the leader.
   std::string rack;

@@ -44,7 +44,7 @@ class Consumer(RecordSource):
         read_committed: the consumer gets no records of aborted transactions, and waits for the end
           of open ones. "latest" and searches by time end before the oldest open transaction. With
           False, the consumer gets all records at once.
-        rack: the rack of the consumer, as in the brokers' setting broker.rack. The consumer reads
+        rack: the rack of the consumer, as in the brokers' setting `rack`. The consumer reads
           from an in-sync replica in this rack, and from the leader while no such replica works.
         timeout: the time limit in seconds of all methods except poll().
         on_event: receives changes of positions that the program did not ask for. It runs in a
