@@ -451,7 +451,12 @@ std::string BrokerNode::WhyNotReady(bool in_sync) const {
 
 void BrokerNode::Fail(const absl::Status& why) {
   if (std::exchange(failed_, true)) return;
-  LOG(ERROR) << "broker " << config_.broker_id << " must stop: " << Describe(why);
+  // The controller refuses a broker with this code only after its decommission.
+  if (ErrorCodeOf(why) == v1::POLICY_VIOLATION) {
+    LOG(INFO) << "broker " << config_.broker_id << " stops: " << why.message();
+  } else {
+    LOG(ERROR) << "broker " << config_.broker_id << " must stop: " << Describe(why);
+  }
   environment_.on_fatal(why);
 }
 

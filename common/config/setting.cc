@@ -160,6 +160,10 @@ const SettingDefinition* SettingsSchema::Find(std::string_view key) const {
 }
 
 const std::string& SettingsSchema::Nearest(std::string_view key) const {
+  // Kafka has the scope in front of some names, as in broker.rack.
+  if (key.starts_with(scope_ + ".")) {
+    if (const SettingDefinition* same = Find(key.substr(scope_.size() + 1))) return same->key;
+  }
   // A short prefix is enough to find a similar key, and limits the work for a very long input.
   const std::string_view start = key.substr(0, kShownLength);
   return std::min_element(definitions_.begin(), definitions_.end(),

@@ -58,6 +58,7 @@ TEST(SettingTest, UnknownKeysGetASuggestion) {
   const SettingsSchema schema = Schema();
   EXPECT_NE(Message(schema.Check("retry.cuont", "1").status()).find("'retry.count'"),
             std::string::npos);
+  EXPECT_EQ(schema.Nearest(schema.scope() + ".mode"), "mode");
   EXPECT_LT(Message(schema.Check(std::string(100000, 'x'), "1").status()).size(), 300u);
 }
 

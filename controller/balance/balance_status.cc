@@ -196,7 +196,7 @@ v1::GetBalanceResponse DescribeBalance(const BalancePlan& plan, const MetadataCo
       builder.AddPartition({id, PartitionIndex(static_cast<int32_t>(i))}, topic->partitions[i]);
   }
   for (const PlannedMove& move : plan.moves) builder.AddPlanned(move);
-  for (v1::BlockedMoves& blocked : plan.obstacles.Describe(metadata, config.max_disk_percent))
+  for (v1::BlockedMoves& blocked : plan.obstacles.Describe(metadata, config))
     builder.AddBlocked(std::move(blocked));
   for (const Decommission& goal : metadata.balance->decommissions) builder.AddDecommission(goal);
   v1::GetBalanceResponse status = builder.Take();

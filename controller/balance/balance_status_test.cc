@@ -41,6 +41,13 @@ TEST_F(BalanceStatusTest, ListsPlannedMovesAndWarnsIfAPausePreventsRepairs) {
   EXPECT_THAT(FindBalanceProblems(Status()).at(0).next_step(), HasSubstr("balance resume"));
 }
 
+TEST_F(BalanceStatusTest, SaysWhenABrokerThatIsDownIsReplaced) {
+  absences.gone.clear();
+  const v1::BlockedMoves blocked = Status().blocked(0);
+  EXPECT_THAT(blocked.cause(), HasSubstr("down for 30 minutes"));
+  EXPECT_THAT(blocked.next_step(), HasSubstr("'conclave broker decommission 2'"));
+}
+
 }  // namespace
 
 }  // namespace conclave::controller

@@ -31,7 +31,7 @@ std::string WhyTooManyAreDown(const MetadataImage& image) {
       count->down += broker.fenced ? 1 : 0;
     }
   }
-  constexpr char kAdvice[] = ". Start them, or give them up with 'conclave broker decommission'";
+  constexpr char kAdvice[] = ". Start them, or give them up with 'conclave broker decommission ID'";
   if (cluster.down > 1 && cluster.down * 3 >= cluster.all)
     return absl::StrCat(cluster.down, " of ", cluster.all, " brokers are down", kAdvice);
   for (const auto& [rack, count] : racks) {
@@ -57,7 +57,10 @@ void BrokerWatch::Observe(const MetadataImage& image, MonotonicTime now) {
     const auto [entry, is_new] = brokers_.try_emplace(id);
     Seen& seen = entry->second;
     const bool has_changed = seen.epoch != broker.epoch || seen.is_eligible != broker.IsEligible();
-    if (has_changed && !is_new && !image.PartitionsOn(id).empty()) {
+    if (image.balance().IsDecommissioned(id)) {
+      // Its replicas must leave anyway, so the balancer need not wait for its return.
+      seen.last_change.reset();
+    } else if (has_changed && !is_new && !image.PartitionsOn(id).empty()) {
       if (!seen.last_change || now >= *seen.last_change + config_.settle_time)
         seen.first_change = now;
       seen.last_change = now;

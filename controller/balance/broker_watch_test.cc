@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "controller/balance/decommissions.h"
 #include "controller/core/core_harness.h"
 
 namespace conclave::controller {
@@ -85,6 +86,16 @@ TEST_F(BrokerWatchTest, ABrokerThatKeepsCrashingDoesNotPauseItForEver) {
     Fence(3, i % 2 == 0);
     After(Duration::Seconds(10));
   }
+  EXPECT_EQ(After(Duration()).pause, "");
+}
+
+TEST_F(BrokerWatchTest, TheStopOfADecommissionedBrokerIsNoRollingRestart) {
+  After(config_.settle_time);
+  Fence(3);
+  Do(BeginDecommission(core.speculative(), {BrokerId(3)}, now));
+  Do(BeginDecommission(core.speculative(), {BrokerId(4)}, now));
+  Commit();
+  Fence(4);
   EXPECT_EQ(After(Duration()).pause, "");
 }
 

@@ -25,12 +25,12 @@ bool HasReplicaIn(const std::vector<PartitionReplica>& replicas, const Decommiss
   });
 }
 
-absl::Status CheckAnotherDirectoryRemains(const MetadataImage& image, const Decommission& goal) {
-  const bool remains = std::ranges::any_of(
-      image.FindBroker(goal.broker)->directories, [&](const BrokerDirectory& each) {
-        return each.id != goal.directory && !each.offline &&
-               !image.balance().IsDecommissioned(goal.broker, each.id);
-      });
+absl::Status CheckAnotherDirectoryRemains(const Broker& broker, const BalanceState& state,
+                                          const Decommission& goal) {
+  const bool remains = std::ranges::any_of(broker.directories, [&](const BrokerDirectory& each) {
+    return each.id != goal.directory && !each.offline &&
+           !state.IsDecommissioned(broker.id, each.id);
+  });
   if (remains || goal.directory.IsNone()) return absl::OkStatus();
   return MakeError(v1::POLICY_VIOLATION,
                    absl::StrCat("this is the last usable directory of broker ", goal.broker.value(),
@@ -86,18 +86,21 @@ Decommission RestOf(Decommission goal, const MetadataContents& metadata, const L
 absl::StatusOr<Decommission> CheckDecommission(Decommission goal, MetadataContents metadata,
                                                const LoadTracker& loads, const Absences& absences,
                                                const BalanceConfig& config) {
+  const auto broker = metadata.brokers.find(goal.broker);
+  if (broker == metadata.brokers.end()) return UnknownBroker(goal.broker);
+  RETURN_IF_ERROR(CheckAnotherDirectoryRemains(broker->second, *metadata.balance, goal));
   metadata.balance.Edit().decommissions.push_back(goal);
   const std::vector<v1::BlockedMoves> lack = PlanBalance(metadata, loads, absences, config)
                                                  .obstacles.LackOfCapacity()
-                                                 .Describe(metadata, config.max_disk_percent);
+                                                 .Describe(metadata, config);
   goal = RestOf(goal, metadata, loads);
   if (lack.empty() || goal.replicas == 0) return goal;
   const v1::BlockedMoves& first = lack.front();
   return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("the rest of the cluster cannot take ", first.partitions(),
-                                " of the replicas on broker ", first.broker_id(), ", such as ",
-                                absl::StrJoin(first.examples(), ", "), ": ", first.cause(),
-                                ". Nothing was changed. ", first.next_step()));
+                   absl::StrCat("broker ", first.broker_id(), " has nowhere to move ",
+                                first.partitions(), " of its replicas, such as ",
+                                absl::StrJoin(first.examples(), ", "), ". The cause is that ",
+                                first.cause(), ". Nothing was changed. ", first.next_step()));
 }
 
 absl::StatusOr<Change<v1::DecommissionBrokerResponse>> BeginDecommission(const MetadataImage& image,
@@ -106,7 +109,8 @@ absl::StatusOr<Change<v1::DecommissionBrokerResponse>> BeginDecommission(const M
   Change<v1::DecommissionBrokerResponse> change;
   if (image.FindBroker(goal.broker) == nullptr) return UnknownBroker(goal.broker);
   if (image.balance().IsDecommissioned(goal.broker, goal.directory)) return change;
-  RETURN_IF_ERROR(CheckAnotherDirectoryRemains(image, goal));
+  RETURN_IF_ERROR(
+      CheckAnotherDirectoryRemains(*image.FindBroker(goal.broker), image.balance(), goal));
   BalanceState state = image.balance();
   state.decommissions.push_back(goal);
   BatchBuilder builder(now.wall);

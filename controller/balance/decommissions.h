@@ -23,8 +23,8 @@ absl::StatusOr<Change<v1::AlterBalanceResponse>> AlterBalance(
 absl::StatusOr<Decommission> ReadDecommission(const MetadataImage& image,
                                               const v1::DecommissionBrokerRequest& request);
 
-// Returns `goal` with its sizes, or POLICY_VIOLATION if the rest of the cluster cannot hold its
-// replicas. Takes as long as PlanBalance().
+// Returns `goal` with its sizes. Fails with POLICY_VIOLATION for the last usable directory of a
+// broker, or if the rest of the cluster cannot hold the replicas. Takes as long as PlanBalance().
 absl::StatusOr<Decommission> CheckDecommission(Decommission goal, MetadataContents metadata,
                                                const LoadTracker& loads, const Absences& absences,
                                                const BalanceConfig& config);

@@ -28,6 +28,15 @@ TEST(CheckDecommissionTest, RefusesWhatTheRestCannotHold) {
   EXPECT_EQ(check().value().bytes, 10 * kGiB);
 }
 
+TEST(CheckDecommissionTest, NamesTheLastDirectoryBeforeTheLackOfRoom) {
+  TestCluster cluster;
+  cluster.AddBroker(1);
+  cluster.AddPartitions(1, {1});
+  const auto checked = CheckDecommission({BrokerId(1), TestCluster::Disk(1)}, cluster.metadata,
+                                         cluster.Loads(), {}, {});
+  EXPECT_THAT(checked.status().message(), HasSubstr("last usable directory"));
+}
+
 class DecommissionsTest : public ::testing::Test, protected CoreHarness {
  protected:
   DecommissionsTest() : CoreHarness(kBalanceLevel) {

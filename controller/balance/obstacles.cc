@@ -10,12 +10,40 @@ namespace conclave::controller {
 namespace {
 
 constexpr size_t kMaxExamples = 3;
+constexpr char kSeeHealth[] = "See 'conclave cluster health'";
 
-// Returns the cause and the next step.
-std::pair<std::string, std::string> TextsOf(Obstacles::Cause cause, int broker,
-                                            int max_disk_percent) {
+// The cause and the next step.
+using Texts = std::pair<std::string, std::string>;
+
+std::string GoneTimeText(const BalanceConfig& config) {
+  const int64_t seconds = config.gone_time.milliseconds() / 1000;
+  const bool in_minutes = seconds >= 120 && seconds % 60 == 0;
+  return absl::StrCat(in_minutes ? seconds / 60 : seconds, in_minutes ? " minutes" : " s",
+                      " (balance.broker.gone.ms)");
+}
+
+Texts TextsOfMissing(const Broker& broker, const BalanceConfig& config) {
+  const int id = broker.id.value();
+  if (broker.fenced) {
+    return {absl::StrCat("broker ", id,
+                         " is down. Its replicas are replaced when it has been down for ",
+                         GoneTimeText(config)),
+            absl::StrCat("Start it. If it will not return, 'conclave broker decommission ", id,
+                         "' replaces its replicas now and removes it")};
+  }
+  if (std::ranges::any_of(broker.directories, &BrokerDirectory::offline)) {
+    return {absl::StrCat("a directory of broker ", id,
+                         " is offline. Its replicas are replaced when it has been offline for ",
+                         GoneTimeText(config)),
+            kSeeHealth};
+  }
+  return {absl::StrCat("broker ", id, " or one of its directories is stopping or does not answer"),
+          kSeeHealth};
+}
+
+Texts TextsOf(Obstacles::Cause cause, const Broker& subject, const BalanceConfig& config) {
   using Cause = Obstacles::Cause;
-  constexpr char kSeeHealth[] = "See 'conclave cluster health'";
+  const int broker = subject.id.value();
   switch (cause) {
     case Cause::kNoLeader:
       return {"the partitions have no leader from which to copy", kSeeHealth};
@@ -30,18 +58,17 @@ std::pair<std::string, std::string> TextsOf(Obstacles::Cause cause, int broker,
       return {"an operator has placed the replicas by hand",
               "To let the balancer move them, run 'conclave topic reassign TOPIC --automatic'"};
     case Cause::kTooFewBrokers:
-      return {
-          "every other active broker with a working disk already has a replica of the partitions",
-          "Start another broker, or lower the number of replicas with 'conclave topic reassign "
-          "TOPIC --replicas N'"};
+      return {"every other usable broker already has a replica of these partitions",
+              "Start another broker, or lower the number of replicas with 'conclave topic reassign "
+              "TOPIC --replicas N'"};
     case Cause::kNoRoom:
-      return {absl::StrCat("no suitable disk has room below the limit of ", max_disk_percent, " %"),
+      return {absl::StrCat("no suitable disk has room below the limit of ", config.max_disk_percent,
+                           " %"),
               "Add a broker or a disk, delete records, or raise balance.disk.max.percent"};
     case Cause::kBrokerMissing:
       break;
   }
-  return {absl::StrCat("broker ", broker, " or one of its directories is down or does not answer"),
-          kSeeHealth};
+  return TextsOfMissing(subject, config);
 }
 
 }  // namespace
@@ -51,7 +78,7 @@ std::string PartitionName(const MetadataContents& metadata, const PartitionId& i
 }
 
 std::vector<v1::BlockedMoves> Obstacles::Describe(const MetadataContents& metadata,
-                                                  int max_disk_percent) const {
+                                                  const BalanceConfig& config) const {
   std::vector<v1::BlockedMoves> all;
   for (const auto& [key, partitions] : groups_) {
     const auto& [reason, broker, cause] = key;
@@ -59,7 +86,7 @@ std::vector<v1::BlockedMoves> Obstacles::Describe(const MetadataContents& metada
     blocked.set_reason(reason);
     blocked.set_broker_id(broker.value());
     std::tie(*blocked.mutable_cause(), *blocked.mutable_next_step()) =
-        TextsOf(cause, broker.value(), max_disk_percent);
+        TextsOf(cause, metadata.brokers.at(broker), config);
     blocked.set_partitions(static_cast<int32_t>(partitions.size()));
     for (size_t i = 0; i < std::min(partitions.size(), kMaxExamples); ++i)
       blocked.add_examples(PartitionName(metadata, partitions[i]));

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <vector>
 
+#include "common/config/balance_config.h"
 #include "common/metadata/contents.h"
 #include "conclave/v1/balance.pb.h"
 
@@ -37,7 +38,7 @@ class Obstacles {
 
   // Returns one entry for each reason, broker and cause, the most important reason first.
   std::vector<v1::BlockedMoves> Describe(const MetadataContents& metadata,
-                                         int max_disk_percent) const;
+                                         const BalanceConfig& config) const;
   // Returns only those obstacles that keep a decommission from ever ending.
   Obstacles LackOfCapacity() const;
 

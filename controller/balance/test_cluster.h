@@ -156,8 +156,7 @@ class TestCluster {
 
   // Returns the cause of the first obstacle of a goal; empty if there is none.
   std::string WhyBlocked(v1::MoveReason reason) {
-    for (const v1::BlockedMoves& blocked :
-         Plan().obstacles.Describe(metadata, config.max_disk_percent)) {
+    for (const v1::BlockedMoves& blocked : Plan().obstacles.Describe(metadata, config)) {
       if (blocked.reason() == reason) return blocked.cause();
     }
     return "";

@@ -261,11 +261,18 @@ class HealthAssessment {
                                   ? "it has not contacted the active controller since that became "
                                     "active"
                                   : reason->second;
+    const std::string remove =
+        absl::StrCat("remove it with 'conclave broker decommission ", broker.id.value(), "'");
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DOWN, "is not active",
         broker.stopping ? "it has been stopped" : cause,
-        "If its process has ended, read the end of its log and start it. If the process is paused "
-        "or hangs, continue or restart it; if it runs, read its log. If it will not return, remove "
-        "it with 'conclave broker decommission'");
+        in_.image.PartitionsOn(broker.id).empty()
+            ? absl::StrCat("It has no replicas, so you can ", remove,
+                           ". To keep it, read the end of its log and start it")
+            : absl::StrCat("If its process has ended, read the end of its log and start it. If the "
+                           "process is paused "
+                           "or hangs, continue or restart it; if it runs, read its log. If it will "
+                           "not return, ",
+                           remove));
   }
 
   void AddUnreachable(const Broker& broker, const std::string& error) {

@@ -104,6 +104,13 @@ TEST_F(HealthTest, AStoppedBrokerExplainsThePartitionsThatLackIt) {
   EXPECT_EQ(down.problem(), v1::HEALTH_PROBLEM_BROKER_DOWN);
   EXPECT_EQ(down.broker_id(), 3);
   EXPECT_NE(down.cause(), "");
+  EXPECT_TRUE(down.next_step().ends_with("decommission 3'")) << down.next_step();
+}
+
+TEST_F(HealthTest, AdvisesToRemoveADeadBrokerWithoutReplicas) {
+  Lose(3);
+  EXPECT_TRUE(Health().findings(0).next_step().starts_with(
+      "It has no replicas, so you can remove it with 'conclave broker decommission 3'"));
 }
 
 TEST_F(HealthTest, NamesTheReasonWhyAnActiveBrokerIsNotInSync) {

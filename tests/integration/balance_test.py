@@ -110,8 +110,11 @@ class BalancerTest(BalanceTestCase):
                                for partition in self.partitions()), "each rack has one replica")
         # The broker learns only during its next start that it was removed.
         self.assertEqual(cluster.json("broker", "decommission", 2)["state"], "removed")
+        self.assert_refused(1, "was decommissioned", "cluster", "restart", "broker-2", "--dir", cluster.dir)
         nodes = cluster.json("cluster", "start", "--dir", cluster.dir)["nodes"]
         self.assertEqual([node["name"] for node in nodes], ["controller-1", "broker-1", "broker-3", "broker-4"])
+        self.assert_refused(0, "the racks are rack-1, rack-2", "consume", "t", "--rack", "rack-9", "--exit-at-end")
+        self.assert_refused(0, "last broker of rack rack-2", "broker", "decommission", 3)
         self.check_records()
 
     def test_decommission_outlives_its_command_and_the_controller(self):
@@ -121,7 +124,7 @@ class BalancerTest(BalanceTestCase):
         process = self.watch(3)
         process.send_signal(signal.SIGINT)
         self.assert_ends(process, -signal.SIGINT, "To cancel it, add --cancel")
-        self.assertRegex(cluster.must("broker", "list"), r"\n3 .* active,decommissioned ")
+        self.assertRegex(cluster.must("broker", "list"), r"\n3 .* active,emptying ")
         self.wait_for_status(lambda status: status["running"], "moves")
         self.assertRegex(cluster.must("balance", "status"), r"(?s)\nbroker 3 +\d+ %.*\nt-\d+ +decommission")
         process = self.watch(3)
@@ -196,6 +199,8 @@ class MovesTest(BalanceTestCase):
         result = self.cluster.must("broker", "decommission", 1, "--directory", second + "/", "--output", "json")
         self.assertEqual(json.loads(result)["state"], "empty")
         self.assertEqual(self.replicas_in(1, second), {})
+        self.assertIn("online,emptied", self.cluster.must("broker", "describe", 1))
+        self.assert_refused(1, f"--directory {second} --cancel", "broker", "decommission", 1, "--cancel")
         self.assert_refused(1, "last usable directory", "broker", "decommission", 1, "--directory", first)
         self.cluster.configure("broker-1", ', "data-2"', "")
         self.cluster.kill("broker-1", "TERM")

@@ -28,27 +28,36 @@ std::string Paragraphs(std::vector<std::string> paragraphs) {
   return absl::StrJoin(paragraphs, "\n");
 }
 
-const char* GoalMeaning(v1::MoveReason reason) {
+const char* WantedText(v1::MoveReason reason) {
   switch (reason) {
     case v1::MOVE_REASON_REPAIR:
-      return "lost replicas are replaced";
+      return "lost replicas should be replaced";
     case v1::MOVE_REASON_DECOMMISSION:
-      return "decommissioned brokers and directories are empty";
+      return "decommissioned brokers and directories should be empty";
     case v1::MOVE_REASON_RACKS:
-      return "replicas are spread over the racks";
+      return "replicas should be spread over the racks";
     case v1::MOVE_REASON_FULL_DISK:
-      return "no disk is too full";
+      return "no disk should be too full";
     case v1::MOVE_REASON_LEADERS:
-      return "brokers lead equally many partitions";
+      return "brokers should be the preferred leaders of equally many partitions";
     case v1::MOVE_REASON_LOAD:
-      return "bytes and traffic are even";
+      return "bytes and traffic should be even";
     default:
       return "";
   }
 }
 
-std::string GoalState(const v1::BalanceGoal& goal) {
-  if (goal.is_met()) return "met";
+// The controller calls the goal of repairs met until a broker has been down for long enough.
+bool WaitsForRepair(const v1::BrokerLoad& broker) {
+  return broker.state() == "down" && broker.replicas() > 0;
+}
+
+std::string GoalState(const v1::BalanceGoal& goal, const v1::GetBalanceResponse& status) {
+  if (goal.is_met()) {
+    const bool waits = goal.reason() == v1::MOVE_REASON_REPAIR &&
+                       std::ranges::any_of(status.brokers(), WaitsForRepair);
+    return waits ? "waiting" : "met";
+  }
   std::vector<std::string> parts;
   if (goal.running() > 0) parts.push_back(absl::StrCat(goal.running(), " running"));
   if (goal.planned() > 0) parts.push_back(absl::StrCat(goal.planned(), " planned"));
@@ -65,6 +74,18 @@ void KeepNotableBrokers(std::vector<const v1::BrokerLoad*>& brokers) {
   constexpr int kSmallest = kMostBrokers / 3;
   brokers.erase(brokers.begin() + (kMostBrokers - kSmallest), brokers.end() - kSmallest);
   std::ranges::sort(brokers, {}, &v1::BrokerLoad::broker_id);
+}
+
+std::vector<std::string> BrokerRow(const v1::BrokerLoad& broker) {
+  const bool is_down = broker.state() == "down" || broker.state() == "gone";
+  return {absl::StrCat(broker.broker_id()),
+          broker.rack().empty() ? "-" : broker.rack(),
+          broker.state() == "decommissioned" ? "emptying" : broker.state(),
+          absl::StrCat(broker.replicas()),
+          absl::StrCat(broker.leaders()),
+          SizeText(broker.bytes()),
+          is_down ? "-" : RateText(broker.bytes_per_second()),
+          broker.has_disk_percent() ? absl::StrCat(broker.disk_percent(), " %") : "-"};
 }
 
 std::string PartitionText(const v1::MoveDescription& move) {
@@ -91,8 +112,8 @@ std::vector<std::string> RunningRow(const v1::MoveDescription& move) {
 }  // namespace
 
 std::string BalanceReport::StatusText() const {
-  return Paragraphs({SummaryLines(), GoalTable(), BrokerTable(), DecommissionTable(),
-                     RunningTable(), BlockedLines()});
+  return Paragraphs({SummaryLines(), GoalTable(), BrokerTable(), UnevenLeadersLine(),
+                     DecommissionTable(), RunningTable(), BlockedLines()});
 }
 
 std::string BalanceReport::PlanText() const {
@@ -127,7 +148,11 @@ std::string BalanceReport::PauseLines() const {
         "run 'conclave balance resume'.\n";
   }
   if (!status_.pause().empty()) {
-    absl::StrAppend(&text, "The balancer starts no moves now: ", Printable(status_.pause()), ".\n");
+    std::string pause = status_.pause();
+    // The balancer does not continue after the countdown while an operator has paused it.
+    if (status_.is_paused_by_operator())
+      pause = pause.substr(0, pause.find("; the balancer continues"));
+    absl::StrAppend(&text, "The balancer starts no moves now: ", Printable(pause), ".\n");
   }
   return text;
 }
@@ -155,9 +180,27 @@ std::string BalanceReport::SummaryLines() const {
 std::string BalanceReport::GoalTable() const {
   Rows rows;
   for (const v1::BalanceGoal& goal : status_.goals()) {
-    rows.push_back({ReasonName(goal.reason()), GoalState(goal), GoalMeaning(goal.reason())});
+    rows.push_back(
+        {ReasonName(goal.reason()), GoalState(goal, status_), WantedText(goal.reason())});
   }
-  return TableText({"GOAL", "STATE", "MEANING"}, rows);
+  return TableText({"GOAL", "STATE", "WANTED"}, rows);
+}
+
+std::string BalanceReport::UnevenLeadersLine() const {
+  const auto goal =
+      std::ranges::find(status_.goals(), v1::MOVE_REASON_LEADERS, &v1::BalanceGoal::reason);
+  if (goal == status_.goals().end() || !goal->is_met() || RunningCount() + PlannedCount() > 0)
+    return "";
+  std::vector<int> leaders;
+  for (const v1::BrokerLoad& broker : status_.brokers()) {
+    if (broker.state() == "active" && broker.replicas() > 0) leaders.push_back(broker.leaders());
+  }
+  if (leaders.empty()) return "";
+  // This is well above the difference that the balancer allows between preferred leaders.
+  const auto [least, most] = std::ranges::minmax(leaders);
+  if (most - least <= std::max(2, most / 3)) return "";
+  return "The current leaders are uneven. To let the preferred leaders take over now, run "
+         "'conclave topic elect-leader --all --preferred'.\n";
 }
 
 std::string BalanceReport::BrokerTable() const {
@@ -165,13 +208,7 @@ std::string BalanceReport::BrokerTable() const {
   for (const v1::BrokerLoad& broker : status_.brokers()) brokers.push_back(&broker);
   if (!lists_all_) KeepNotableBrokers(brokers);
   Rows rows;
-  for (const v1::BrokerLoad* broker : brokers) {
-    rows.push_back({absl::StrCat(broker->broker_id()),
-                    broker->rack().empty() ? "-" : broker->rack(), broker->state(),
-                    absl::StrCat(broker->replicas()), absl::StrCat(broker->leaders()),
-                    SizeText(broker->bytes()), RateText(broker->bytes_per_second()),
-                    broker->has_disk_percent() ? absl::StrCat(broker->disk_percent(), " %") : "-"});
-  }
+  for (const v1::BrokerLoad* broker : brokers) rows.push_back(BrokerRow(*broker));
   if (rows.empty()) return "";
   return TableText(
              {"BROKER", "RACK", "STATE", "REPLICAS", "LEADERS", "SIZE", "TRAFFIC", "FULLEST DISK"},

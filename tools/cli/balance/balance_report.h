@@ -22,6 +22,7 @@ class BalanceReport {
   std::string PauseLines() const;
   std::string SummaryLines() const;
   std::string GoalTable() const;
+  std::string UnevenLeadersLine() const;
   std::string BrokerTable() const;
   std::string DecommissionTable() const;
   std::string RunningTable() const;

@@ -56,8 +56,8 @@ TEST_F(BalanceReportTest, ShowsABalancedCluster) {
   EXPECT_EQ(Status(), R"(The cluster is balanced.
 The balancer's moves are limited to 1.0 MiB/s for each broker.
 
-GOAL  STATE  MEANING
-load  met    bytes and traffic are even
+GOAL  STATE  WANTED
+load  met    bytes and traffic should be even
 
 BROKER  RACK  STATE   REPLICAS  LEADERS  SIZE     TRAFFIC  FULLEST DISK
 1       -     active  0         0        2.0 KiB  0 B/s    -
@@ -99,6 +99,36 @@ TEST_F(BalanceReportTest, DoesNotCallABlockedClusterBalanced) {
   EXPECT_FALSE(Has(Status(), "is balanced"));
   EXPECT_PRED2(Has, Status(), "Add a disk");
   EXPECT_PRED2(Has, Plan(), "Add a disk");
+}
+
+TEST_F(BalanceReportTest, ARepairWaitsWhileABrokerWithReplicasIsDown) {
+  goal_.set_reason(v1::MOVE_REASON_REPAIR);
+  AddBroker(1, 0, "down");
+  AddBroker(2, 0, "decommissioned");
+  EXPECT_PRED2(Has, Status(), "repair  met");
+  status_.mutable_brokers(0)->set_replicas(1);
+  EXPECT_PRED2(Has, Status(), "repair  waiting");
+  EXPECT_PRED2(Has, Status(), "down      1         0        0 B   -  ");
+  EXPECT_PRED2(Has, Status(), "emptying");
+}
+
+TEST_F(BalanceReportTest, HidesTheCountdownDuringThePauseOfAnOperator) {
+  status_.set_pause("broker 1 has just stopped; the balancer continues in 9 s");
+  EXPECT_PRED2(Has, Status(), "continues in 9 s");
+  status_.set_is_paused_by_operator(true);
+  EXPECT_PRED2(Has, Status(), "broker 1 has just stopped.\n");
+}
+
+TEST_F(BalanceReportTest, PointsToAnElectionIfTheCurrentLeadersAreUneven) {
+  goal_.set_reason(v1::MOVE_REASON_LEADERS);
+  for (int id = 1; id <= 2; ++id) {
+    AddBroker(id, 0);
+    status_.mutable_brokers(id - 1)->set_replicas(9);
+    status_.mutable_brokers(id - 1)->set_leaders(3 + id);
+  }
+  EXPECT_FALSE(Has(Status(), "elect-leader"));
+  status_.mutable_brokers(0)->set_leaders(0);
+  EXPECT_PRED2(Has, Status(), "elect-leader --all --preferred");
 }
 
 }  // namespace

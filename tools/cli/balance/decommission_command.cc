@@ -11,6 +11,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "tools/cli/balance/commands.h"
+#include "tools/cli/balance/decommission_text.h"
 #include "tools/cli/balance/decommission_watch.h"
 #include "tools/cli/balance/move_text.h"
 #include "tools/cli/balance/progress_printer.h"
@@ -35,13 +36,13 @@ struct DecommissionArguments {
   bool no_wait = false;
 
   std::string Subject() const { return DecommissionSubject(broker, directory); }
+  std::string CommandLine() const { return DecommissionCommand(broker, directory); }
 };
 
 std::string HowToContinue(const DecommissionArguments& arguments) {
   return absl::StrCat("The decommission of ", arguments.Subject(),
-                      " continues in the cluster. To watch it, run 'conclave broker decommission ",
-                      arguments.broker, arguments.directory.empty() ? "" : " --directory ",
-                      arguments.directory, "'. To cancel it, add --cancel.");
+                      " continues in the cluster. To watch it, run '", arguments.CommandLine(),
+                      "'. To cancel it, add --cancel.");
 }
 
 // Prints the result of the command. `state` is its name in JSON.
@@ -99,7 +100,8 @@ int WaitForDecommission(const Globals& globals, AdminSession& session,
     return PrintOutcome(globals, arguments, "empty",
                         absl::StrCat("The ", arguments.Subject(),
                                      " is empty and gets no new replicas. Remove it from data.dirs "
-                                     "and restart the broker, or use it again with --cancel."));
+                                     "and restart the broker. To use it again instead, run '",
+                                     arguments.CommandLine(), " --cancel'."));
   }
   return Report(MakeError(
       v1::INVALID_REQUEST,
@@ -108,28 +110,53 @@ int WaitForDecommission(const Globals& globals, AdminSession& session,
                    "; run this command again to start a new one")));
 }
 
+absl::StatusOr<v1::DecommissionBrokerResponse> SendRequest(AdminSession& session,
+                                                           const DecommissionArguments& arguments) {
+  v1::DecommissionBrokerRequest request;
+  request.set_broker_id(arguments.broker);
+  request.set_directory(arguments.directory);
+  request.set_cancel(arguments.cancel);
+  return session.Call(&client::AdminClient::DecommissionBroker, request);
+}
+
+int Cancel(const Globals& globals, AdminSession& session, const DecommissionArguments& arguments) {
+  const auto response = SendRequest(session, arguments);
+  if (!response.ok()) return Report(response.status());
+  if (response->has_changed()) {
+    return PrintOutcome(globals, arguments, "cancelled",
+                        absl::StrCat("The decommission of ", arguments.Subject(),
+                                     " is cancelled. The balancer may move replicas back to it."));
+  }
+  const auto status = session.Call(&client::AdminClient::GetBalance, v1::GetBalanceRequest());
+  if (!status.ok()) return Report(status.status());
+  const std::string why = WhyNotCancelled(*status, arguments.broker, arguments.directory);
+  if (!why.empty()) return Report(MakeError(v1::INVALID_REQUEST, why));
+  return PrintOutcome(globals, arguments, "none",
+                      absl::StrCat("There is no decommission of ", arguments.Subject(),
+                                   "; 'conclave balance status' lists all decommissions."));
+}
+
+int Begin(const Globals& globals, AdminSession& session, const DecommissionArguments& arguments) {
+  std::string warning;
+  if (arguments.directory.empty()) {
+    // The racks are read first, because the controller removes an empty broker at once.
+    const auto cluster =
+        session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
+    if (IsRetriable(cluster.status())) return Report(cluster.status());
+    if (cluster.ok()) warning = LastOfRackWarning(*cluster, arguments.broker);
+  }
+  const auto response = SendRequest(session, arguments);
+  if (!response.ok()) return Report(response.status());
+  if (!warning.empty()) std::cerr << "conclave: warning: " << warning << std::endl;
+  if (arguments.no_wait)
+    return PrintOutcome(globals, arguments, "running", HowToContinue(arguments));
+  return WaitForDecommission(globals, session, arguments, response->has_changed());
+}
+
 int Decommission(const Globals& globals, const DecommissionArguments& arguments) {
-  return WithSession(globals, [&](AdminSession& session) -> int {
-    v1::DecommissionBrokerRequest request;
-    request.set_broker_id(arguments.broker);
-    request.set_directory(arguments.directory);
-    request.set_cancel(arguments.cancel);
-    const auto response = session.Call(&client::AdminClient::DecommissionBroker, request);
-    if (!response.ok()) return Report(response.status());
-    if (arguments.cancel && response->has_changed()) {
-      return PrintOutcome(
-          globals, arguments, "cancelled",
-          absl::StrCat("The decommission of ", arguments.Subject(),
-                       " is cancelled. The balancer may move replicas back to it."));
-    }
-    if (arguments.cancel) {
-      return PrintOutcome(globals, arguments, "none",
-                          absl::StrCat("There is no decommission of ", arguments.Subject(),
-                                       "; 'conclave balance status' lists all decommissions."));
-    }
-    if (arguments.no_wait)
-      return PrintOutcome(globals, arguments, "running", HowToContinue(arguments));
-    return WaitForDecommission(globals, session, arguments, response->has_changed());
+  return WithSession(globals, [&](AdminSession& session) {
+    return arguments.cancel ? Cancel(globals, session, arguments)
+                            : Begin(globals, session, arguments);
   });
 }
 

@@ -61,6 +61,13 @@ std::string NearestBelow(size_t limit, const std::string& word,
   return nearest;
 }
 
+// Returns the command that the user has probably meant; empty if there is none.
+std::string NearestCommand(const std::string& word, const std::vector<std::string>& known) {
+  const bool removes = word == "remove" || word == "delete";
+  return removes && std::ranges::count(known, "decommission") > 0 ? "decommission"
+                                                                  : Nearest(word, known);
+}
+
 std::string DidYouMean(const std::string& nearest) {
   return nearest.empty() ? "" : absl::StrCat("; did you mean '", nearest, "'?");
 }
@@ -109,7 +116,7 @@ std::string ExplainUnknown(const CLI::App& app, const std::vector<std::string>& 
                                     [&](const CLI::App* sub) { return sub->get_name() == word; });
     if (found == known.end()) {
       return absl::StrCat("there is no '", FullName(at), " ", word, "'",
-                          DidYouMean(Nearest(word, Names(known))),
+                          DidYouMean(NearestCommand(word, Names(known))),
                           "\nAvailable commands: ", absl::StrJoin(Names(known), ", "));
     }
     at = *found;

@@ -35,6 +35,12 @@ TEST_F(SuggestTest, SuggestsASimilarCommand) {
   EXPECT_THAT(ExplainUnknown(app_, {"topci", "list"}), HasSubstr("did you mean 'topic'?"));
 }
 
+TEST_F(SuggestTest, SuggestsADecommissionToRemoveABroker) {
+  app_.add_subcommand("broker")->add_subcommand("decommission");
+  EXPECT_THAT(ExplainUnknown(app_, {"broker", "remove"}), HasSubstr("mean 'decommission'?"));
+  EXPECT_THAT(ExplainUnknown(app_, {"topic", "remove"}), Not(HasSubstr("decommission")));
+}
+
 TEST_F(SuggestTest, SuggestsOnlyVerySimilarNamesOfTopics) {
   const std::vector<std::string> names = {"rp", "e2", "payments-eu", "payments", "orders"};
   EXPECT_EQ(SimilarName("paymets", names), "payments");

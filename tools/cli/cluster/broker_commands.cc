@@ -8,6 +8,7 @@
 #include "common/error/error.h"
 #include "common/identity/identity.h"
 #include "tools/cli/balance/commands.h"
+#include "tools/cli/balance/decommission_text.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/size_text.h"
@@ -63,7 +64,7 @@ void PrintBrokerTable(const std::vector<v1::BrokerDescription>& brokers) {
     const std::vector<std::string> further = FurtherListenerTexts(b);
     rows.push_back(
         {std::to_string(b.broker_id()), b.endpoint(),
-         absl::StrCat(LifecycleName(b.state()), b.is_decommissioned() ? ",decommissioned" : ""),
+         absl::StrCat(LifecycleName(b.state()), b.is_decommissioned() ? ",emptying" : ""),
          std::to_string(b.broker_epoch()), std::to_string(b.leads()), std::to_string(b.replicas()),
          b.rack().empty() ? "-" : b.rack(), further.empty() ? "-" : absl::StrJoin(further, ",")});
   }
@@ -124,7 +125,17 @@ void PrintBrokerAsJson(const v1::BrokerDescription& broker, const OwnReport& rep
   PrintJson(json);
 }
 
-void PrintBrokerAsText(const v1::BrokerDescription& broker, const OwnReport& report) {
+// Returns an empty status after an error or a short time, because it only adds a detail.
+v1::GetBalanceResponse AskBalancer(const ClusterAccess& access, const OwnReport& report) {
+  // The only directory of a broker cannot be decommissioned.
+  if (!report.ok() || report->directories_size() < 2) return {};
+  AdminSession session(access, Duration::Seconds(3));
+  return session.Call(&client::AdminClient::GetBalance, v1::GetBalanceRequest())
+      .value_or(v1::GetBalanceResponse());
+}
+
+void PrintBrokerAsText(const v1::BrokerDescription& broker, const OwnReport& report,
+                       const v1::GetBalanceResponse& balance) {
   PrintBrokerTable({broker});
   std::cout << "\n";
   std::vector<std::vector<std::string>> rows;
@@ -140,7 +151,8 @@ void PrintBrokerAsText(const v1::BrokerDescription& broker, const OwnReport& rep
   }
   std::vector<std::vector<std::string>> problems;
   for (const v1::DirectoryDescription& directory : report->directories()) {
-    rows.push_back(DirectoryRow(directory));
+    rows.push_back(
+        DirectoryRow(directory, DecommissionState(balance, broker.broker_id(), directory.path())));
     if (!directory.problem().empty()) problems.push_back({directory.path(), directory.problem()});
   }
   PrintTable(DirectoryHeadings(), rows);
@@ -188,7 +200,8 @@ int DescribeOneBroker(const Globals& globals, int32_t id, bool lists_replicas) {
     }
     const OwnReport report = AskBroker(session, *broker);
     if (lists_replicas) return PrintReplicas(globals, session, id, report);
-    globals.json() ? PrintBrokerAsJson(*broker, report) : PrintBrokerAsText(*broker, report);
+    globals.json() ? PrintBrokerAsJson(*broker, report)
+                   : PrintBrokerAsText(*broker, report, AskBalancer(session.access(), report));
     return kDone;
   });
 }
@@ -229,7 +242,8 @@ void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
   describe->AddFlag("--replicas", *lists_replicas,
                     "List the replicas of each directory instead, with their sizes");
   describe->Footer(
-      "A directory is online, full, writes_fail, hangs or offline. A shard is a thread that works "
+      "A directory is online, full, writes_fail, hangs or offline. A decommissioned one is also "
+      "emptying or emptied.\nA shard is a thread that works "
       "on partitions.\nSee 'Several disks' in docs/operations.md.");
   describe->OnParsed([&globals, &run, id, lists_replicas] {
     run = [&globals, id, lists_replicas] {

@@ -394,6 +394,22 @@ absl::Status FinishStart(FileSystem& fs, const Globals& globals, const LocalClus
                                     : absl::OkStatus();
 }
 
+std::string DecommissionedText(const std::string& name) {
+  return absl::StrCat(name,
+                      " was decommissioned, so it cannot run again; 'conclave cluster add-broker' "
+                      "adds a new broker");
+}
+
+// A broker that was removed while it was down learns that during its start, and ends. This function
+// reports such brokers, and invalidates all pointers to nodes.
+void ReportAndLeaveOutDecommissioned(LocalCluster& cluster) {
+  for (const LocalNode& node : cluster.nodes()) {
+    if (node.IsDecommissioned())
+      std::cerr << "conclave: " << DecommissionedText(node.name) << std::endl;
+  }
+  cluster.LeaveOutDecommissioned();
+}
+
 int Start(const Globals& globals, const ClusterArguments& arguments) {
   PosixFileSystem fs;
   const auto programs = FindPrograms(fs);
@@ -440,7 +456,7 @@ int Start(const Globals& globals, const ClusterArguments& arguments) {
     EndStarted(to_start);
     return ReportStart(status);
   }
-  cluster->LeaveOutDecommissioned();
+  ReportAndLeaveOutDecommissioned(*cluster);
   Show(globals, *cluster);
   return kDone;
 }
@@ -502,10 +518,7 @@ absl::StatusOr<std::vector<LocalNode*>> Chosen(LocalCluster& cluster,
   for (const std::string& name : arguments.names) {
     LocalNode* node = cluster.Find(name);
     if (std::ranges::count(cluster.decommissioned(), name, &LocalNode::name) > 0) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat(name,
-                                    " was decommissioned, so it cannot run again; 'conclave "
-                                    "cluster add-broker' adds a new broker"));
+      return MakeError(v1::INVALID_REQUEST, DecommissionedText(name));
     }
     if (node == nullptr) {
       std::string names;
@@ -622,9 +635,11 @@ int Restart(const Globals& globals, const ClusterArguments& arguments) {
                                     Duration::Seconds(globals.timeout_seconds));
   }
   if (!status.ok()) return ReportStart(status);
-  cluster.LeaveOutDecommissioned();
+  const bool has_failed =
+      !arguments.all && std::ranges::any_of(stopped, &LocalNode::IsDecommissioned);
+  ReportAndLeaveOutDecommissioned(cluster);
   Show(globals, cluster);
-  return kDone;
+  return has_failed ? kRefused : kDone;
 }
 
 }  // namespace

@@ -28,14 +28,15 @@ std::vector<std::string> DirectoryHeadings() {
   return {"DIRECTORY", "ID", "STATE", "SIZE", "FREE", "REPLICAS", "THEIR SIZE", "SHARDS"};
 }
 
-std::vector<std::string> DirectoryRow(const v1::DirectoryDescription& directory) {
+std::vector<std::string> DirectoryRow(const v1::DirectoryDescription& directory,
+                                      const std::string& decommission) {
   const std::string id = IdText(directory.id());
   const bool has_size = IsSizeKnown(directory);
   const bool has_logs = AreLogsKnown(directory);
   return {
       directory.path(),
       id.empty() ? "-" : id,
-      DirectoryStateName(directory.state()),
+      DirectoryStateName(directory.state()) + (decommission.empty() ? "" : "," + decommission),
       has_size ? SizeText(directory.total_bytes()) : "-",
       has_size ? SizeText(directory.free_bytes()) : "-",
       has_logs ? std::to_string(directory.logs()) : "-",

@@ -13,7 +13,9 @@ namespace conclave::tools {
 std::vector<std::string> DirectoryHeadings();
 
 // Returns a directory as a row of that table. A value that the broker does not know is "-".
-std::vector<std::string> DirectoryRow(const v1::DirectoryDescription& directory);
+// `decommission` is added to the state unless it is empty.
+std::vector<std::string> DirectoryRow(const v1::DirectoryDescription& directory,
+                                      const std::string& decommission = "");
 
 // Returns a directory as JSON. A value that the broker does not know is null.
 Json DirectoryJson(const v1::DirectoryDescription& directory);

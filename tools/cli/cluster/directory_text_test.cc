@@ -16,6 +16,7 @@ TEST(DirectoryTextTest, ShowsAFullDirectory) {
   EXPECT_EQ(DirectoryRow(directory),
             (std::vector<std::string>{"/a", "-", "full", "3.0 MiB", "0 B", "2", "1.5 KiB", "4"}));
   EXPECT_EQ(DirectoryRow(directory).size(), DirectoryHeadings().size());
+  EXPECT_EQ(DirectoryRow(directory, "emptying").at(2), "full,emptying");
 }
 
 TEST(DirectoryTextTest, AnOfflineDirectoryDoesNotLookEmpty) {

@@ -12,6 +12,7 @@
 #include "tools/cli/consume/consume_arguments.h"
 #include "tools/cli/consume/consume_group.h"
 #include "tools/cli/consume/consume_partitions.h"
+#include "tools/cli/consume/rack_check.h"
 
 namespace conclave::tools {
 namespace {
@@ -160,7 +161,7 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
                   "Also print the records of open and aborted transactions. Without this option, "
                   "each partition ends for now where its oldest open transaction begins");
   consume.AddOption("--rack", arguments.rack,
-                    "Read from in-sync replicas in this rack (the setting broker.rack) where "
+                    "Read from in-sync replicas in this rack (the brokers' setting `rack`) where "
                     "possible (default: read from the leaders)");
   return {partition, offset, since, tail, until};
 }
@@ -268,6 +269,7 @@ void AddConsumeCommand(Command& app, const Globals& globals, Run& run) {
     Complete(*given);
     run = [&globals, given] {
       const ConsumeArguments& arguments = given->arguments;
+      if (!arguments.rack.empty()) WarnIfRackIsUnknown(globals, arguments.rack);
       return arguments.group.empty() ? ConsumePartitions(globals, arguments)
                                      : ConsumeAsMember(globals, arguments);
     };

@@ -126,11 +126,11 @@ void AddMoveOptions(Command& reassign, ReassignArguments& arguments) {
 
 void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<ReassignArguments>();
-  Command* reassign =
-      topic.AddCommand("reassign",
-                       "Change the number of replicas of partitions, or the brokers that have "
-                       "them. New replicas are copied while the topic is in use. Old replicas are "
-                       "deleted when all new ones are in sync. Use --replicas, --without or --to");
+  Command* reassign = topic.AddCommand(
+      "reassign",
+      "Change the replicas of partitions (--replicas, --to, --without, --directory), cancel moves "
+      "(--cancel), or hand partitions back to the balancer (--automatic). New replicas are copied "
+      "while the topic is in use. Old replicas are deleted when all new ones are in sync");
   Option* names = reassign->AddOption("name", arguments->topics, "Names of the topics")
                       ->Check(Utf8Text())
                       ->Suggest(Suggestion::kTopics);

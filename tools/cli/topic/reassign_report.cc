@@ -47,6 +47,8 @@ Json ReassignReport::ToJson() const {
 }
 
 std::string ReassignReport::Table() const {
+  // The response lists all selected partitions, also those that were never placed by hand.
+  if (arguments_.automatic) return "";
   std::vector<std::string> headings = {"TOPIC", "PARTITION", "REPLICAS", "ADDING", "REMOVING"};
   std::vector<std::vector<std::string>> rows;
   bool has_directory = false;
@@ -63,8 +65,8 @@ std::string ReassignReport::Table() const {
 }
 
 std::vector<std::string> ReassignReport::Hints() const {
+  if (arguments_.validate_only) return {"the request is valid. Nothing was changed"};
   std::vector<std::string> hints;
-  if (arguments_.validate_only) return hints;
   if (std::string effect = Effect(); !effect.empty()) hints.push_back(std::move(effect));
   if (!arguments_.without.empty()) {
     hints.push_back(
@@ -81,8 +83,8 @@ std::vector<std::string> ReassignReport::Hints() const {
 }
 
 std::string ReassignReport::Effect() const {
-  const std::string all = CountText(std::ssize(partitions_), "partition");
-  if (arguments_.automatic) return absl::StrCat("the balancer may move the replicas of ", all);
+  if (arguments_.automatic)
+    return "no selected partition counts as placed by hand now, so the balancer may move them";
   if (arguments_.cancel && partitions_.empty())
     return "no selected partition is moving, so nothing was cancelled";
   if (arguments_.cancel) {
@@ -93,9 +95,9 @@ std::string ReassignReport::Effect() const {
   const auto moving =
       std::ranges::count_if(partitions_, [](const auto& each) { return !each.second.done(); });
   if (moving > 0) {
-    return absl::StrCat(
-        moving, moving == 1 ? " partition moves" : " partitions move",
-        " when all new replicas are in sync; 'conclave balance status' shows the progress");
+    return absl::StrCat("the move of ", CountText(moving, "partition"),
+                        " has started. It ends when all new replicas are in sync; 'conclave "
+                        "balance status' shows the progress");
   }
   if (arguments_.ChoosesBrokers()) return "";
   return arguments_.directory

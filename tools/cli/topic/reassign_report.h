@@ -19,7 +19,7 @@ class ReassignReport {
   void Add(const std::string& topic, const v1::ReassignPartitionsResponse& response);
 
   Json ToJson() const;
-  // Returns the table of the partitions; empty if there are none.
+  // Returns the table of the partitions; empty if there are none, and for --automatic.
   std::string Table() const;
   // Returns what the operator should know about the effect of the command, one line for each fact.
   std::vector<std::string> Hints() const;

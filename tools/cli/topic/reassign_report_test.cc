@@ -16,7 +16,7 @@ TEST(ReassignReportTest, ShowsTheNewDirectory) {
   EXPECT_EQ(report.Table(),
             "TOPIC  PARTITION  REPLICAS  ADDING  REMOVING  NEW DIRECTORY\n"
             "t      0          2         -       -         2:/b\n");
-  EXPECT_TRUE(report.Hints().at(0).starts_with("1 partition moves"));
+  EXPECT_TRUE(report.Hints().at(0).starts_with("the move of 1 partition has started"));
 }
 
 TEST(ReassignReportTest, SaysIfNothingWasCancelled) {
@@ -31,7 +31,19 @@ TEST(ReassignReportTest, PointsToTheDecommissionAfterWithout) {
   arguments.without = {4};
   EXPECT_TRUE(ReassignReport(arguments).Hints().at(0).ends_with("decommission 4'"));
   arguments.validate_only = true;
-  EXPECT_TRUE(ReassignReport(arguments).Hints().empty());
+  EXPECT_EQ(ReassignReport(arguments).Hints(),
+            std::vector<std::string>{"the request is valid. Nothing was changed"});
+}
+
+TEST(ReassignReportTest, ListsNoPartitionsAfterAutomatic) {
+  ReassignArguments arguments;
+  arguments.automatic = true;
+  v1::ReassignPartitionsResponse response;
+  response.add_partitions();
+  ReassignReport report(arguments);
+  report.Add("t", response);
+  EXPECT_EQ(report.Table(), "");
+  EXPECT_TRUE(report.Hints().at(0).ends_with("the balancer may move them"));
 }
 
 }  // namespace
