@@ -83,6 +83,9 @@ class LeaderReplica {
   // Returns NOT_ENOUGH_REPLICAS if the committed ISR is below the minimum. Call this before an
   // append that asks for acks=all.
   absl::Status CheckAppendToAll() const;
+  // Returns true if an append with acks=1 must wait for its commit, too. The end of a move may
+  // replace the leader's log by one that has only the committed records.
+  bool AcknowledgesOnlyCommitted() const { return !state_.added.empty() && HasMinimumIsr(); }
   void Appended(Offset end, MonotonicTime now);
   void Durable(Offset durable, MonotonicTime now);
   // Registers an append that ends at `end`. TakeReleased() returns it when the high watermark has

@@ -35,7 +35,11 @@ struct PartitionReplica {
 // A future replica follows the leader like the replica of a separate broker. These functions
 // convert between the id of a broker and the negative id under which its future replica takes part
 // in replication. The negative ids are neither stored nor sent.
-constexpr BrokerId FutureIdOf(BrokerId broker) { return BrokerId(-2 - broker.value()); }
+constexpr BrokerId FutureIdOf(BrokerId broker) {
+  return BrokerId(static_cast<int32_t>(int64_t{-2} - broker.value()));
+}
+// No negative id is left for the greatest id of a broker.
+constexpr bool CanHaveFuture(BrokerId broker) { return FutureIdOf(broker) != broker; }
 constexpr bool IsFutureId(BrokerId id) { return id < kNoBroker; }
 constexpr BrokerId BrokerOf(BrokerId id) { return IsFutureId(id) ? FutureIdOf(id) : id; }
 

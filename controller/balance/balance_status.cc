@@ -145,6 +145,10 @@ class StatusBuilder {
       if (broker.fenced) return absl::StrCat("broker ", broker.id.value(), " is down");
       if (disk == nullptr || !disk->is_writable)
         return absl::StrCat("the disk of broker ", broker.id.value(), " cannot write");
+      if (disk->capacity > 0 && disk->capacity - disk->used < disk->reserved &&
+          (partition.future() || !partition.InIsr(broker.id)))
+        return absl::StrCat("the disk of broker ", broker.id.value(),
+                            " has less than four times log.dir.free.bytes.min free");
     }
     return "";
   }

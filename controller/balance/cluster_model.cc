@@ -43,11 +43,14 @@ void ClusterModel::AddNode(const Broker& broker, size_t rack, const BalanceState
   node.id = broker.id;
   node.rack = rack;
   node.takes_part = broker.IsEligible() && !state.IsDecommissioned(broker.id);
+  std::map<uint64_t, size_t> space_of;
   for (const BrokerDirectory& directory : broker.directories) {
     node.disks.push_back(disk_of_[directory.id] = disks_.size());
     Disk& disk = disks_.emplace_back();
     disk.id = directory.id;
     disk.node = nodes_.size() - 1;
+    disk.space = spaces_.size();
+    spaces_.emplace_back();
     if (state.IsDecommissioned(broker.id, directory.id)) {
       disk.must_leave = v1::MOVE_REASON_DECOMMISSION;
     } else if (absences.gone.contains(broker.id) ||
@@ -59,8 +62,11 @@ void ClusterModel::AddNode(const Broker& broker, size_t rack, const BalanceState
     disk.accepts = node.takes_part && !disk.must_leave && reported->is_writable &&
                    !directory.offline && !directory.cannot_write;
     disk.capacity = static_cast<double>(reported->capacity);
-    disk.used = static_cast<double>(reported->used);
-    disk.leaving = static_cast<double>(reported->freed);
+    disk.reserved = static_cast<double>(reported->reserved);
+    if (reported->file_system != 0)
+      disk.space = space_of.try_emplace(reported->file_system, disk.space).first->second;
+    spaces_[disk.space].used = static_cast<double>(reported->used);
+    spaces_[disk.space].leaving += static_cast<double>(reported->freed);
   }
 }
 
@@ -82,13 +88,13 @@ void ClusterModel::AddItem(const PartitionId& id, const Partition& partition,
   item.initial = item.disks;
   for (const PartitionReplica& copy : partition.Copies()) {
     const LoadTracker::Log* log = load.In(copy.directory);
-    disks_[disk_of_.at(copy.directory)].used +=
+    EditSpace(disk_of_.at(copy.directory)).used +=
         std::max(item.bytes - (log == nullptr ? 0 : static_cast<double>(log->bytes)), 0.0);
   }
   for (size_t i = 0; partition.IsMoving() && i < partition.replicas.size(); ++i) {
     const size_t disk = disk_of_.at(partition.replicas[i].directory);
     if (std::ranges::count(item.disks, disk) > 0) continue;
-    disks_[disk].leaving += item.bytes;
+    EditSpace(disk).leaving += item.bytes;
     item.is_fixed = partition.future() != nullptr && disks_[disk].must_leave;
   }
   items_.push_back(std::move(item));
@@ -148,12 +154,14 @@ bool ClusterModel::IsSettled(const Item& item, size_t position) const {
 }
 
 bool ClusterModel::HasRoom(const Disk& disk, double bytes, Fill fill) const {
-  const double limit = fill == Fill::kToLimit ? limit_ : limit_ - kFillMargin;
-  return disk.accepts && (disk.capacity == 0 || disk.used + bytes <= limit * disk.capacity);
+  const double limit = std::min(limit_ * disk.capacity, disk.capacity - disk.reserved);
+  const double margin = fill == Fill::kToLimit ? 0 : kFillMargin * disk.capacity;
+  return disk.accepts && (disk.capacity == 0 || SpaceOf(disk).used + bytes <= limit - margin);
 }
 
 double ClusterModel::ExcessOf(const Disk& disk) const {
-  return disk.capacity == 0 ? -1 : disk.used - disk.leaving - limit_ * disk.capacity;
+  return disk.capacity == 0 ? -1
+                            : SpaceOf(disk).used - SpaceOf(disk).leaving - limit_ * disk.capacity;
 }
 
 std::optional<size_t> ClusterModel::BestDisk(size_t node, const Item& item, Fill fill) const {
@@ -194,8 +202,8 @@ void ClusterModel::MoveReplica(size_t index, size_t position, size_t to, v1::Mov
   Item& item = items_[index];
   const size_t from = item.disks[position];
   const auto has_log = [&](size_t disk) { return std::ranges::count(item.initial, disk) > 0; };
-  (has_log(from) ? disks_[from].leaving += item.bytes : disks_[from].used -= item.bytes);
-  (has_log(to) ? disks_[to].leaving -= item.bytes : disks_[to].used += item.bytes);
+  (has_log(from) ? EditSpace(from).leaving += item.bytes : EditSpace(from).used -= item.bytes);
+  (has_log(to) ? EditSpace(to).leaving -= item.bytes : EditSpace(to).used += item.bytes);
   Detach(index, position);
   item.disks[position] = to;
   Attach(index, position);

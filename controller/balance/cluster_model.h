@@ -52,6 +52,14 @@ class ClusterModel {
     std::optional<v1::MoveReason> must_leave;
     // 0 if it is unknown. Such a disk has room for everything.
     double capacity = 0;
+    // The broker copies nothing while fewer bytes are free.
+    double reserved = 0;
+    // The index of its Space.
+    size_t space = 0;
+  };
+
+  // A file system, which several disks of a broker may share.
+  struct Space {
     // The bytes in use when all copies have arrived, and how many of them will be deleted then.
     double used = 0;
     double leaving = 0;
@@ -81,6 +89,7 @@ class ClusterModel {
   const std::vector<Disk>& disks() const { return disks_; }
   const std::vector<Item>& items() const { return items_; }
   size_t rack_count() const { return rack_count_; }
+  const Space& SpaceOf(const Disk& disk) const { return spaces_[disk.space]; }
   // The partitions whose move by the balancer cannot end, because a new replica cannot be copied.
   const std::vector<size_t>& stuck() const { return stuck_; }
   // The brokers whose load is not known, because they are down for now or have not answered.
@@ -102,9 +111,9 @@ class ClusterModel {
   bool MayMove(const Item& item, size_t position) const {
     return !item.is_fixed && !item.state->is_placed_by_hand && IsSettled(item, position);
   }
-  // Returns true if a replica may move to another directory of its broker.
-  bool MayChangeDirectory(const Item& item) const {
-    return !item.reason && !item.state->IsMoving();
+  // Returns true if the replica on the node may move to another directory of that broker.
+  bool MayChangeDirectory(const Item& item, size_t node) const {
+    return !item.reason && !item.state->IsMoving() && CanHaveFuture(nodes_[node].id);
   }
 
   // How full a move may make a disk. A move that is not needed for safety leaves a margin, so that
@@ -126,12 +135,14 @@ class ClusterModel {
   void AddItem(const PartitionId& id, const Partition& partition,
                const LoadTracker::PartitionLoad& load);
   void FindStuckMoves(const Absences& absences, const LoadTracker& loads);
+  Space& EditSpace(size_t disk) { return spaces_[disks_[disk].space]; }
   void Attach(size_t item, size_t position);
   void Detach(size_t item, size_t position);
 
   const double limit_;
   std::vector<Node> nodes_;
   std::vector<Disk> disks_;
+  std::vector<Space> spaces_;
   std::vector<Item> items_;
   std::map<DirectoryId, size_t> disk_of_;
   size_t rack_count_ = 0;

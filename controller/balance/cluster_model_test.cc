@@ -27,8 +27,23 @@ TEST_F(ClusterModelTest, AMovingReplicaCountsAtItsTargetAndTakesRoomAtBothEnds) 
   const ClusterModel model(metadata, Loads(), absences, config);
   EXPECT_TRUE(model.nodes()[0].partitions.empty());
   EXPECT_EQ(model.nodes()[2].partitions.size(), 1u);
-  EXPECT_EQ(model.disks()[0].leaving, kGiB);
-  EXPECT_GE(model.disks()[2].used, kGiB);
+  EXPECT_EQ(model.SpaceOf(model.disks()[0]).leaving, kGiB);
+  EXPECT_GE(model.SpaceOf(model.disks()[2]).used, kGiB);
+}
+
+TEST_F(ClusterModelTest, DirectoriesOnOneFileSystemShareTheRoomAboveTheReserve) {
+  AddBroker(4, "", 2, 10 * kGiB);
+  BrokerAnswers answers = Answers();
+  for (v1::DirectoryDescription& directory : *answers.at(BrokerId(4))->mutable_directories()) {
+    directory.set_file_system(7);
+    directory.set_reserved_bytes(4 * kGiB);
+  }
+  LoadTracker loads;
+  loads.Update(metadata, answers, MonotonicTime());
+  ClusterModel model(metadata, loads, absences, config);
+  model.MoveReplica(0, 1, 3, v1::MOVE_REASON_LOAD);
+  EXPECT_TRUE(model.HasRoom(model.disks()[4], 5 * kGiB, ClusterModel::Fill::kToLimit));
+  EXPECT_FALSE(model.HasRoom(model.disks()[4], 6 * kGiB, ClusterModel::Fill::kToLimit));
 }
 
 TEST_F(ClusterModelTest, OnlyTheBalancersOwnMoveToABrokerThatIsAwayIsStuck) {

@@ -37,6 +37,16 @@ absl::Status CheckAnotherDirectoryRemains(const Broker& broker, const BalanceSta
                                 "; decommission the whole broker instead"));
 }
 
+absl::Status CheckAnotherBrokerRemains(const MetadataImage& image, const Decommission& goal) {
+  const bool remains = std::ranges::any_of(image.brokers(), [&](const auto& each) {
+    return each.first != goal.broker && !image.balance().IsDecommissioned(each.first);
+  });
+  if (remains || !goal.directory.IsNone()) return absl::OkStatus();
+  return MakeError(v1::POLICY_VIOLATION,
+                   absl::StrCat("broker ", goal.broker.value(),
+                                " is the last one of the cluster; start another broker first"));
+}
+
 }  // namespace
 
 absl::StatusOr<Change<v1::AlterBalanceResponse>> AlterBalance(
@@ -111,6 +121,7 @@ absl::StatusOr<Change<v1::DecommissionBrokerResponse>> BeginDecommission(const M
   if (image.balance().IsDecommissioned(goal.broker, goal.directory)) return change;
   RETURN_IF_ERROR(
       CheckAnotherDirectoryRemains(*image.FindBroker(goal.broker), image.balance(), goal));
+  RETURN_IF_ERROR(CheckAnotherBrokerRemains(image, goal));
   BalanceState state = image.balance();
   state.decommissions.push_back(goal);
   BatchBuilder builder(now.wall);

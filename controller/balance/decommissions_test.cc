@@ -111,7 +111,11 @@ TEST_F(DecommissionsTest, AnOutdatedPlanStartsNothing) {
   EXPECT_FALSE(MoveAway(P(topic_).partition_epoch));
 }
 
-TEST_F(DecommissionsTest, TheLastDirectoryIsRefused) {
+TEST_F(DecommissionsTest, TheLastBrokerAndTheLastDirectoryAreRefused) {
+  Begin(2);
+  Begin(3);
+  EXPECT_THAT(BeginDecommission(core.speculative(), {BrokerId(1)}, now).status().message(),
+              HasSubstr("last one of the cluster"));
   EXPECT_THAT(BeginDecommission(core.speculative(), {BrokerId(1), TestCluster::Disk(1)}, now)
                   .status()
                   .message(),

@@ -46,11 +46,14 @@ std::optional<size_t> FindOtherBroker(const ClusterModel& model, const Item& ite
 
 std::optional<size_t> FindOtherDirectory(const ClusterModel& model, const Item& item,
                                          size_t position, Fill fill) {
-  if (!model.MayChangeDirectory(item)) return std::nullopt;
-  return model.BestDisk(model.disks()[item.disks[position]].node, item, fill);
+  const size_t node = model.disks()[item.disks[position]].node;
+  return model.MayChangeDirectory(item, node) ? model.BestDisk(node, item, fill) : std::nullopt;
 }
 
 Cause WhyNoTarget(const ClusterModel& model, const Item& item, size_t position) {
+  if ((item.reason || item.state->IsMoving()) &&
+      model.BestDisk(model.disks()[item.disks[position]].node, item, Fill::kToLimit))
+    return Cause::kOtherMove;
   for (size_t node = 0; node < model.nodes().size(); ++node) {
     if (model.PositionOn(item, node).value_or(position) == position &&
         HasWorkingDisk(model, model.nodes()[node]))

@@ -81,6 +81,20 @@ TEST_F(HardGoalsTest, RelievesAFullDiskAndFillsNoOther) {
   EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_FULL_DISK), HasSubstr("80 %"));
 }
 
+TEST_F(HardGoalsTest, ADirectoryIsEmptiedAfterAnotherMoveOfItsPartition) {
+  for (int id = 1; id <= 2; ++id) AddBroker(id, "", 2);
+  AddPartitions(1, {1, 2});
+  partitions()[0].move = {.future = PartitionReplica{BrokerId(2), Disk(2, 1)}};
+  Decommission(1, Disk(1, 0));
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_DECOMMISSION), HasSubstr("other moves"));
+}
+
+TEST_F(HardGoalsTest, TheBrokerWithTheGreatestIdMovesNothingBetweenItsDirectories) {
+  AddBroker(INT32_MAX, "", 2);
+  AddPartitions(4, {INT32_MAX});
+  EXPECT_TRUE(Plan().moves.empty());
+}
+
 TEST_F(HardGoalsTest, ADecommissionedDirectoryIsEmptiedWithinItsBroker) {
   AddBroker(1, "", 2);
   AddBroker(2);

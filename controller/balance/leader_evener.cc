@@ -8,18 +8,22 @@
 namespace conclave::controller {
 
 LeaderEvener::LeaderEvener(ClusterModel& model) : model_(model) {
-  double bytes = 0;
+  ClusterModel::Load total = {};
   double replicas = 0;
   for (size_t index = 0; index < model.nodes().size(); ++index) {
     const ClusterModel::Node& node = model.nodes()[index];
     if (!node.takes_part) continue;
     nodes_.push_back(index);
     mean_ += node.leaders;
-    bytes += node.load[ClusterModel::kBytes];
+    for (const size_t measure : {ClusterModel::kBytes, ClusterModel::kTraffic})
+      total[measure] += node.load[measure];
     replicas += static_cast<double>(node.partitions.size());
   }
   mean_ /= static_cast<double>(std::max<size_t>(nodes_.size(), 1));
-  negligible_bytes_ = kNegligible * bytes / std::max(replicas, 1.0);
+  for (const size_t measure : {ClusterModel::kBytes, ClusterModel::kTraffic})
+    negligible_[measure] = kNegligible * total[measure] / std::max(replicas, 1.0);
+  if (total[ClusterModel::kTraffic] < kLeastTraffic * static_cast<double>(nodes_.size()))
+    negligible_[ClusterModel::kTraffic] = kLeastTraffic;
 }
 
 bool LeaderEvener::IsUneven(size_t source, size_t target) const {
@@ -94,7 +98,8 @@ bool LeaderEvener::MoveSmallReplica(size_t source) {
   const std::vector<size_t> targets = FewestFirst();
   for (const size_t index : model_.nodes()[source].partitions) {
     const ClusterModel::Item& item = model_.items()[index];
-    if (item.load[ClusterModel::kBytes] >= negligible_bytes_ ||
+    if (item.load[ClusterModel::kBytes] >= negligible_[ClusterModel::kBytes] ||
+        item.load[ClusterModel::kTraffic] >= negligible_[ClusterModel::kTraffic] ||
         model_.PositionOn(item, source) != 0 || !model_.MayMove(item, 0)) {
       continue;
     }

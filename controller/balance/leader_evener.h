@@ -35,7 +35,8 @@ class LeaderEvener {
   ClusterModel& model_;
   std::vector<size_t> nodes_;
   double mean_ = 0;
-  double negligible_bytes_ = 0;
+  // The LoadEvener would move a replica with more of either measure back.
+  ClusterModel::Load negligible_ = {};
 };
 
 }  // namespace conclave::controller

@@ -19,6 +19,13 @@ TEST_F(LeaderEvenerTest, CopiesNothing) {
   EXPECT_EQ(copied, 0u);
 }
 
+TEST_F(LeaderEvenerTest, DoesNotUndoTheMovesOfSmallButBusyReplicas) {
+  for (int id = 1; id <= 2; ++id) AddBroker(id);
+  AddPartitions(1, {1}, kGiB, 40 << 20);
+  AddPartitions(4, {2}, 1'000, 10 << 20);
+  EXPECT_TRUE(Settle());
+}
+
 TEST_F(LeaderEvenerTest, PassesLeadershipThroughABrokerInBetween) {
   for (int id = 1; id <= 3; ++id) AddBroker(id);
   AddPartitions(2, {1, 2}, 0);

@@ -8,8 +8,6 @@ namespace conclave::controller {
 
 namespace {
 
-// Less traffic for each bin, in bytes per second, is no reason to move anything.
-constexpr double kLeastTraffic = 1 << 20;
 // A move may change the gap between two bins by at most this multiple of the gap. With 2, it would
 // only swap their places, and a small change of sizes would reverse it.
 constexpr double kMostOfGap = 1.6;

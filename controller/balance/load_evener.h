@@ -14,6 +14,8 @@ namespace conclave::controller {
 inline constexpr double kTolerance = 0.1;
 // A replica is too small to matter for the load if it has less than this part of the average.
 inline constexpr double kNegligible = 0.05;
+// Less traffic for each bin, in bytes per second, is no reason to move anything.
+inline constexpr double kLeastTraffic = 1 << 20;
 
 // Evens out bytes and traffic among bins, which are the brokers or the disks of one broker.
 //

@@ -54,7 +54,9 @@ void LoadTracker::ReadAnswer(const MetadataContents& metadata,
     const uint64_t capacity = described.total_bytes();
     disks_[id] = {.capacity = capacity,
                   .used = capacity - std::min(capacity, described.free_bytes()),
-                  .is_writable = described.state() == v1::DIRECTORY_STATE_ONLINE};
+                  .is_writable = described.state() == v1::DIRECTORY_STATE_ONLINE,
+                  .reserved = described.reserved_bytes(),
+                  .file_system = described.file_system()};
   }
   for (const v1::LogDescription& log : answer.logs()) {
     const auto topic =

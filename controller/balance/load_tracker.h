@@ -46,6 +46,9 @@ class LoadTracker {
     // The size of logs that the broker has removed recently. Their files may still exist.
     uint64_t freed = 0;
     bool is_writable = false;
+    // See v1::DirectoryDescription.
+    uint64_t reserved = 0;
+    uint64_t file_system = 0;
   };
 
   // `answers` must have the logs.

@@ -57,13 +57,16 @@ Texts TextsOf(Obstacles::Cause cause, const Broker& subject, const BalanceConfig
     case Cause::kPlacedByHand:
       return {"an operator has placed the replicas by hand",
               "To let the balancer move them, run 'conclave topic reassign TOPIC --automatic'"};
+    case Cause::kOtherMove:
+      return {"the partitions have other moves, which must end first",
+              "Wait for them, or cancel them with 'conclave topic reassign TOPIC --cancel'"};
     case Cause::kTooFewBrokers:
       return {"every other usable broker already has a replica of these partitions",
               "Start another broker, or lower the number of replicas with 'conclave topic reassign "
               "TOPIC --replicas N'"};
     case Cause::kNoRoom:
       return {absl::StrCat("no suitable disk has room below the limit of ", config.max_disk_percent,
-                           " %"),
+                           " %, with four times log.dir.free.bytes.min left free"),
               "Add a broker or a disk, delete records, or raise balance.disk.max.percent"};
     case Cause::kBrokerMissing:
       break;

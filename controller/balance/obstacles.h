@@ -21,6 +21,7 @@ class Obstacles {
     // The replica may have records that the leader lacks; see PartitionRecord.not_compared.
     kNotCompared,
     kPlacedByHand,
+    kOtherMove,
     kTooFewBrokers,
     kNoRoom,
     // The load of a broker is not known.

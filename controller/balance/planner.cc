@@ -92,7 +92,8 @@ void EvenDirectories(ClusterModel& model, size_t node, size_t& budget) {
   }
   if (bins.size() < 2) return;
   const auto may_leave = [&](const ClusterModel::Item& item, const Bin&, const Bin&) {
-    return model.MayChangeDirectory(item) && model.MayMove(item, *model.PositionOn(item, node));
+    return model.MayChangeDirectory(item, node) &&
+           model.MayMove(item, *model.PositionOn(item, node));
   };
   const auto destination = [&](const ClusterModel::Item& item,
                                const Bin& to) -> std::optional<size_t> {

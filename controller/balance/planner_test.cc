@@ -130,6 +130,22 @@ TEST_P(PlannerTest, FillsNoDiskAndRestsAlthoughSizesChangeALittle) {
   cluster.ExpectHardGoals();
 }
 
+TEST_P(PlannerTest, RestsInTinyClustersWhoseGoalsContradictEachOther) {
+  for (int trial = 0; trial < 40; ++trial) {
+    TestCluster cluster;
+    const auto brokers = static_cast<int>(random_.Between(2, 5));
+    for (int id = 0; id < brokers; ++id)
+      cluster.AddBroker(id, racks_ == 0 ? "" : std::to_string(id % 2), 1 + random_.Below(2));
+    for (int64_t left = random_.Between(2, 16); left > 0; --left) {
+      std::vector<int> holders = {static_cast<int>(random_.Below(static_cast<uint64_t>(brokers)))};
+      if (random_.Chance(0.4)) holders.push_back((holders[0] + 1) % brokers);
+      cluster.AddPartitions(1, holders, uint64_t{1} << random_.Below(36),
+                            uint64_t{1} << random_.Below(28));
+    }
+    ASSERT_TRUE(cluster.Settle()) << trial;
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, PlannerTest, ::testing::Range<uint64_t>(0, 24));
 
 TEST(LargePlanTest, TwoHundredBrokersWithAHundredThousandPartitions) {

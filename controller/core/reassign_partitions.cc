@@ -132,6 +132,13 @@ class Reassigner {
           absl::StrCat("the directory ", directory->path, " of broker ", broker.value(), " is ",
                        directory->offline ? "offline" : "being decommissioned"));
     }
+    if (!CanHaveFuture(broker)) {
+      return MakeError(
+          v1::INVALID_REQUEST,
+          absl::StrCat(
+              "a broker with the greatest possible id, ", broker.value(),
+              ", cannot move replicas between its directories; move them to other brokers"));
+    }
     if (!before.HasReplica(broker)) return before;
     if (before.IsReassigned() || (before.IsMoving() && before.future()->broker != broker)) {
       return MakeError(v1::INVALID_REQUEST,

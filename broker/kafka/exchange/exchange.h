@@ -14,6 +14,7 @@
 #include "broker/kafka/exchange/environment.h"
 #include "broker/kafka/exchange/first_batches.h"
 #include "broker/kafka/exchange/future.h"
+#include "broker/kafka/exchange/refused_batches.h"
 #include "broker/kafka/exchange/sasl_state.h"
 #include "broker/kafka/exchange/used_partitions.h"
 #include "common/error/error.h"
@@ -36,6 +37,7 @@ struct ConnectionState {
   SaslState sasl;
   ConnectionFetches fetches;
   FirstBatches first_batches;
+  RefusedBatches refused_batches;
   UsedPartitions used_partitions;
   // The id and the epoch of the last producer whose commit has found no open transaction.
   std::pair<int64_t, int32_t> early_commit = {-1, -1};

@@ -23,6 +23,9 @@ constexpr int16_t kFirstProduceWithStorageError = 4;
 constexpr int16_t kFirstProduceWithTopicIds = 13;
 // Further errors have no text, so that a small request cannot cause a huge response.
 constexpr size_t kMaxErrorMessages = 100;
+// No topic has a longer name.
+constexpr size_t kMaxKeyBytes = 255;
+constexpr Duration kEarlierRequestsInterval = Duration::Milliseconds(10);
 
 v1::Acks NativeAcks(int16_t acks) {
   if (acks == -1) return v1::ACKS_ALL;
@@ -130,6 +133,50 @@ ProduceResponse ToProduceResponse(const ProduceRequest& request,
   return response;
 }
 
+// Calls `visit` with the key and the result of each partition that has an error.
+template <class Visit>
+void ForEachFailure(ProduceResponse& response, Visit visit) {
+  for (ProduceResponse::Topic& topic : response.responses) {
+    for (ProduceResponse::Partition& partition : topic.partition_responses) {
+      if (partition.error_code == ErrorCode::kNone) continue;
+      visit(RefusedBatches::Key(
+                topic.name.empty() ? topic.topic_id.ToBytes() : topic.name.substr(0, kMaxKeyBytes),
+                partition.index),
+            partition);
+    }
+  }
+}
+
+// Returns true if clients send the batch again by themselves.
+bool IsPassing(ErrorCode code) {
+  using enum ErrorCode;
+  return code == kNotLeaderOrFollower || code == kRequestTimedOut || code == kNotEnoughReplicas ||
+         code == kNotEnoughReplicasAfterAppend || code == kKafkaStorageError ||
+         code == kUnknownTopicOrPartition || code == kUnknownTopicId || code == kCorruptMessage ||
+         code == kConcurrentTransactions;
+}
+
+// Ends the request with this number in the connection's RefusedBatches.
+Future<bool> HideFalseGaps(uint64_t number, ProduceResponse& response, Exchange& exchange) {
+  RefusedBatches& refused = exchange.connection().refused_batches;
+  const Clock& clock = exchange.environment().executor.clock();
+  bool has_gap = false;
+  ForEachFailure(response, [&](RefusedBatches::Key key, const auto& partition) {
+    if (IsPassing(partition.error_code)) refused.Add(std::move(key), clock.Now());
+    has_gap = has_gap || partition.error_code == ErrorCode::kOutOfOrderSequenceNumber;
+  });
+  refused.End(number);
+  if (!has_gap) co_return true;
+  // The response has to wait for those of the earlier requests in any case.
+  while (refused.HasEarlier(number)) co_await exchange.Pause(kEarlierRequestsInterval);
+  ForEachFailure(response, [&](const RefusedBatches::Key& key, auto& partition) {
+    if (partition.error_code == ErrorCode::kOutOfOrderSequenceNumber &&
+        refused.ExplainsGap(key, clock.Now()))
+      partition.error_code = ErrorCode::kNotLeaderOrFollower;
+  });
+  co_return true;
+}
+
 void CloseAfterSilentFailure(const ProduceResponse& response, Exchange& exchange) {
   exchange.SuppressResponse();
   for (const ProduceResponse::Topic& topic : response.responses) {
@@ -161,6 +208,7 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
   native.message.set_strict_first_sequence(first_batches.IsStrict(clock.Now()));
   const std::vector<int> first = FirstBatchesOf(native.payloads);
   for (size_t i = 0; i < first.size(); ++i) first_batches.Sent();
+  const uint64_t number = exchange.connection().refused_batches.Begin();
 
   const auto result =
       co_await exchange.Call(produce_methods::kProduceWithPayloads, std::move(native));
@@ -168,6 +216,7 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
     first_batches.Answered(result.ok() && !result->partitions(index).has_error(), clock.Now());
   }
   ProduceResponse response = ToProduceResponse(request, result, exchange);
+  co_await HideFalseGaps(number, response, exchange);
   response.throttle_time_ms = exchange.ThrottleMilliseconds(ApiKey::kProduce);
   if (request.acks == 0) CloseAfterSilentFailure(response, exchange);
   co_return response;

@@ -82,8 +82,25 @@ TEST_F(KafkaProduceTest, ASecondBatchCannotOvertakeARefusedFirstOne) {
   result_.mutable_error()->set_code(v1::LEADER_NOT_AVAILABLE);
   EXPECT_EQ(Result(9, BatchWithSequence(0)).error_code, ErrorCode::kNotLeaderOrFollower);
   result_.mutable_error()->set_code(v1::UNKNOWN_PRODUCER_ID);
-  EXPECT_EQ(Result(9, BatchWithSequence(1)).error_code, ErrorCode::kOutOfOrderSequenceNumber);
+  EXPECT_EQ(Result(9, BatchWithSequence(1)).error_code, ErrorCode::kNotLeaderOrFollower);
   EXPECT_TRUE(received_->back().message.strict_first_sequence());
+}
+
+TEST_F(KafkaProduceTest, AGapIsReportedUnlessAPassingRefusalOfThePartitionExplainsIt) {
+  const auto answer = [&](v1::ErrorCode code, int32_t partition) {
+    result_.mutable_error()->set_code(code);
+    ProduceRequest request = BatchWithSequence(5);
+    request.topic_data[0].partition_data[0].index = partition;
+    return Result(9, request).error_code;
+  };
+  answer(v1::MESSAGE_TOO_LARGE, 1);
+  answer(v1::LEADER_CHANGED_AFTER_APPEND, 2);
+  EXPECT_EQ(answer(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, 1), ErrorCode::kOutOfOrderSequenceNumber);
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_EQ(answer(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, 2), ErrorCode::kNotLeaderOrFollower);
+    scheduler_.RunFor(Duration::Seconds(6));
+  }
+  EXPECT_EQ(answer(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, 2), ErrorCode::kOutOfOrderSequenceNumber);
 }
 
 TEST_F(KafkaProduceTest, NamesTheNewLeaderWithItsAddressForThisListener) {

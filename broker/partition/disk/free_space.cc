@@ -6,11 +6,6 @@
 #include "common/error/error.h"
 
 namespace conclave::broker {
-namespace {
-
-constexpr uint64_t kNewReplicaFactor = 4;
-
-}  // namespace
 
 void FreeSpace::AboutToWrite(uint64_t bytes) {
   written_since_refresh_ += bytes;

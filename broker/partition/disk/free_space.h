@@ -16,6 +16,9 @@ namespace conclave::broker {
 // Not thread-safe. `fs` must outlive this object.
 class FreeSpace {
  public:
+  // A new replica needs this multiple of the reserve.
+  static constexpr uint64_t kNewReplicaFactor = 4;
+
   // Records are refused while less than `min_bytes` are free. Each of the directory's `shards` has
   // its own object.
   FreeSpace(FileSystem& fs, std::string directory, uint64_t min_bytes, int shards = 1)

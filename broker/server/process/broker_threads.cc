@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "broker/partition/disk/free_space.h"
 #include "broker/server/metrics/directory_metrics.h"
 #include "common/process/cpu_count.h"
 
@@ -47,6 +48,8 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
     DirectorySetup setup{claim.path, claim.identity->directory_id, claim.fs.get(),
                          &syncs_.emplace_back(std::max(config.sync_threads, count))};
     setup.total_bytes = claim.total_bytes;
+    setup.reserved_bytes = config.free_bytes_min * FreeSpace::kNewReplicaFactor;
+    setup.file_system = claim.file_system;
     for (int i = 0; i < count; ++i)
       setup.shards.push_back(AddShard(std::max(config.read_threads / count, 2)));
     setup_.directories.push_back(std::move(setup));

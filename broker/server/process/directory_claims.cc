@@ -1,6 +1,7 @@
 #include "broker/server/process/directory_claims.h"
 
 #include <glog/logging.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
@@ -48,6 +49,7 @@ absl::StatusOr<DirectoryClaim> Claim(DirectoryClaim claim, BrokerId broker) {
   std::error_code error;
   const std::filesystem::space_info space = std::filesystem::space(claim.path, error);
   claim.total_bytes = error ? 0 : space.capacity;
+  if (struct stat info; stat(claim.path.c_str(), &info) == 0) claim.file_system = info.st_dev;
   return claim;
 }
 

@@ -20,6 +20,8 @@ struct DirectoryClaim {
   std::shared_ptr<PosixFileSystem> fs;
   std::shared_ptr<FileLock> lock;
   uint64_t total_bytes = 0;
+  // The number of the device. 0: unknown.
+  uint64_t file_system = 0;
 };
 
 // Checks and locks the data directories of a broker. It writes nothing into a directory that is not

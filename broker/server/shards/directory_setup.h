@@ -38,8 +38,10 @@ struct DirectorySetup {
   SyncRunner* syncs = nullptr;
   // There must be at least one shard.
   std::vector<ShardExecutors> shards = {};
-  // The size of the disk. It is only reported, to clients and to the balancer.
+  // These are only reported, to clients and to the balancer; see v1::DirectoryDescription.
   uint64_t total_bytes = 0;
+  uint64_t reserved_bytes = 0;
+  uint64_t file_system = 0;
   // The directory to which `path` is relative. Empty: the working directory of the process.
   std::string working_directory = {};
 };

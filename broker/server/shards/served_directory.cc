@@ -221,6 +221,8 @@ v1::DirectoryDescription ServedDirectory::Describe() const {
   set_problem(v1::DIRECTORY_STATE_OFFLINE, failure_);
   if (!failure_.ok()) return described;
   described.set_total_bytes(setup_.total_bytes);
+  described.set_reserved_bytes(setup_.reserved_bytes);
+  described.set_file_system(setup_.file_system);
   described.set_free_bytes(members_.front().condition.free_bytes);
   if (HangsNow())
     set_problem(v1::DIRECTORY_STATE_HANGS,

@@ -138,6 +138,27 @@ TEST_P(BalanceScenario, AMoveBetweenDirectoriesSurvivesPowerLossAtAnyMoment) {
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(BalanceScenario, MovesOfTheOnlyReplicaLoseNoRecordsOfAcksOne) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 1), "");
+  bool is_sending = true;
+  std::function<void()> send = [&] {
+    if (!is_sending) return;
+    Send(State().leader.value(), std::to_string(sent_++), v1::ACKS_LEADER);
+    cluster_.executor().PostAfter(Duration::Milliseconds(1), send);
+  };
+  send();
+  MoveToOtherDirectory(Leader(), 0);
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.IsWhole("t"); }));
+  v1::ReassignPartitionsRequest away;
+  away.set_topic("t");
+  away.add_without(Leader());
+  ASSERT_EQ(cluster_.Reassign(away), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return !State().IsMoving(); }));
+  is_sending = false;
+  cluster_.RunFor(Duration::Seconds(1));
+  ExpectWholeAndNothingLost();
+}
+
 TEST_P(BalanceScenario, ACancelledMoveBetweenDirectoriesLeavesNoCopy) {
   CreateAndFill();
   const int broker = Follower();
