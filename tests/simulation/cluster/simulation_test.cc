@@ -92,6 +92,10 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"compactions of offsets", 200},
     {"compacted logs copied again", 3},
     {"tombstones found removed", 4'000},
+    {"moves for MOVE_REASON_REPAIR", 140},
+    {"moves for MOVE_REASON_DECOMMISSION", 30},
+    {"moves for MOVE_REASON_LOAD", 120},
+    {"replicas moved to another directory", 30},
 };
 
 // Rare events. Each is required only in one batch in which it occurs.
