@@ -74,7 +74,7 @@ class Controller {
         {NodeRole::kController, id, kCluster,
          DirectoryId::FromRandom(2, static_cast<uint64_t>(id))},
         *std::move(state), *std::move(log),
-        {*transport_, executor_, storage_executor_, snapshot_executor_, fs_,
+        {*transport_, executor_, storage_executor_, snapshot_executor_, snapshot_executor_, fs_,
          Random(static_cast<uint64_t>(id)), [](const absl::Status& why) { LOG(FATAL) << why; }});
     CHECK(node.ok()) << node.status();
     node_ = *std::move(node);
