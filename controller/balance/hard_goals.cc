@@ -157,7 +157,7 @@ void EmptyDisks(ClusterModel& model, Obstacles& obstacles) {
     if (disk.must_leave) items.insert(items.end(), disk.partitions.begin(), disk.partitions.end());
   }
   items = LargestFirst(model, std::move(items));
-  items.erase(std::ranges::unique(items).begin(), items.end());
+  items.erase(std::unique(items.begin(), items.end()), items.end());
   for (const size_t index : items) Evacuate(model, index, obstacles);
 }
 
