@@ -10,6 +10,7 @@
 #include "broker/server/shards/shard_survey.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
+#include "common/metrics/duration_histogram.h"
 
 namespace conclave::broker {
 
@@ -17,7 +18,18 @@ namespace {
 
 constexpr int kMaxTransactionsOfShard = 5;
 
-v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory, bool with_logs) {
+void AddTraffic(ReplicaSet& replicas, v1::DescribeBrokerResponse& response) {
+  for (const auto& [topic, traffic] : replicas.traffic().All()) {
+    v1::TrafficCounters& counters = *response.add_traffic();
+    counters.set_topic(topic);
+    counters.set_received_bytes(traffic->received_bytes);
+    counters.set_received_records(traffic->received_records);
+    counters.set_sent_bytes(traffic->sent_bytes);
+  }
+}
+
+v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
+                                         const v1::DescribeBrokerRequest& request) {
   const ReplicaSet& replicas = shard.replicas();
   const MonotonicTime now = shard.executor().clock().Now();
   v1::DescribeBrokerResponse response;
@@ -40,7 +52,8 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory, bool with_
     described.set_error(std::string(failure.error.message()));
     described.set_failing_for_ms((now - failure.since).milliseconds());
   }
-  if (!with_logs) return response;
+  if (request.with_traffic()) AddTraffic(shard.replicas(), response);
+  if (!request.with_logs()) return response;
   replicas.partitions().ForEachReplica([&](const Replica& replica) {
     v1::LogDescription& log = *response.add_logs();
     log.set_topic_id(replica.id().topic.ToBytes());
@@ -76,7 +89,7 @@ void AddDirectories(ShardSet& shards, const std::vector<int>& answers,
 
 }  // namespace
 
-void DescribeBroker(ShardSet& shards, bool with_logs,
+void DescribeBroker(ShardSet& shards, const v1::DescribeBrokerRequest& request,
                     std::function<void(v1::DescribeBrokerResponse)> done) {
   const auto response = std::make_shared<v1::DescribeBrokerResponse>();
   // The number of shards of each directory that have answered.
@@ -86,7 +99,7 @@ void DescribeBroker(ShardSet& shards, bool with_logs,
       [=](ServedDirectory::Member& member, int directory, const ReportFinding& report) {
         Shard& shard = *member.shard;
         report([=, &member, condition = shard.CurrentCondition(),
-                part = DescribeShard(shard, directory, with_logs)] {
+                part = DescribeShard(shard, directory, request)] {
           member.condition = condition;
           response->MergeFrom(part);
           ++(*answers)[static_cast<size_t>(directory)];
@@ -96,6 +109,20 @@ void DescribeBroker(ShardSet& shards, bool with_logs,
         AddDirectories(shards, *answers, *response);
         done(std::move(*response));
       });
+}
+
+void AddProduceDurations(const std::vector<std::shared_ptr<MethodStatistics>>& statistics,
+                         v1::DescribeBrokerResponse& response) {
+  constexpr auto& kBounds = DurationHistogram::kBounds;
+  v1::DurationCounts& sum = *response.mutable_produce_durations();
+  sum.mutable_bounds()->Assign(kBounds.begin(), kBounds.end());
+  sum.mutable_counts()->Resize(kBounds.size() + 1, 0);
+  for (const std::shared_ptr<MethodStatistics>& method : statistics) {
+    const DurationHistogram::Snapshot durations = method->durations();
+    sum.set_sum_seconds(sum.sum_seconds() + durations.sum_seconds);
+    for (int i = 0; i < sum.counts_size(); ++i)
+      sum.set_counts(i, sum.counts(i) + durations.counts[static_cast<size_t>(i)]);
+  }
 }
 
 void AddConfiguration(const BrokerConfig& config, bool with_settings,

@@ -2,20 +2,27 @@
 #define CONCLAVE_BROKER_SERVER_BROKER_DESCRIPTION_H_
 
 #include <functional>
+#include <memory>
+#include <vector>
 
 #include "broker/server/shards/shard_set.h"
 #include "common/config/broker_config.h"
 #include "common/metadata/image.h"
+#include "common/rpc/method_statistics.h"
 #include "common/types/time.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {
 
-// Describes the directories of this broker, and the problems that only it knows of. With
-// `with_logs`, it also describes each log. Call this on the executor of the node, where `done`
-// runs, too.
-void DescribeBroker(ShardSet& shards, bool with_logs,
+// Describes the directories of this broker, and the problems that only it knows of. It also
+// describes each log and the traffic of each topic if the request asks for them. Call this on the
+// executor of the node, where `done` runs, too.
+void DescribeBroker(ShardSet& shards, const v1::DescribeBrokerRequest& request,
                     std::function<void(v1::DescribeBrokerResponse)> done);
+
+// Adds the durations of the requests that these statistics have counted.
+void AddProduceDurations(const std::vector<std::shared_ptr<MethodStatistics>>& statistics,
+                         v1::DescribeBrokerResponse& response);
 
 // Adds the parts of the description that come from the configuration.
 void AddConfiguration(const BrokerConfig& config, bool with_settings,

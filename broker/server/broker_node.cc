@@ -15,6 +15,7 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
+#include "common/rpc/produce_methods.h"
 #include "common/rpc/security_methods.h"
 
 namespace conclave::broker {
@@ -304,6 +305,8 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   Forward(table, security_methods::kExplainAccess, Repeatable::kYes);
   Forward(table, security_methods::kAlterQuotas, Repeatable::kYes);
   Forward(table, security_methods::kDescribeQuotas, Repeatable::kYes);
+  produce_statistics_ = {table.StatisticsOf(produce_methods::kProduceWithPayloads.name),
+                         table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name)};
   table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
       admin_methods::kDescribeBroker, executor_,
       [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
@@ -321,17 +324,17 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
   if (!allowed.ok()) return respond(allowed);
   const bool sees_state =
       permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
-  auto finish = [this, respond, sees_state, with_settings = request.with_settings()](
-                    v1::DescribeBrokerResponse response) mutable {
+  auto finish = [this, respond, sees_state, request](v1::DescribeBrokerResponse response) mutable {
     response.set_broker_id(config_.broker_id.value());
     if (sees_state && environment_.describe_security)
       environment_.describe_security(*response.mutable_security());
     if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
-    AddConfiguration(config_, with_settings, response);
-    if (with_settings) AddDynamicSettings(image(), config_.broker_id, response);
+    if (sees_state && request.with_traffic()) AddProduceDurations(produce_statistics_, response);
+    AddConfiguration(config_, request.with_settings(), response);
+    if (request.with_settings()) AddDynamicSettings(image(), config_.broker_id, response);
     respond(std::move(response));
   };
-  if (sees_state) return DescribeBroker(shards_, request.with_logs(), finish);
+  if (sees_state) return DescribeBroker(shards_, request, finish);
   // A client that may only read the settings gets only the paths of the directories.
   v1::DescribeBrokerResponse paths;
   for (const ServedDirectory& directory : shards_.directories())

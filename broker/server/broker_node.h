@@ -25,6 +25,7 @@
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/failover_caller.h"
+#include "common/rpc/method_statistics.h"
 #include "common/rpc/server.h"
 #include "common/security/access/node_gate.h"
 #include "common/transport/transport.h"
@@ -166,6 +167,7 @@ class BrokerNode {
   bool failed_ = false;
   std::string fenced_reason_;
   std::function<void()> shutdown_done_;
+  std::vector<std::shared_ptr<MethodStatistics>> produce_statistics_;
 };
 
 }  // namespace conclave::broker

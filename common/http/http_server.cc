@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -14,6 +15,7 @@
 #include <thread>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
@@ -82,6 +84,7 @@ HttpRequest ParseTarget(std::string_view target) {
 struct HttpListener {
   HttpServer::Handler handler;
   ServerOptions options;
+  HttpServer::Purpose purpose;
   // It is nullptr unless the server accepts only TLS.
   std::shared_ptr<PendingLogins> pending;
   std::atomic<int> connections = 0;
@@ -102,7 +105,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void BeginRequest() {
     parser_.emplace();
     parser_->header_limit(kMaxRequestBytes);
-    parser_->body_limit(kMaxRequestBytes);
+    parser_->body_limit(std::max(kMaxRequestBytes, listener_.purpose.max_body_bytes));
     StartTimeout();
     Read();
   }
@@ -128,6 +131,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     while (!received_.empty() && !parser_->is_done()) {
       ErrorCode error;
       received_.erase(0, parser_->put(asio::buffer(received_), error));
+      if (error == http::error::body_limit) Write({413, "the request is too large\n"});
       if (error) return error == http::error::need_more && received_.size() <= kMaxRequestBytes;
     }
     return true;
@@ -149,22 +153,32 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void Handle() {
     timeout_.cancel();
-    const auto& message = parser_->get();
+    auto& message = parser_->get();
     HttpRequest request = ParseTarget({message.target().data(), message.target().size()});
+    request.method = std::string(message.method_string());
+    request.body = std::move(message.body());
+    for (const auto& field : message) {
+      const auto [header, is_new] =
+          request.headers.try_emplace(absl::AsciiStrToLower(std::string(field.name_string())));
+      absl::StrAppend(&header->second, is_new ? "" : ",", std::string(field.value()));
+    }
     request.peer = peer_;
     request.proof = io_.proof();
     request.proof.authorization = std::string(message[http::field::authorization]);
     if (listener_.pending != nullptr) {
-      // The connection ends after this request, so it need not count against the limits before the
-      // login.
+      // Without a login, the connection ends after this request. It therefore need not count
+      // against the limits before the login.
       listener_.pending->MarkLoggedIn(peer_);
       if (!request.proof.is_encrypted) {
         ++ProcessConnectionCounters().plain_text;
         return Write({400, "this listener needs TLS; use https://\n"});
       }
     }
-    if (message.method() != http::verb::get && message.method() != http::verb::head) {
-      return Write({405, "only GET and HEAD are supported\n"});
+    const bool takes_post = listener_.purpose.max_body_bytes > 0;
+    if (request.method != "GET" && request.method != "HEAD" &&
+        (request.method != "POST" || !takes_post)) {
+      return Write({405, takes_post ? "only GET, HEAD and POST are supported\n"
+                                    : "only GET and HEAD are supported\n"});
     }
     listener_.handler(request, [self = shared_from_this()](std::function<HttpResponse()> response) {
       asio::post(self->socket_.get_executor(),
@@ -179,7 +193,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
                                           request.version());
     head.set(http::field::content_type, response.content_type);
     if (response.status == 401) head.set(http::field::www_authenticate, "Basic realm=\"conclave\"");
-    keeps_alive_ = request.keep_alive() && listener_.pending == nullptr;
+    for (const auto& [name, value] : response.headers) head.set(name, value);
+    keeps_alive_ = parser_->is_done() && request.keep_alive() &&
+                   (listener_.pending == nullptr || response.is_logged_in);
     head.keep_alive(keeps_alive_);
     head.content_length(response.body.size());
     std::ostringstream text;
@@ -214,9 +230,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
 class HttpServer::Impl {
  public:
-  Impl(Handler handler, const ServerOptions& options)
-      : listener_{std::move(handler), options, PendingLogins::For(options, kMaxPendingHttpLogins)} {
-  }
+  Impl(Handler handler, const ServerOptions& options, Purpose purpose)
+      : listener_{std::move(handler), options, std::move(purpose),
+                  PendingLogins::For(options, kMaxPendingHttpLogins)} {}
   ~Impl() {
     context_.stop();
     if (thread_.joinable()) thread_.join();
@@ -237,10 +253,10 @@ class HttpServer::Impl {
       if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     }
     if (error) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("cannot listen on ", ToString(address),
-                                    " for HTTP requests: ", error.message(),
-                                    ". Choose another address with `http.listener`"));
+      return MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot listen on ", ToString(address),
+                                                        " for HTTP requests: ", error.message(),
+                                                        ". Choose another address with ",
+                                                        listener_.purpose.address_setting));
     }
     endpoint_ = ToString(Endpoint{address.host, acceptor_.local_endpoint().port()});
     Accept();
@@ -287,8 +303,9 @@ class HttpServer::Impl {
 
 absl::StatusOr<std::unique_ptr<HttpServer>> HttpServer::Start(const Endpoint& address,
                                                               Handler handler,
-                                                              const ServerOptions& options) {
-  auto impl = std::make_unique<Impl>(std::move(handler), options);
+                                                              const ServerOptions& options,
+                                                              Purpose purpose) {
+  auto impl = std::make_unique<Impl>(std::move(handler), options, std::move(purpose));
   RETURN_IF_ERROR(impl->Listen(address));
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
 }

@@ -57,7 +57,8 @@ absl::Status MakeServerContext(TlsMaterial& material, const PrivateKey& key,
   for (const auto* list : {&material.authorities, &material.client_authorities}) {
     for (const Certificate& authority : *list) SSL_CTX_add_client_CA(context, authority.native());
   }
-  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
+  // A server without authorities asks for no certificate, because a browser would ask its user.
+  if (!material.authorities.empty()) SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
   // Sessions are not resumed, so every connection shows its certificate.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context, 0);

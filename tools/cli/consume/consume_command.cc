@@ -23,6 +23,7 @@ struct Given {
   std::string pattern;
   bool follow = false;
   std::optional<std::string> key;
+  std::string contains;
   std::vector<std::string> headers;
   std::string format = "lines";
   std::optional<std::string> text;
@@ -88,6 +89,7 @@ void Complete(Given& given) {
   CheckEnd(given);
   ConsumeArguments& arguments = given.arguments;
   if (given.key) arguments.filter.RequireKey(*given.key);
+  arguments.filter.RequireText(given.contains);
   for (const std::string& header : given.headers) arguments.filter.RequireHeader(header);
   arguments.text = TemplateOf(given);
 }
@@ -169,6 +171,11 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
 void AddFilterOptions(Command& consume, Given& given) {
   consume.AddOption("--key", given.key, "Print only records with exactly this key");
   consume
+      .AddOption("--contains", given.contains,
+                 "Print only records with this text in their key, their value or the value of a "
+                 "header. The case of ASCII letters is ignored")
+      ->Check(NotEmpty());
+  consume
       .AddOption("--header", given.headers,
                  "Print only records with this header, or with this value of it (repeatable; all "
                  "must match)")
@@ -184,7 +191,8 @@ void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
                      "Read as a member of this consumer group, from the group's committed "
                      "offsets. The offsets of printed records are committed every 5 seconds and "
                      "at the end, so a command that was killed may print some records again. "
-                     "Records that --key or --header leave out are committed, too. In a partition "
+                     "Records that --key, --header or --contains leave out are committed, too. In "
+                     "a partition "
                      "without a committed offset, reading starts at the end, or with "
                      "--from-beginning at the earliest record")
           ->Check(GroupName())

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -10,7 +11,7 @@
 
 namespace conclave::tools {
 
-// Selects records by their key and their headers. By default all records match.
+// Selects records by their key, their headers and their text. By default all records match.
 class RecordFilter {
  public:
   // Selects only records with exactly this key.
@@ -18,6 +19,10 @@ class RecordFilter {
   // Selects only records with this header. `header` is a name, or "name=value" if the value must be
   // equal, too. If a record has several headers with the name, one of them must match.
   void RequireHeader(const std::string& header);
+
+  // Selects only records with this text in their key, their value or the value of a header. Upper
+  // and lower case of ASCII letters count as equal.
+  void RequireText(std::string_view text);
 
   // Returns true if the record matches all requirements.
   bool Matches(const RecordView& record) const;
@@ -28,8 +33,12 @@ class RecordFilter {
     std::optional<std::string> value;
   };
 
+  bool HasText(const RecordView& record) const;
+
   std::optional<std::string> key_;
   std::vector<Header> headers_;
+  // In lower case.
+  std::string text_;
 };
 
 }  // namespace conclave::tools
