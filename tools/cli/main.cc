@@ -14,6 +14,7 @@
 #include "tools/cli/cert/commands.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/completion/commands.h"
+#include "tools/cli/console/commands.h"
 #include "tools/cli/consume/commands.h"
 #include "tools/cli/group/commands.h"
 #include "tools/cli/node/commands.h"
@@ -67,6 +68,7 @@ int main(int argc, char** argv) {
           ->ShowDefault();
   Run run;
   AddClusterCommands(root, globals, run);
+  AddConsoleCommand(root, globals, run);
   AddTopicCommands(root, globals, run);
   AddProduceCommand(root, globals, run);
   AddConsumeCommand(root, globals, run);

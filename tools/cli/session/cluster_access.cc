@@ -138,6 +138,15 @@ absl::StatusOr<ClusterAccess> FindCluster(const Globals& globals) {
   return ClusterAccess{std::move(addresses), std::move(security)};
 }
 
+absl::StatusOr<client::ClientConfig> FindClusterWithoutLogin(const Globals& globals) {
+  ASSIGN_OR_RETURN(auto addresses, FindAddresses(globals));
+  ASSIGN_OR_RETURN(const auto config, FindConfig(globals, addresses));
+  client::ClientConfig cluster = {
+      .bootstrap = std::move(addresses), .tls = config.UsesTls(), .ca_file = config.ca_file};
+  RETURN_IF_ERROR(client::LoadCredentials(cluster).status());
+  return cluster;
+}
+
 int ReportNoCluster(const absl::Status& status) {
   const int code = Report(status);
   switch (ErrorCodeOf(status)) {

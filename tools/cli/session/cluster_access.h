@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "client/config/client_config.h"
 #include "common/transport/client_security.h"
 #include "tools/cli/base/cli.h"
 
@@ -33,6 +34,10 @@ struct ClusterAccess {
 // credentials are malformed; NETWORK_EXCEPTION if the local cluster is stopped;
 // INCONSISTENT_CLUSTER_ID if another cluster uses its addresses.
 absl::StatusOr<ClusterAccess> FindCluster(const Globals& globals);
+// Like FindCluster(), but returns only the addresses, the use of TLS and the authority. It does not
+// read the files of a login.
+absl::StatusOr<client::ClientConfig> FindClusterWithoutLogin(const Globals& globals);
+
 // Reports an error of FindCluster() and returns the exit code for it.
 int ReportNoCluster(const absl::Status& status);
 

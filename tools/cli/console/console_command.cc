@@ -1,0 +1,94 @@
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <thread>
+
+#include "common/config/endpoint.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/base/stop_signal.h"
+#include "tools/cli/console/commands.h"
+#include "tools/cli/console/server/console_server.h"
+#include "tools/cli/session/cluster_access.h"
+
+namespace conclave::tools {
+
+namespace {
+
+struct ConsoleArguments {
+  std::string listen = "127.0.0.1:7500";
+  console::ConsoleOptions options;
+};
+
+std::string CheckListenAddress(const std::string& text) {
+  return std::string(ParseEndpoint(text).status().message());
+}
+
+// Brings a host name into the form in which the console compares it.
+std::string ToCanonicalHost(std::string& text) {
+  const auto address = ParseEndpoint(text + ":443");
+  if (!address.ok())
+    return "\"" + text + "\" is no host name; give it without a protocol and a port";
+  text = address->host;
+  return "";
+}
+
+int ServeConsole(const Globals& globals, console::ConsoleOptions options) {
+  auto cluster = FindClusterWithoutLogin(globals);
+  if (!cluster.ok()) return ReportNoCluster(cluster.status());
+  options.cluster = *std::move(cluster);
+  const StopSignal stop;
+  const auto server = console::ConsoleServer::Start(std::move(options));
+  if (!server.ok()) return Report(server.status());
+  if (globals.json()) {
+    PrintJson({{"console", (*server)->url()}});
+  } else {
+    std::cout << "The console is at " << (*server)->url() << "\n";
+  }
+  std::cout.flush();
+  while (stop.received() == 0) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+    (*server)->Maintain();
+  }
+  return kDone;
+}
+
+}  // namespace
+
+void AddConsoleCommand(Command& root, const Globals& globals, Run& run) {
+  const auto arguments = std::make_shared<ConsoleArguments>();
+  Command* command = root.AddCommand(
+      "console",
+      "Serve the web console, which shows the cluster, its records and its groups in a browser");
+  command->AddOption("--listen", arguments->listen, "Address on which the console listens")
+      ->ValueName("HOST:PORT")
+      ->Check({CheckListenAddress})
+      ->ShowDefault();
+  command->AddFlag("--read-only", arguments->options.is_read_only,
+                   "Refuse all changes, whatever permissions the user has");
+  command
+      ->AddOption("--tls-dir", arguments->options.tls_dir,
+                  "Serve HTTPS with the files tls.crt and tls.key in this directory")
+      ->ValueName("DIR")
+      ->Check(NotEmpty())
+      ->Suggest(Suggestion::kFiles);
+  command
+      ->AddOption("--host-name", arguments->options.host_names,
+                  "Further name under which browsers reach the console (repeatable). The names in "
+                  "the certificate, the host of --listen and localhost always work")
+      ->ValueName("NAME")
+      ->OneValuePerUse()
+      ->Transform(ToCanonicalHost);
+  command->Footer(
+      "If the cluster has TLS, each user logs in with their own password or token, and has their "
+      "own permissions. The console uses only the addresses and ca.file of the credentials file, "
+      "never its login.\nAn address beyond loopback needs --tls-dir and a cluster with "
+      "logins.\nThe console runs until SIGINT or SIGTERM. 'conclave cluster start' starts one for "
+      "a local cluster.");
+  command->OnParsed([&globals, &run, arguments] {
+    arguments->options.listen = *ParseEndpoint(arguments->listen);
+    run = [&globals, arguments] { return ServeConsole(globals, arguments->options); };
+  });
+}
+
+}  // namespace conclave::tools
