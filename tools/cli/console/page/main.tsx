@@ -1,1 +1,36 @@
-import "./style.css";
+import "bootstrap5/css/bootstrap.css";
+import "./style/theme.css";
+import "./style/icons.css";
+import "./style/frame.css";
+import "./style/parts.css";
+import "./style/views.css";
+
+import { useEffect, useState } from "react";
+import { createRoot } from "react-dom/client";
+import { ApiError, call, SESSION_ENDED, toApiError } from "./data/api";
+import type { SessionState } from "./data/messages";
+import { Source } from "./data/source";
+import { Frame } from "./frame/frame";
+import { Login } from "./frame/login";
+import { Routes } from "./frame/routes";
+import { ErrorNotice, SessionContext } from "./parts/basics";
+
+function App() {
+  const [session, setSession] = useState<SessionState>();
+  const [error, setError] = useState<ApiError>();
+  useEffect(() => void call<SessionState>("GetSession").then(setSession, (thrown) => setError(toApiError(thrown))), []);
+  if (!session) return <main className="login">{error && <ErrorNotice error={error} />}</main>;
+  if (!session.isReady) return <Login onLogin={setSession} />;
+  return (
+    <SessionContext.Provider value={session}>
+      <Frame>
+        <Routes />
+      </Frame>
+    </SessionContext.Provider>
+  );
+}
+
+// A reload removes all data of the previous user, and then shows the login.
+window.addEventListener(SESSION_ENDED, () => location.reload(), { once: true });
+document.addEventListener("visibilitychange", Source.refreshAll);
+createRoot(document.getElementById("root")!).render(<App />);

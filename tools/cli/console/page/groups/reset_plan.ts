@@ -1,0 +1,26 @@
+// Finds the new offsets of a group. The dialog shows them, and then commits exactly these.
+import { ApiError, call, checkItems } from "../data/api";
+import type { OffsetResult } from "../data/messages";
+
+export type Target = { kind: "beginning" | "end" } | { kind: "time"; ms: number } | { kind: "offset"; offset: number };
+export type NewOffset = { topic: string; partition: number; offset: number; logStart: number };
+
+/** Follows the rules of `conclave offsets set`. Throws an error if an offset is outside a log. */
+export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
+  const { topic, partition } = result;
+  const [found, logStart, end] = [result.offset, result.logStartOffset, result.highWatermark].map(Number);
+  // If no record is that new, the group continues with the next record that arrives.
+  const offset = target.kind === "offset" ? target.offset : found < 0 ? end : found;
+  if (offset < logStart || offset > end) {
+    throw new ApiError("OFFSET_OUT_OF_RANGE", `partition ${partition} of ${topic} has the offsets from ${logStart} to ${end}; use an offset in this range, or choose another partition`);
+  }
+  return { topic, partition, offset, logStart };
+}
+
+export async function planReset(partitions: { topic: string; partition: number }[], target: Target, signal: AbortSignal) {
+  const place = target.kind === "time" ? { spec: "OFFSET_SPEC_TIMESTAMP", timestampMs: target.ms } : { spec: target.kind === "beginning" ? "OFFSET_SPEC_EARLIEST" : "OFFSET_SPEC_LATEST" };
+  const request = { partitions: partitions.map(({ topic, partition }) => ({ topic, partition, ...place })) };
+  const results = (await call<{ partitions: OffsetResult[] }>("ListOffsets", request, signal)).partitions;
+  checkItems(results.map((result) => result.error));
+  return results.map((result) => newOffsetOf(result, target));
+}

@@ -1,0 +1,72 @@
+import { FormEvent, ReactNode, useId, useLayoutEffect, useRef, useState } from "react";
+import { createPortal } from "react-dom";
+import { ApiError, NO_CONSOLE, toApiError } from "../data/api";
+import { Source } from "../data/source";
+import { CommandLine, ErrorNotice, Notice } from "./basics";
+
+/** The window gets this event after a change. Its `detail` is the message for the user. */
+export const CHANGE_DONE = "conclave-change-done";
+
+interface DialogProps {
+  title: string;
+  /** The text of the button that makes the change. */
+  action: string;
+  isDangerous?: boolean;
+  isDisabled?: boolean;
+  isWide?: boolean;
+  command: string;
+  /** Makes the change, and returns the message for the user. */
+  submit: () => Promise<string>;
+  close: () => void;
+  children: ReactNode;
+}
+
+/** A modal form for one change. It stays open and keeps its input if the change fails. */
+export function Dialog(props: DialogProps) {
+  const element = useRef<HTMLDialogElement>(null);
+  const titleId = useId();
+  const [isBusy, setBusy] = useState(false);
+  const [error, setError] = useState<ApiError>();
+  useLayoutEffect(() => {
+    const dialog = element.current!;
+    dialog.showModal();
+    return () => dialog.close();
+  }, []);
+
+  async function submit(event: FormEvent) {
+    event.preventDefault();
+    event.stopPropagation();
+    if (isBusy || props.isDisabled) return;
+    setBusy(true);
+    setError(undefined);
+    try {
+      window.dispatchEvent(new CustomEvent(CHANGE_DONE, { detail: await props.submit() }));
+      props.close();
+    } catch (thrown) {
+      setError(toApiError(thrown));
+      setBusy(false);
+    }
+    Source.refreshAll();
+  }
+
+  return createPortal(
+    // The user must see the outcome of a running change, so Escape does nothing meanwhile.
+    <dialog ref={element} className={props.isWide ? "wide" : ""} aria-labelledby={titleId} onCancel={(event) => isBusy && event.preventDefault()} onClose={props.close}>
+      <form onSubmit={submit}>
+        <h2 id={titleId}>{props.title}</h2>
+        {props.children}
+        {error && <ErrorNotice error={error} />}
+        {error?.code === NO_CONSOLE && <Notice tone="warning">The change may have been made. Check that before you try again.</Notice>}
+        <CommandLine text={props.command} />
+        <footer>
+          <button type="button" className="btn btn-plain" disabled={isBusy} onClick={props.close}>Cancel</button>
+          <button className={`btn ${props.isDangerous ? "btn-danger" : "btn-primary"}`} disabled={isBusy || props.isDisabled}>
+            {isBusy && <span className="spinner-border spinner-border-sm" />}
+            {props.action}
+          </button>
+        </footer>
+      </form>
+    </dialog>,
+    document.body
+  );
+}

@@ -1,0 +1,85 @@
+import { useEffect, useMemo, useState } from "react";
+import { ApiError, toApiError } from "../data/api";
+import { Badge, CopyButton, ErrorNotice, Loading, Notice } from "../parts/basics";
+import { Link, topicUrl } from "../parts/router";
+import { asText, fromBase64, hex, hexDump, layOutJson, visible } from "../text/bytes";
+import { dateTime, size } from "../text/format";
+import { readWholeRecord } from "./reading";
+import type { Row } from "./record_search";
+
+const MAX_DUMP_BYTES = 64 << 10;
+const MAX_COLOURED_PIECES = 20_000;
+const MAX_HEADERS = 200;
+
+/** Shows a key, a header or the beginning of a value in one line. */
+export function BytesText({ base64, isShortened, limit = 300 }: { base64?: string; isShortened: boolean; limit?: number }) {
+  if (base64 === undefined || base64 === "") return <span className="absent">{base64 === undefined ? "null" : "empty"}</span>;
+  const bytes = fromBase64(base64);
+  const text = asText(bytes, isShortened);
+  if (text !== undefined) return <>{visible(text.slice(0, limit))}{text.length > limit && "…"}</>;
+  return <><Badge tone="neutral">binary</Badge> <span className="muted">{hex(bytes.subarray(0, limit / 4))}{bytes.length > limit / 4 && " …"}</span></>;
+}
+
+function Value({ row }: { row: Row }) {
+  const { value } = row.record;
+  const { bytes, text, json } = useMemo(() => {
+    const bytes = fromBase64(value ?? "");
+    const text = asText(bytes, bytes.length < Number(row.valueBytes));
+    return { bytes, text, json: text === undefined ? undefined : layOutJson(text) };
+  }, [value]);
+  const forms = [...(json ? ["JSON"] : []), ...(text === undefined ? [] : ["Text"]), "Hex"];
+  const [chosen, choose] = useState("");
+  const form = forms.includes(chosen) ? chosen : forms[0];
+  if (!value) return <p className="muted">{value === undefined ? "The value is null. In a compacted topic, this deletes the key." : "The value is empty."}</p>;
+  return (
+    <div className="value">
+      <div className="value-bar">
+        <div className="segments" role="group" aria-label="Form of the value">
+          {forms.map((each) => <button key={each} type="button" aria-pressed={each === form} onClick={() => choose(each)}>{each}</button>)}
+        </div>
+        <span className="muted">{form === "Hex" && bytes.length > MAX_DUMP_BYTES && `First ${size(MAX_DUMP_BYTES)} of `}{size(row.valueBytes)}</span>
+        <CopyButton text={text ?? value} label={text === undefined ? "Copy the value in Base64" : "Copy the value"} />
+      </div>
+      <pre tabIndex={0} className={form === "Hex" ? "dump" : ""}>
+        {form === "Hex" && hexDump(bytes.subarray(0, MAX_DUMP_BYTES))}
+        {form === "Text" && visible(text!)}
+        {form === "JSON" && (json!.length > MAX_COLOURED_PIECES ? json!.map((piece) => piece.text).join("") : json!.map((piece, index) => <span key={index} className={`json-${piece.kind}`}>{piece.text}</span>))}
+      </pre>
+    </div>
+  );
+}
+
+export function RecordDetails({ topic, preview }: { topic: string; preview: Row }) {
+  const [whole, setWhole] = useState(preview.isShortened ? undefined : preview);
+  const [error, setError] = useState<ApiError>();
+  useEffect(() => {
+    const controller = new AbortController();
+    if (!whole) readWholeRecord(topic, preview, controller.signal).then(setWhole, (thrown) => setError(toApiError(thrown)));
+    return () => controller.abort();
+  }, []);
+  if (!whole && !error) return <Loading />;
+  const row = whole ?? preview;
+  const { key, headers, offset, timestampMs } = row.record;
+  return (
+    <div className="record-details">
+      {error && <ErrorNotice error={error} />}
+      {((whole && row.isShortened) || headers.length > MAX_HEADERS) && <Notice tone="warning">The record is too large to show completely. Use conclave consume to get all of it.</Notice>}
+      <Value row={row} />
+      <dl>
+        <dt>Key</dt>
+        <dd className="mono"><BytesText base64={key} isShortened={row.isShortened} limit={4096} /></dd>
+        <dt>Headers</dt>
+        <dd className="mono">
+          {headers.length === 0 && <span className="absent">none</span>}
+          {headers.slice(0, MAX_HEADERS).map((header, index) => (
+            <div key={index}><span className="json-name">{visible(header.key.slice(0, 1024))}</span>: <BytesText base64={header.value} isShortened={row.isShortened} limit={4096} /></div>
+          ))}
+        </dd>
+        <dt>Timestamp</dt>
+        <dd>{dateTime(timestampMs)} <span className="muted">({timestampMs})</span></dd>
+        <dt>Position</dt>
+        <dd><Link href={`${topicUrl(topic)}?start=offset&at=${offset}&partition=${row.partition}`}>Partition {row.partition}, offset {offset}</Link></dd>
+      </dl>
+    </div>
+  );
+}

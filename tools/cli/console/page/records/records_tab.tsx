@@ -1,0 +1,89 @@
+import { useCallback, useState } from "react";
+import type { Topic } from "../data/messages";
+import { Badge, Card, Empty, ErrorNotice, Loading, Meter, Notice } from "../parts/basics";
+import { navigate, topicUrl, withQuery } from "../parts/router";
+import { counted, duration, number, ranges, sentence, size } from "../text/format";
+import { hasFilter, Query, queryOf } from "./query";
+import { QueryForm } from "./query_form";
+import { Failure, RUN_LIMITS } from "./reading";
+import { RecordTable } from "./record_table";
+import { useLive } from "./use_live";
+import { useSearch } from "./use_search";
+
+type ResultProps = { topic: string; partitions: number[]; query: Query };
+
+function Failures({ failures }: { failures: Failure[] }) {
+  if (failures.length === 0) return null;
+  const title = `Records of ${failures.length === 1 ? "partition" : "partitions"} ${ranges(failures.map((failure) => failure.partition))} are missing.`;
+  return <Notice tone="warning" title={title}>{sentence(failures[0].error.message)}</Notice>;
+}
+
+function NoRecords({ query }: { query: Query }) {
+  if (query.key) return <Empty icon="search" title="No record has this key">The key must be exactly equal. To find a part of a key, enter it as text.</Empty>;
+  if (hasFilter(query)) return <Empty icon="search" title="No record matches" />;
+  return query.at ? <Empty icon="records" title="No records from here on" /> : <Empty icon="records" title="No records yet">Send a record, or choose Live to watch new ones arrive.</Empty>;
+}
+
+function SearchResult({ topic, partitions, query }: ResultProps) {
+  const { search, rows, failures, error, isRunning, isComplete, hasMore, stop, more } = useSearch(topic, partitions, query);
+  const searched = search ? search.total - search.remaining : 0;
+  const found = hasFilter(query) ? `${number(rows.length)} found. Searched ${number(searched)} of ${counted(search?.total ?? 0, "offset")}.` : `${counted(rows.length, "record")} shown.`;
+  const isCutShort = !isRunning && !isComplete && !error?.isDenial;
+  return (
+    <>
+      {(isRunning || isCutShort || rows.length > 0 || hasFilter(query)) && !error?.isDenial && (
+        <div className="search-status" role="status" aria-busy={isRunning}>
+          <span>{search ? found : isRunning && "Starting…"}</span>
+          {(isRunning || isCutShort) && <Meter share={searched / (search?.total ?? 1)} label="Progress of the search" />}
+          {isRunning && <button type="button" className="btn btn-plain btn-sm" onClick={stop}>Stop</button>}
+          {isCutShort && !error && failures.length === 0 && <span>The search is not finished. It pauses after {duration(RUN_LIMITS.ms)} or {size(RUN_LIMITS.bytes)}.</span>}
+          {isCutShort && <button type="button" className="btn btn-plain btn-sm" onClick={more}>Continue</button>}
+        </div>
+      )}
+      {error && <ErrorNotice error={error} />}
+      {!isRunning && !error && <Failures failures={failures} />}
+      {!!search?.unreadable.size && <Notice tone="warning" title="Some records were skipped.">{[...search.unreadable][0]}</Notice>}
+      {rows.length > 0 && <RecordTable topic={topic} rows={rows} />}
+      {rows.length === 0 && !isRunning && isComplete && failures.length === 0 && <NoRecords query={query} />}
+      {isComplete && hasMore && <div className="more"><button type="button" className="btn btn-plain" disabled={isRunning} onClick={more}>Show more</button></div>}
+    </>
+  );
+}
+
+function LiveResult({ topic, partitions, query }: ResultProps) {
+  const [isPaused, setPaused] = useState(false);
+  const { rows, skipped, failures, error } = useLive(topic, partitions, query, isPaused);
+  // New records would push an open one away.
+  const pause = useCallback(() => setPaused(true), []);
+  return (
+    <>
+      <div className="search-status">
+        <Badge tone={isPaused ? "neutral" : error ? "bad" : "good"}>{isPaused ? "Paused" : error ? "Interrupted" : "Following new records"}</Badge>
+        <button type="button" className="btn btn-plain btn-sm" onClick={() => setPaused(!isPaused)}>{isPaused ? "Resume" : "Pause"}</button>
+        {skipped > 0 && <span>Skipped {counted(skipped, "offset")} to keep up.</span>}
+      </div>
+      {error && <ErrorNotice error={error} />}
+      <Failures failures={failures} />
+      {!rows && !error && <Loading />}
+      {rows?.length === 0 && <Empty icon="records" title={hasFilter(query) ? "Waiting for a matching record" : "Waiting for records"} />}
+      {!!rows?.length && <RecordTable topic={topic} rows={rows} onOpen={pause} />}
+    </>
+  );
+}
+
+export function RecordsTab({ topic, query }: { topic: Topic; query: Query }) {
+  const [repetitions, setRepetitions] = useState(0);
+  function apply(next: Query) {
+    const url = withQuery(topicUrl(topic.name), { ...next, start: next.start === "newest" ? "" : next.start });
+    const isSame = JSON.stringify(queryOf(new URL(url, location.href).searchParams)) === JSON.stringify(query);
+    isSame ? setRepetitions(repetitions + 1) : navigate(url);
+  }
+  const partitions = query.partition ? [Number(query.partition)] : topic.partitions.map(({ partition }) => partition);
+  const Result = query.start === "live" ? LiveResult : SearchResult;
+  return (
+    <Card>
+      <QueryForm topic={topic} query={query} apply={apply} />
+      <Result key={JSON.stringify([query, repetitions])} topic={topic.name} partitions={partitions} query={query} />
+    </Card>
+  );
+}

@@ -1,0 +1,61 @@
+// Shows the bytes of records. They are untrusted: they must never become markup, hide other text, or
+// make the page hang.
+
+const INVISIBLE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
+
+export const fromBase64 = (text: string) => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
+
+/** Returns the UTF-8 bytes of a text in Base64. */
+export const toBase64 = (text: string) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
+
+/** Returns the text, or undefined for binary data. The bytes of a shortened value may end inside a character. */
+export function asText(bytes: Uint8Array, isShortened = false) {
+  try {
+    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: isShortened });
+    // Log lines may have carriage returns, and escape sequences for colours.
+    return /[\u0000-\u0008\u000e-\u001a\u001c-\u001f]/.test(text) ? undefined : text;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes control characters, and characters that reverse the direction of text, as escape sequences. */
+export const visible = (text: string) =>
+  text.replace(/\r(?=\n|$)/g, "").replace(INVISIBLE, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+export const hex = (bytes: Uint8Array) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
+
+/** Returns lines with a position, 16 bytes, and their ASCII characters. */
+export function hexDump(bytes: Uint8Array) {
+  const lines: string[] = [];
+  for (let at = 0; at < bytes.length; at += 16) {
+    const part = bytes.subarray(at, at + 16);
+    const letters = Array.from(part, (byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : ".")).join("");
+    lines.push(`${at.toString(16).padStart(6, "0")}  ${hex(part).padEnd(47)}  ${letters}`);
+  }
+  return lines.join("\n");
+}
+
+export type JsonPiece = { kind: "name" | "string" | "literal" | "layout"; text: string };
+
+/**
+ * Lays out a JSON object or array; returns undefined for any other text. It copies the tokens, because
+ * JSON.stringify() would round large numbers and drop repeated names.
+ */
+export function layOutJson(text: string): JsonPiece[] | undefined {
+  try {
+    if (!/^\s*[[{]/.test(text) || !JSON.parse(text)) return undefined;
+    const tokens = text.match(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g)!;
+    let depth = 0;
+    const lineBreak = () => "\n" + "  ".repeat(Math.min(depth, 20));
+    return tokens.map((token, index): JsonPiece => {
+      if (token === "{" || token === "[") return { kind: "layout", text: token + (depth++, lineBreak()) };
+      if (token === "}" || token === "]") return { kind: "layout", text: (depth--, lineBreak()) + token };
+      if (token === "," || token === ":") return { kind: "layout", text: token === "," ? "," + lineBreak() : ": " };
+      if (token[0] !== '"') return { kind: "literal", text: token.replace(/\s/g, "") };
+      return { kind: tokens[index + 1] === ":" ? "name" : "string", text: visible(token) };
+    });
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,106 @@
+import { useState } from "react";
+import { ApiError, call, checkItems, toApiError } from "../data/api";
+import type { ItemError, Setting, Topic } from "../data/messages";
+import { bind, Check, Field, Notice } from "../parts/basics";
+import { Dialog } from "../parts/dialog";
+import { navigate } from "../parts/router";
+import { command } from "../text/command";
+import { counted } from "../text/format";
+import { settingText } from "./setting_text";
+
+type Close = { close: () => void };
+type TopicResults = { topics: { error?: ItemError }[] };
+
+export const linesOf = (text: string) => text.split("\n").map((line) => line.trim()).filter(Boolean);
+
+/** Splits lines of the form name=value, and throws an error for any other line. */
+export function pairsOf(text: string): [string, string][] {
+  return linesOf(text).map((line) => {
+    const equals = line.indexOf("=");
+    if (equals <= 0) throw new ApiError("INVALID_REQUEST", `the line "${line}" is not of the form name=value`);
+    return [line.slice(0, equals).trim(), line.slice(equals + 1).trim()];
+  });
+}
+
+export function CreateTopicDialog({ close }: Close) {
+  const [name, setName] = useState("");
+  const [partitions, setPartitions] = useState("1");
+  const [replicas, setReplicas] = useState("");
+  const [settings, setSettings] = useState("");
+  async function submit() {
+    const topic = { name, partitions: Number(partitions), replicationFactor: replicas ? Number(replicas) : undefined, configs: Object.fromEntries(pairsOf(settings)) };
+    checkItems((await call<TopicResults>("CreateTopics", { topics: [topic] })).topics.map((result) => result.error));
+    return `Created the topic ${name}.`;
+  }
+  return (
+    <Dialog title="Create a topic" action="Create" close={close} submit={submit} command={command("topic create", [name || "NAME"], { partitions, replicas, config: linesOf(settings) })}>
+      <Field label="Name"><input className="form-control" required {...bind(name, setName)} /></Field>
+      <div className="fields">
+        <Field label="Partitions" hint="You can add more later."><input type="number" min={1} className="form-control" required {...bind(partitions, setPartitions)} /></Field>
+        <Field label="Replicas" hint="Default: 3, if there are enough brokers."><input type="number" min={1} className="form-control" {...bind(replicas, setReplicas)} /></Field>
+      </div>
+      <Field label="Settings" hint="Optional. One setting on each line."><textarea rows={2} className="form-control mono" placeholder="retention.ms=7d" {...bind(settings, setSettings)} /></Field>
+    </Dialog>
+  );
+}
+
+export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
+  const [typed, setTyped] = useState("");
+  async function submit() {
+    checkItems((await call<TopicResults>("DeleteTopics", { names: [topic.name] })).topics.map((result) => result.error));
+    navigate("/topics");
+    return `Deleted the topic ${topic.name}.`;
+  }
+  return (
+    <Dialog title={`Delete the topic ${topic.name}`} action="Delete topic" isDangerous isDisabled={typed !== topic.name} close={close} submit={submit} command={command("topic delete", [topic.name])}>
+      <Notice tone="warning">This deletes all records in {counted(topic.partitions.length, "partition")}. You cannot undo it.</Notice>
+      <Field label="Type the name of the topic to confirm"><input className="form-control" {...bind(typed, setTyped)} /></Field>
+    </Dialog>
+  );
+}
+
+export function AddPartitionsDialog({ topic, close }: { topic: Topic } & Close) {
+  const [partitions, setPartitions] = useState(String(topic.partitions.length + 1));
+  async function submit() {
+    await call("CreatePartitions", { topic: topic.name, partitions: Number(partitions) });
+    return `The topic ${topic.name} has ${partitions} partitions now.`;
+  }
+  return (
+    <Dialog title="Add partitions" action="Add partitions" close={close} submit={submit} command={command("topic alter", [topic.name], { partitions })}>
+      <Field label="New number of partitions" hint={`The topic has ${topic.partitions.length} now.`}>
+        <input type="number" min={topic.partitions.length + 1} className="form-control" required {...bind(partitions, setPartitions)} />
+      </Field>
+      <Notice tone="warning">Records with the same key may then go to another partition than before. You cannot remove partitions.</Notice>
+    </Dialog>
+  );
+}
+
+export function SettingDialog({ topic, setting, close }: { topic: string; setting: Setting } & Close) {
+  const { key } = setting;
+  const [value, setValue] = useState(setting.value);
+  const [usesDefault, setUsesDefault] = useState(false);
+  // The cluster decides whether a change can delete records. A consent counts only for the value that it has refused.
+  const change = usesDefault ? "default" : `=${value}`;
+  const [refusedChange, setRefusedChange] = useState<string>();
+  const [acceptedChange, setAcceptedChange] = useState<string>();
+  const allowDeletion = acceptedChange === change;
+  async function submit() {
+    try {
+      await call("AlterConfigs", { resource: "CONFIG_RESOURCE_TOPIC", name: topic, allowDeletion, ...(usesDefault ? { unset: [key] } : { set: { [key]: value.trim() } }) });
+    } catch (error) {
+      if (toApiError(error).code === "POLICY_VIOLATION") setRefusedChange(change);
+      throw error;
+    }
+    return `Changed ${key} of the topic ${topic}.`;
+  }
+  const options = { ...(usesDefault ? { unset: key } : { set: `${key}=${value}` }), "allow-deletion": allowDeletion };
+  const hint = key.endsWith(".ms") ? "Milliseconds, or a number with a unit, such as 7d." : key.endsWith(".bytes") ? "Bytes, or a number with a unit, such as 1GiB." : undefined;
+  return (
+    <Dialog title={`Change ${key}`} action="Save" isDangerous={allowDeletion} close={close} submit={submit} command={command("topic alter", [topic], options)}>
+      <p className="muted">{setting.documentation}</p>
+      <Field label="Value" hint={hint}><input className="form-control mono" disabled={usesDefault} {...bind(value, setValue)} /></Field>
+      <Check checked={usesDefault} set={setUsesDefault}>Use the default: {settingText(key, setting.defaultValue) || "empty"}</Check>
+      {refusedChange === change && <Check checked={allowDeletion} set={(checked) => setAcceptedChange(checked ? change : undefined)}>Allow this change to delete records</Check>}
+    </Dialog>
+  );
+}
