@@ -17,12 +17,16 @@ namespace {
 
 class HttpServerTest : public testing::Test {
  protected:
-  HttpServerTest() {
+  explicit HttpServerTest(size_t max_body_bytes = 0) {
     auto server = HttpServer::Start(
-        {"127.0.0.1", 0}, [this](const HttpRequest& request, const HttpServer::Respond& respond) {
+        {"127.0.0.1", 0},
+        [this](const HttpRequest& request, const HttpServer::Respond& respond) {
           last_ = request;
-          respond([path = request.path] { return HttpResponse{200, "page " + path}; });
-        });
+          respond([path = request.path] {
+            return HttpResponse{200, "page " + path, "text/plain", {{"X-Page", "1"}}};
+          });
+        },
+        {}, {"--listen", max_body_bytes});
     EXPECT_TRUE(server.ok()) << server.status();
     server_ = *std::move(server);
   }
@@ -63,6 +67,30 @@ TEST_F(HttpServerTest, AnswersARequest) {
   EXPECT_NE(response.find("\r\n\r\npage /a b"), std::string::npos) << response;
   EXPECT_EQ(last_.query.at("topic"), "x/y");
   EXPECT_EQ(last_.query.at("empty"), "");
+}
+
+class HttpPostTest : public HttpServerTest {
+ protected:
+  HttpPostTest() : HttpServerTest(100'000) {}
+};
+
+TEST_F(HttpPostTest, PassesOnHeadersAndTheBody) {
+  const std::string body(100'000, 'b');
+  const std::string response = Send(
+      "POST /a HTTP/1.1\r\nHOST: a\r\nHost: b\r\nConnection: close\r\nContent-Length: "
+      "100000\r\n\r\n" +
+      body);
+  EXPECT_NE(response.find("\r\nX-Page: 1\r\n"), std::string::npos) << response;
+  EXPECT_EQ(last_.method, "POST");
+  EXPECT_EQ(last_.Header("host"), "a,b");
+  EXPECT_EQ(last_.Header("origin"), "");
+  EXPECT_EQ(last_.body, body);
+}
+
+TEST_F(HttpPostTest, RefusesALargerBodyAndOtherMethods) {
+  EXPECT_EQ(Send("POST / HTTP/1.1\r\nContent-Length: 100001\r\n\r\n").substr(0, 12),
+            "HTTP/1.1 413");
+  EXPECT_EQ(Send("OPTIONS / HTTP/1.1\r\nConnection: close\r\n\r\n").substr(0, 12), "HTTP/1.1 405");
 }
 
 TEST_F(HttpServerTest, AnswersSeveralRequestsOnOneConnection) {

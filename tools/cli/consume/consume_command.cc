@@ -135,8 +135,8 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
                       ->ValueName("TIME");
   Option* tail = consume
                      .AddOption("--tail", arguments.tail,
-                                "Print the last N records of each partition and exit. --key and "
-                                "--header select from these records")
+                                "Print the last N records of each partition and exit. --key, "
+                                "--header and --contains select from these records")
                      ->Check(WholeNumber(0))
                      ->ValueName("N");
   beginning->Excludes(offset)->Excludes(since)->Excludes(tail);

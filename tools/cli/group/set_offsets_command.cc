@@ -1,5 +1,6 @@
 #include "tools/cli/group/set_offsets_command.h"
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -29,6 +30,7 @@ struct SetOffsetsArguments {
   std::string to;
   int64_t timestamp = -1;
   bool dry_run = false;
+  bool no_skip = false;
 };
 
 ValueCheck Position() {
@@ -102,6 +104,13 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
   return now;
 }
 
+void KeepLowerOffsets(const GroupNow& group, Targets& targets) {
+  for (auto& [partition, target] : targets) {
+    const auto committed = group.committed.find(partition);
+    if (committed != group.committed.end()) target = std::min(target, Offset(committed->second));
+  }
+}
+
 absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
                     const Targets& targets) {
   std::vector<v1::OffsetCommit> offsets;
@@ -151,6 +160,7 @@ int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto before = FindGroup(session, arguments);
     if (!before.ok()) return Report(before.status());
+    if (arguments.no_skip) KeepLowerOffsets(*before, *targets);
     if (!arguments.dry_run) {
       const absl::Status committed = Commit(session, arguments, *targets);
       if (!committed.ok()) return Report(committed);
@@ -202,6 +212,9 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
                   "Change only this partition (repeatable; default: all partitions)")
       ->OneValuePerUse()
       ->Check(Range(0, INT32_MAX));
+  command->AddFlag(
+      "--no-skip", arguments->no_skip,
+      "Keep a committed offset that is lower than the new one, so that the group skips no record");
   command->AddFlag("--dry-run", arguments->dry_run, "Show the new offsets without setting them");
   command->OnParsed([&globals, &run, arguments, to, timestamp] {
     if (to->count() + timestamp->count() == 0) {

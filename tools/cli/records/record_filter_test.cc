@@ -38,6 +38,17 @@ TEST(RecordFilterTest, AllHeadersMustMatch) {
   EXPECT_TRUE(filter.Matches(Record(std::nullopt, {{"a", "x"}, {"b", "1"}, {"b", "1=2"}})));
 }
 
+TEST(RecordFilterTest, ATextMayBeInTheKeyTheValueOrAHeaderValue) {
+  RecordFilter filter;
+  filter.RequireText("Order-7");
+  EXPECT_TRUE(filter.Matches(Record("my order-77")));
+  EXPECT_TRUE(filter.Matches(Record(std::nullopt, {{"a", std::nullopt}, {"b", "ORDER-7"}})));
+  EXPECT_FALSE(filter.Matches(Record("order-", {{"order-7", "7"}})));
+  RecordView record;
+  record.value = std::string_view("\0order-7", 8);
+  EXPECT_TRUE(filter.Matches(record));
+}
+
 TEST(RecordFilterTest, AnEmptyHeaderValueIsNotNull) {
   RecordFilter filter;
   filter.RequireHeader("a=");

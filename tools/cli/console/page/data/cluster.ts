@@ -1,4 +1,5 @@
 // The sources for the state of the cluster as a whole.
+import { compareNames } from "../text/format";
 import { call } from "./api";
 import type { Broker, BrokerState, Health, Placement, Quorum } from "./messages";
 import { describeChanges } from "./placement_changes";
@@ -17,6 +18,7 @@ export interface PlacementHistory extends Placement {
 export const placement: Source<PlacementHistory> = new Source(async (previous) => {
   const answer = await call<Placement>("GetPlacement", { knownVersion: previous?.version });
   if (answer.version === previous?.version) return previous;
+  answer.topics.sort((a, b) => compareNames(a.name, b.name));
   const { changed, texts } = describeChanges(previous ?? answer, answer);
   if (previous) refreshAfterChange();
   return {

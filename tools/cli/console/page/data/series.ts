@@ -22,12 +22,20 @@ export function rate(before: string | undefined, after: string | undefined, elap
   return growth >= 0 && elapsedMs > 0 && elapsedMs <= MAX_PAUSE_MS ? (growth * 1000) / elapsedMs : undefined;
 }
 
-/** Returns the change of a value each second over the last minute; undefined if that is unknown. */
+/**
+ * Returns the change of a value each second over the last minute; undefined if that is unknown. A lag
+ * rises between two commits and then falls back, so a change within such swings counts as 0.
+ */
 export function trend(series: Point[] = []) {
-  const known = series.filter((point) => point.y !== null);
-  const last = known[known.length - 1];
-  const first = known.find((point) => point.x >= last.x - 60_000);
-  return first && last.x - first.x >= 1000 ? ((last.y! - first.y!) * 1000) / (last.x - first.x) : undefined;
+  const end = series[series.length - 1]?.x;
+  const known = series.filter((point) => point.y !== null && point.x >= end - 60_000);
+  const [xs, ys] = [known.map((point) => (point.x - end) / 1000), known.map((point) => point.y!)];
+  const seconds = xs[xs.length - 1] - xs[0];
+  if (!(seconds >= 1)) return undefined;
+  // This is the slope of the line with the least squared errors.
+  const [meanX, meanY] = [sum(xs) / xs.length, sum(ys) / ys.length];
+  const slope = sum(xs.map((x, at) => (x - meanX) * (ys[at] - meanY))) / sum(xs.map((x) => (x - meanX) ** 2));
+  return Math.abs(slope) * seconds > 0.6 * (Math.max(...ys) - Math.min(...ys)) ? slope : 0;
 }
 
 /** Estimates a quantile of a histogram as Prometheus does; undefined if the histogram is empty. */

@@ -3,14 +3,14 @@ import { ApiError, call, hasFailed, toApiError } from "../data/api";
 import type { GroupDetails, ItemError } from "../data/messages";
 import { sum } from "../data/series";
 import type { Reading } from "../data/source";
-import { bind, Field, Loaded, Notice } from "../parts/basics";
+import { bind, Check, Field, Loaded, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { Column, Table } from "../parts/table";
 import { PartitionOptions, toTimeInput } from "../records/query_form";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
 import { counted, dateTime, number } from "../text/format";
-import { NewOffset, planReset, Target } from "./reset_plan";
+import { NewOffset, planReset, Target, withoutSkips } from "./reset_plan";
 
 const AGES: Record<string, [string, number]> = { "15m": ["15 minutes ago", 15 * 60_000], "1h": ["1 hour ago", 3_600_000], "1d": ["1 day ago", 86_400_000] };
 const OTHER_CHOICES = { time: "A date and time", beginning: "The beginning: read everything again", end: "The end: skip all unread records", offset: "An offset" };
@@ -48,7 +48,7 @@ function Preview({ plan, group }: { plan: NewOffset[]; group: GroupDetails }) {
   const committed = new Map(group.partitions.map((row) => [`${row.topic}/${row.partition}`, row.committed]));
   const rows = plan.map((row) => {
     const before = committed.get(`${row.topic}/${row.partition}`);
-    return { ...row, before, change: before === undefined ? 0 : row.offset - Math.max(Number(before), row.logStart) };
+    return { ...row, before, change: before === undefined ? 0 : Math.max(row.offset, row.logStart) - Math.max(Number(before), row.logStart) };
   });
   const again = sum(rows.map((row) => Math.max(0, -row.change)));
   const skipped = sum(rows.map((row) => Math.max(0, row.change)));
@@ -78,7 +78,11 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
   const [partition, setPartition] = useState("");
   const target = useMemo(() => targetOf(choice, time, offset), [choice, time, offset]);
   const ofTopic = group.partitions.filter((row) => !topic || row.topic === topic);
-  const plan = usePlan(ofTopic.filter((row) => !partition || row.partition === Number(partition)), target);
+  const found = usePlan(ofTopic.filter((row) => !partition || row.partition === Number(partition)), target);
+  // A user who goes back in time does not expect that a lagging partition jumps forward.
+  const [prefersNoSkip, setPrefersNoSkip] = useState(true);
+  const neverSkips = target?.kind === "time" && prefersNoSkip;
+  const plan = { ...found, data: found.data && (neverSkips ? withoutSkips(found.data, group.partitions) : found.data) };
 
   async function submit() {
     const offsets = plan.data!.map(({ topic, partition, offset }) => ({ topic, partition, offset, leaderEpoch: -1 }));
@@ -90,7 +94,7 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
   }
 
   const place = target?.kind === "time" ? { timestamp: choice === "time" ? new Date(target.ms).toISOString() : choice } : { to: choice === "offset" ? offset || "OFFSET" : choice };
-  const commands = (topic ? [topic] : topics).map((each) => command("offsets set", [name, each], { ...(choice === "time" && !target ? { timestamp: "TIME" } : place), partition }));
+  const commands = (topic ? [topic] : topics).map((each) => command("offsets set", [name, each], { ...(choice === "time" && !target ? { timestamp: "TIME" } : place), partition, "no-skip": neverSkips }));
   return (
     <Dialog title={`Reset the offsets of ${visible(name)}`} action="Reset offsets" isWide isDisabled={!plan.data || members > 0} close={close} submit={submit} command={commands.join("\n")}>
       {members > 0 && <Notice tone="warning" title={`Stop the ${members === 1 ? "consumer" : `${number(members)} consumers`} of this group first.`}>A running consumer would overwrite the new offsets. This dialog notices when the group has no members.</Notice>}
@@ -118,6 +122,7 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
           </select>
         </Field>
       </div>
+      {target?.kind === "time" && <Check checked={prefersNoSkip} set={setPrefersNoSkip}>Keep the offset of a partition that is further behind, so that no record is skipped</Check>}
       <h3>Preview</h3>
       {target ? <Loaded reading={plan}>{(data) => <Preview plan={data} group={group} />}</Loaded> : <p className="muted">Enter {choice === "time" ? "a time in the past" : "an offset"} to see the preview.</p>}
     </Dialog>

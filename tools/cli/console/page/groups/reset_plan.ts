@@ -1,6 +1,6 @@
 // Finds the new offsets of a group. The dialog shows them, and then commits exactly these.
 import { ApiError, call, checkItems } from "../data/api";
-import type { OffsetResult } from "../data/messages";
+import type { OffsetResult, PartitionLag } from "../data/messages";
 
 export type Target = { kind: "beginning" | "end" } | { kind: "time"; ms: number } | { kind: "offset"; offset: number };
 export type NewOffset = { topic: string; partition: number; offset: number; logStart: number };
@@ -15,6 +15,12 @@ export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
     throw new ApiError("OFFSET_OUT_OF_RANGE", `partition ${partition} of ${topic} has the offsets from ${logStart} to ${end}; use an offset in this range, or choose another partition`);
   }
   return { topic, partition, offset, logStart };
+}
+
+/** Keeps each committed offset that is lower than the new one, like `conclave offsets set --no-skip`. */
+export function withoutSkips(plan: NewOffset[], partitions: PartitionLag[]) {
+  const committed = new Map(partitions.map((row) => [`${row.topic}/${row.partition}`, row.committed]));
+  return plan.map((row) => ({ ...row, offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? Infinity)) }));
 }
 
 export async function planReset(partitions: { topic: string; partition: number }[], target: Target, signal: AbortSignal) {

@@ -41,7 +41,7 @@ function BrokerCard(props: { broker: Broker; isActive: boolean; state?: BrokerSt
         <h3>Broker {broker.brokerId}</h3>
         <BrokerBadge {...props} />
       </header>
-      <div className="muted">{[broker.endpoint, broker.rack && `rack ${broker.rack}`].filter(Boolean).join(" · ")}</div>
+      <div className="muted">{[broker.endpoint, broker.rack && `Rack: ${broker.rack}`].filter(Boolean).join(" · ")}</div>
       {props.children}
       <div className="replica-counts">
         {counted(cells.length, "replica")}, leads {number(leaders)}

@@ -73,6 +73,7 @@ export function LiveChart({ title, lines, format, base = 1000, note, emptyText =
       // A value between two gaps has no line.
       pointRadius: points.map((_, at) => ((points[at - 1]?.y ?? points[at + 1]?.y ?? null) === null ? 2 : 0)),
       clip: 4,
+      order: -index,
       fill: index === 0,
     }));
     chart.current!.update();

@@ -1,6 +1,6 @@
 // A table that sorts its rows and shows them in pages, so that it stays fast with many thousands.
 import { ReactNode, useState } from "react";
-import { number } from "../text/format";
+import { compareNames, number } from "../text/format";
 import { bind, Icon } from "./basics";
 import { useParameter } from "./router";
 
@@ -20,7 +20,6 @@ export function numberColumn<Row>(title: string, value: (row: Row) => string | n
 }
 
 export type Sorting = { title: string; isDescending: boolean };
-const collator = new Intl.Collator("en", { numeric: true });
 
 /** Returns the rows of the present page, and what Table needs to change the page and the order. */
 export function usePages<Row>(allRows: Row[], columns: Column<Row>[], pageSize = 50) {
@@ -29,7 +28,7 @@ export function usePages<Row>(allRows: Row[], columns: Column<Row>[], pageSize =
   const order = columns.find((column) => column.title === sorting?.title)?.order;
   const compare = (a: Row, b: Row) => {
     const [first, second] = (sorting!.isDescending ? [b, a] : [a, b]).map(order!);
-    return typeof first === "string" ? collator.compare(first, String(second)) : Number(first ?? -1) - Number(second ?? -1);
+    return typeof first === "string" ? compareNames(first, String(second)) : Number(first ?? -1) - Number(second ?? -1);
   };
   const page = Math.max(0, Math.min(wantedPage, Math.ceil(allRows.length / pageSize) - 1));
   const rows = (order ? [...allRows].sort(compare) : allRows).slice(page * pageSize, (page + 1) * pageSize);

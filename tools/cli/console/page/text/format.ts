@@ -66,3 +66,6 @@ export function ranges(numbers: number[]) {
   }
   return parts.join(", ");
 }
+
+/** Orders names as people do: "topic-9" comes before "topic-10". */
+export const compareNames = new Intl.Collator("en", { numeric: true }).compare;

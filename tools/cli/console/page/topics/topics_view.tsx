@@ -31,7 +31,7 @@ function TopicTable({ topics, moves }: { topics: Topic[]; moves: Placement["move
     numberColumn("Produced", (topic) => usage(topic)?.receivedRate, byteRate, true),
     numberColumn("Consumed", (topic) => usage(topic)?.sentRate, byteRate, true),
     {
-      title: "Own settings",
+      title: "Changed settings",
       isMinor: true,
       cell: (topic) => ownSettings(settings?.get(topic.name)).map(({ key, value }) => <span key={key} className="chip">{key} = {settingText(key, value)}</span>),
     },

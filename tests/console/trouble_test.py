@@ -1,0 +1,101 @@
+"""Watches a new cluster, failures and a move in the web console."""
+
+from console_harness import BrowserTest, Console
+import test_main
+from conclave_cluster import Cluster
+
+
+class TroubleTest(BrowserTest):
+    """The tests run in the order of their names, and each leaves a healthy cluster."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.start(Cluster())
+
+    def broker(self, number):
+        return self.page.texts(f"[data-broker='{number}']")[0]
+
+    def squares(self, broker, kind):
+        return self.page.run("return document.querySelector(arguments[0])?.getAttribute('d').split('M').length - 1",
+                             f"[data-broker='{broker}'] path.{kind}")
+
+    def test_1_a_new_cluster_explains_its_empty_views(self):
+        for path, text in [("", "There are no partitions yet."), ("topics", "No topics yet"), ("groups", "No consumer groups yet"),
+                           ("transactions", "No transaction is open"), ("balancer", "No replica is moving"),
+                           ("users", "No users yet"), ("acls", "No ACLs yet")]:
+            self.visit("/" + path)
+            self.page.expect(text)
+            self.page.screenshot("empty-" + (path or "overview"))
+
+    def test_2_a_failover_shows_in_every_view(self):
+        self.cluster.must("topic", "create", "safe", "--partitions", 6)
+        self.cluster.must("topic", "create", "single", "--partitions", 3, "--replicas", 1)
+        self.produce("single", [{"key": str(number), "value": "v"} for number in range(30)])
+        self.cluster.must("offsets", "set", "readers", "single", "--to", "beginning")
+        self.visit("/?topic=safe")
+        self.page.expect("The cluster is healthy.")
+        self.page.wait(lambda: self.squares(1, "leader") == 2, "broker 1 leads two partitions")
+
+        self.cluster.kill("broker-1")
+        self.page.wait(lambda: "Down" in self.broker(1) and self.squares(1, "behind") == 6, "broker 1 is down")
+        self.assertEqual(self.squares(2, "leader") + self.squares(3, "leader"), 6)
+        self.page.expect("Broker 1 went down.", "became the leader of", "Next step")
+        self.page.choose("Topic in the map", "All topics")
+        self.page.screenshot("trouble-overview")
+        self.page.click("Topics")
+        self.page.expect_row("safe", "6 under-replicated")
+        self.page.expect_row("single", "1 offline")
+        self.page.screenshot("trouble-topics")
+        self.page.click("single")
+        self.page.expect("are missing.", "records shown.")
+        self.page.screenshot("trouble-records")
+        self.visit("/groups/readers")
+        self.page.expect("1 partition whose leader does not answer")
+        self.page.screenshot("trouble-group")
+        self.page.click("Reset offsets")
+        self.page.expect("no leader")
+
+        self.cluster.restart("broker-1")
+        self.visit("/")
+        self.page.expect("The cluster is healthy.")
+
+    def test_3_a_move_shows_in_the_map_and_in_the_balancer(self):
+        self.cluster.must("topic", "create", "moving", "--replicas", 1)
+        self.cluster.must("topic", "reassign", "moving", "--partition", 0, "--to", 1)
+        self.cluster.must("bench", "produce", "--topic", "moving", "--records", 20_000, "--no-verify")
+        self.cluster.must("topic", "reassign", "moving", "--partition", 0, "--to", 2, "--throttle", "64KiB", "--no-wait")
+        self.visit("/balancer")
+        self.page.expect_row("moving-0", "1 → 2")
+        self.page.screenshot("moving-balancer")
+        self.visit("/?topic=moving")
+        self.page.wait(lambda: self.squares(2, "arriving") == 1, "a replica moves to broker 2")
+        self.cluster.must("topic", "reassign", "moving", "--partition", 0, "--to", 2, "--throttle", "0")
+        self.page.expect("Broker 1 gave up its replica of moving-0.")
+        self.assertEqual(self.squares(2, "leader"), 1)
+
+    def test_4_the_page_says_how_old_its_data_is(self):
+        self.visit("/")
+        self.page.expect("The cluster is healthy.", "Controller 3")
+        follower = next(number for number in (1, 2) if number != self.cluster.quorum()["leader_id"])
+        self.cluster.kill(f"controller-{follower}")
+        self.page.wait(lambda: "Unreachable" in self.page.texts(f"[data-controller='{follower}']")[0], "the controller is unreachable")
+        self.cluster.kill("controller-3")
+        self.page.expect("A part of the cluster does not answer.", "The health of the cluster is unknown.")
+        self.page.screenshot("no-quorum")
+        self.cluster.kill("--all")
+        self.page.expect("The cluster does not answer. The data on this page is up to")
+        self.assertNotIn("healthy", self.page.text())
+        self.page.screenshot("no-cluster")
+        self.cluster.restart("--all")
+        self.page.wait(lambda: "is healthy" in self.page.text() and "does not answer" not in self.page.text(), "the page has recovered")
+
+    def test_5_the_page_notices_the_end_of_the_console(self):
+        console = Console(self.cluster)
+        self.page.open(console.url + "/topics")
+        self.page.expect_row("safe")
+        self.assertEqual(console.close(), 0)
+        self.page.expect("The console does not answer. The data on this page is up to", "safe")
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)
