@@ -81,7 +81,9 @@ absl::Status CheckCanTrust(const std::string& directory, const TrustStore& trust
   // The check does not apply to an expired certificate. It is useless already, and its renewal may
   // need the new authority.
   if (chain.front().not_after() <= CertificateClockNow()) return absl::OkStatus();
-  if (trust.Verify(chain, TrustStore::Purpose::kClient).ok()) return absl::OkStatus();
+  const auto purpose =
+      chain.front().names().server_of ? TrustStore::Purpose::kServer : TrustStore::Purpose::kClient;
+  if (trust.Verify(chain, purpose).ok()) return absl::OkStatus();
   return MakeError(
       v1::INVALID_REQUEST,
       absl::StrCat(
@@ -193,6 +195,15 @@ absl::Status Authority::IssueAdmin(const std::string& directory, const std::stri
   return state_->Issue(directory, {.common_name = user, .admin_of = cluster_id()}, lifetime);
 }
 
+absl::Status Authority::IssueServer(const std::string& directory,
+                                    const std::vector<std::string>& hosts,
+                                    Duration lifetime) const {
+  if (hosts.empty()) return MakeError(v1::INVALID_REQUEST, "a web server needs at least one host");
+  return state_->Issue(
+      directory, {.common_name = "Conclave web server", .server_of = cluster_id(), .hosts = hosts},
+      lifetime);
+}
+
 absl::Status Authority::Renew(const std::string& directory, const std::vector<std::string>& hosts,
                               Duration lifetime) const {
   const TlsPaths paths = TlsPaths::InDirectory(directory);
@@ -218,9 +229,10 @@ absl::Status Authority::Renew(const std::string& directory, const std::vector<st
                      "cert trust'"));
   }
   CertificateNames names = chain.front().names();
-  if (!hosts.empty() && !names.node) {
-    return MakeError(v1::INVALID_REQUEST,
-                     paths.cert_file + " belongs to a client; only nodes have hosts");
+  if (!hosts.empty() && !names.node && !names.server_of) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        paths.cert_file + " belongs to a client; only nodes and web servers have hosts");
   }
   if (!hosts.empty()) names.hosts = hosts;
   ASSIGN_OR_RETURN(const auto files, state_->Sign(directory, names, lifetime));

@@ -49,10 +49,15 @@ class Authority {
                            Duration lifetime = kCertificateLifetime) const;
   absl::Status IssueAdmin(const std::string& directory, const std::string& user,
                           Duration lifetime = kCertificateLifetime) const;
+  // Writes a TLS directory in the same way, for a web server such as the console. Nodes refuse this
+  // certificate as a login, because it does not allow client authentication.
+  absl::Status IssueServer(const std::string& directory, const std::vector<std::string>& hosts,
+                           Duration lifetime = kCertificateLifetime) const;
 
   // Replaces the key and the certificate in a TLS directory by new ones with the same names. This
   // authority or its predecessor must have signed the old certificate, which may have expired. The
-  // directory's ca.crt must contain this authority. `hosts`, unless empty, replace those of a node.
+  // directory's ca.crt must contain this authority. `hosts`, unless empty, replace those of a node
+  // or a web server.
   absl::Status Renew(const std::string& directory, const std::vector<std::string>& hosts = {},
                      Duration lifetime = kCertificateLifetime) const;
 

@@ -44,6 +44,20 @@ TEST(AuthorityTest, AllowsOnlyTheSafeOrderOfARotation) {
   EXPECT_FALSE(before->chain[0].IsSignedBy(after->authorities[0]));
 }
 
+TEST(AuthorityTest, AWebServerStaysOnlyAServerAfterARotation) {
+  const TestCertificates test;
+  const std::string server = test.Path("console");
+  EXPECT_THAT(test.authority().IssueServer(server, {}), FailsWith("at least one host"));
+  ASSERT_TRUE(test.authority().IssueServer(server, {"old.example.com"}).ok());
+  const Authority next = Authority::CreateSuccessor(test.Path("ca2"), test.Path("ca")).value();
+  ASSERT_TRUE(TrustAuthorities({server}, {test.Path("ca"), test.Path("ca2")}).ok());
+  ASSERT_TRUE(next.Renew(server, {"new.example.com"}).ok());
+  const auto material = TlsFiles::Load(TlsPaths::InDirectory(server)).value()->material();
+  EXPECT_TRUE(material->chain[0].Covers("new.example.com"));
+  EXPECT_TRUE(material->cluster_trust.Verify(material->chain, TrustStore::Purpose::kServer).ok());
+  EXPECT_FALSE(material->cluster_trust.Verify(material->chain, TrustStore::Purpose::kClient).ok());
+}
+
 TEST(AuthorityTest, DoesNotRenewAForgedAdministrator) {
   const TestCertificates test;
   const TestCertificates forger;

@@ -19,6 +19,7 @@ void CertificateNames::AddUri(std::string_view uri) {
   if (!cluster) return;
   if (parts.size() == 2 && parts[1] == "admin") admin_of = cluster;
   if (parts.size() == 2 && parts[1] == "authority") authority_of = cluster;
+  if (parts.size() == 2 && parts[1] == "server") server_of = cluster;
   int32_t id = -1;
   if (parts.size() != 3 || !absl::SimpleAtoi(parts[2], &id)) return;
   if (id < 0 || std::to_string(id) != parts[2]) return;
@@ -29,6 +30,7 @@ void CertificateNames::AddUri(std::string_view uri) {
 
 std::optional<ClusterId> CertificateNames::cluster_id() const {
   if (node) return node->cluster_id;
+  if (server_of) return server_of;
   return admin_of ? admin_of : authority_of;
 }
 
@@ -36,6 +38,7 @@ std::string CertificateNames::Uri() const {
   if (!cluster_id()) return "";
   const std::string prefix = absl::StrCat(kUriPrefix, cluster_id()->ToString(), "/");
   if (node) return absl::StrCat(prefix, RoleName(node->role), "/", node->id);
+  if (server_of) return prefix + "server";
   return prefix + (admin_of ? "admin" : "authority");
 }
 
@@ -44,6 +47,7 @@ std::string CertificateNames::ToString() const {
     return common_name.empty() ? "a subject without a name" : "user " + common_name;
   const std::string cluster = " of cluster " + cluster_id()->ToString();
   if (node) return absl::StrCat(RoleName(node->role), " ", node->id, cluster);
+  if (server_of) return "a web server" + cluster;
   return admin_of ? "administrator " + common_name + cluster : "an authority" + cluster;
 }
 

@@ -13,7 +13,7 @@ namespace conclave {
 
 // The names by which a certificate identifies its owner. The names within a cluster are URIs among
 // the subject's alternative names: conclave://<cluster id>/ followed by broker/<id>,
-// controller/<id>, admin or authority.
+// controller/<id>, admin, authority or server.
 struct CertificateNames {
   // Sets the field that `uri` stands for. Ignores the URIs of other systems.
   void AddUri(std::string_view uri);
@@ -27,10 +27,12 @@ struct CertificateNames {
 
   // Empty if the subject has no common name, several, or one with control characters.
   std::string common_name = {};
-  // At most one of these three is set.
+  // At most one of these four is set.
   std::optional<NodeName> node = std::nullopt;
   std::optional<ClusterId> admin_of = std::nullopt;
   std::optional<ClusterId> authority_of = std::nullopt;
+  // The owner is a server that is not a node, such as the web console. It cannot log in.
+  std::optional<ClusterId> server_of = std::nullopt;
   // Host names and IP addresses.
   std::vector<std::string> hosts = {};
 };

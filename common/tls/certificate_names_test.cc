@@ -13,7 +13,8 @@ TEST(CertificateNamesTest, ReadsWhatItWrites) {
   for (const CertificateNames& names :
        {CertificateNames{.node = NodeName{cluster, NodeRole::kController, 0}},
         CertificateNames{.node = NodeName{cluster, NodeRole::kBroker, 31}},
-        CertificateNames{.admin_of = cluster}, CertificateNames{.authority_of = cluster}}) {
+        CertificateNames{.admin_of = cluster}, CertificateNames{.authority_of = cluster},
+        CertificateNames{.server_of = cluster}}) {
     CertificateNames read;
     read.AddUri(names.Uri());
     EXPECT_EQ(read, names) << names.Uri();

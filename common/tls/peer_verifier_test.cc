@@ -42,6 +42,12 @@ TEST_F(PeerVerifierTest, OnlyTheClustersAuthorityCertifiesNodesAndAdministrators
   EXPECT_TRUE(Identify(other_.Path("a"))->is_valid());
 }
 
+TEST_F(PeerVerifierTest, TheCertificateOfAWebServerIdentifiesNobody) {
+  ASSERT_TRUE(own_.authority().IssueServer(own_.Path("console"), {"localhost"}).ok());
+  EXPECT_FALSE(Identify(own_.Path("console"))->is_valid());
+  EXPECT_EQ(Identify(own_.Path("console"))->common_name, "");
+}
+
 TEST_F(PeerVerifierTest, FollowsChangesOfTheAuthorities) {
   own_.Broker("b");
   const auto broker = Identify(own_.Path("b"));

@@ -43,7 +43,7 @@ absl::StatusOr<std::string> AlternativeNamesOf(const CertificateNames& names) {
           v1::INVALID_REQUEST,
           absl::StrCat("'", Printable(host),
                        "' is not a host name or an IP address at which others can "
-                       "reach a node. Give the host of its advertised listener, without a port"));
+                       "reach a server. Give the host to which they connect, without a port"));
     }
     absl::StrAppend(&text, text.empty() ? "" : ",", address == nullptr ? "DNS:" : "IP:", host);
   }
@@ -64,6 +64,11 @@ absl::Status SetCommonName(X509* certificate, const std::string& name) {
                                 "printable characters"));
 }
 
+const char* ExtendedKeyUsageOf(const CertificateNames& names) {
+  if (names.node) return "serverAuth,clientAuth";
+  return names.server_of ? "serverAuth" : "clientAuth";
+}
+
 void AddExtensions(X509* certificate, X509* issuer, const CertificateNames& names,
                    const std::string& alternatives) {
   X509V3_CTX context = {};
@@ -78,8 +83,7 @@ void AddExtensions(X509* certificate, X509* issuer, const CertificateNames& name
       names.authority_of ? "critical,CA:TRUE,pathlen:0" : "critical,CA:FALSE");
   add(NID_key_usage,
       names.authority_of ? "critical,keyCertSign,cRLSign" : "critical,digitalSignature");
-  if (!names.authority_of)
-    add(NID_ext_key_usage, names.node ? "serverAuth,clientAuth" : "clientAuth");
+  if (!names.authority_of) add(NID_ext_key_usage, ExtendedKeyUsageOf(names));
   add(NID_subject_key_identifier, "hash");
   if (issuer != certificate) add(NID_authority_key_identifier, "keyid");
   if (!alternatives.empty()) add(NID_subject_alt_name, alternatives.c_str());

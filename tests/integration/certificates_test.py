@@ -52,6 +52,19 @@ class CertificatesTest(unittest.TestCase):
             self.assertIn(text, result.stderr)
         self.assertFalse(os.path.exists(new))
 
+    def test_the_certificate_of_a_console_is_no_login(self):
+        self.cluster.start()
+        console = os.path.join(self.cluster.dir, "console")
+        created = must("cert", "server", console, "--authority", self.cluster.authority,
+                       "--host", "console.example.com")
+        self.assertEqual(created["certificates"][0]["hosts"], ["console.example.com"])
+        shutil.copy(os.path.join(self.cluster.admin, "client.toml"), console)
+        # A user without ACLs would get an empty list.
+        refused = run(CONCLAVE, "--bootstrap", self.broker.address, "--timeout", 5,
+                      "--client-config", os.path.join(console, "client.toml"), "topic", "list")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("certificate", refused.stderr)
+
     def test_a_bad_file_leaves_the_old_certificate_in_use(self):
         self.broker.start()
         directory = self.broker.settings["tls.dir"]

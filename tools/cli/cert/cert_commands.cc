@@ -97,6 +97,15 @@ absl::StatusOr<std::string> CreateClient(const CertArguments& arguments) {
       arguments.is_admin ? "" : "\nThe user may do nothing until 'conclave acl add' allows it.");
 }
 
+absl::StatusOr<std::string> CreateServer(const CertArguments& arguments) {
+  ASSIGN_OR_RETURN(const Authority authority, Authority::Open(arguments.authority));
+  RETURN_IF_ERROR(
+      authority.IssueServer(arguments.directory, arguments.hosts, arguments.lifetime()));
+  return absl::StrCat("To use it, run 'conclave console --tls-dir ", arguments.directory,
+                      "'.\nBrowsers warn about the certificate unless they trust ",
+                      arguments.directory, "/ca.crt.");
+}
+
 absl::StatusOr<std::string> RenewAll(const CertArguments& arguments) {
   ASSIGN_OR_RETURN(const Authority authority, Authority::Open(arguments.authority));
   for (const std::string& directory : arguments.directories) {
@@ -171,15 +180,27 @@ class CertCommands {
     AddLifetime(kCertificateLifetime);
   }
 
+  void AddServer() {
+    Begin("server",
+          "Create a certificate for the web console, which gives no rights in the cluster",
+          &CreateServer);
+    AddNewDirectory("New directory for ca.crt, tls.crt and tls.key");
+    AddSigningAuthority();
+    AddHosts("Host name or IP address at which browsers reach the console (repeatable)")
+        ->Required();
+    AddLifetime(kCertificateLifetime);
+  }
+
   void AddRenew() {
-    Begin("renew", "Replace certificates by new ones with the same names, a new key and new dates",
-          &RenewAll, [](const CertArguments& given) {
-            if (given.hosts.empty() || given.directories.size() == 1) return;
-            throw WrongUsage("--host changes the hosts of one node; name only one directory");
-          });
+    Begin(
+        "renew", "Replace certificates by new ones with the same names, a new key and new dates",
+        &RenewAll, [](const CertArguments& given) {
+          if (given.hosts.empty() || given.directories.size() == 1) return;
+          throw WrongUsage("--host changes the hosts of one certificate; name only one directory");
+        });
     AddDirectories("Directories of nodes and clients");
     AddSigningAuthority();
-    AddHosts("Replace the hosts of a node by these (repeatable)");
+    AddHosts("Replace the hosts of a node or a console by these (repeatable)");
     AddLifetime(kCertificateLifetime);
     command_->Footer(
         "The old certificate stays valid until it expires, or until its authority is replaced.");
@@ -297,6 +318,7 @@ void AddCertCommands(Command& app, const Globals& globals, Run& run) {
   commands.AddAuthority();
   commands.AddNode();
   commands.AddClient();
+  commands.AddServer();
   commands.AddRenew();
   commands.AddTrust();
   commands.AddShow();
