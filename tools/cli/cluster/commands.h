@@ -1,6 +1,8 @@
 #ifndef CONCLAVE_TOOLS_CLI_CLUSTER_COMMANDS_H_
 #define CONCLAVE_TOOLS_CLI_CLUSTER_COMMANDS_H_
 
+#include <string>
+
 #include "common/identity/identity.h"
 #include "tools/cli/base/cli.h"
 
@@ -16,6 +18,14 @@ void AddHealthCommand(Command& cluster, const Globals& globals, Run& run);
 void AddPrepareCommand(Command& cluster, const Globals& globals, Run& run);
 // Adds 'upgrade' to the group `cluster`.
 void AddUpgradeCommand(Command& cluster, const Globals& globals, Run& run);
+
+// These functions add the commands for a local cluster to the group `cluster`.
+void AddStartCommand(Command& cluster, const Globals& globals, Run& run);
+void AddAddBrokerCommand(Command& cluster, const Globals& globals, Run& run);
+// Adds 'status', 'stop', 'kill' and 'restart'.
+void AddProcessCommands(Command& cluster, const Globals& globals, Run& run);
+// Adds a command with the option --dir, whose value the parser stores in `dir`.
+Command* AddLocalCommand(Command& cluster, const char* name, const char* help, std::string& dir);
 
 // Adds 'safe-to-stop' to the group `broker` or `quorum`, for the nodes with this role.
 void AddSafeToStopCommand(Command& group, NodeRole role, const Globals& globals, Run& run);

@@ -1,0 +1,44 @@
+#ifndef CONCLAVE_TOOLS_CLI_CLUSTER_NODE_CONTROL_H_
+#define CONCLAVE_TOOLS_CLI_CLUSTER_NODE_CONTROL_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "common/fs/file_system.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cluster/local_cluster.h"
+
+namespace conclave::tools {
+
+// The commands that start and stop the processes of a local cluster share these steps.
+
+// Adds the cluster to the registry. Warns on stderr if there are copies of the cluster, or if the
+// registry cannot be written.
+void RegisterCluster(FileSystem& fs, const LocalCluster& cluster);
+
+// Asks nodes to stop. Paused ones continue, because they could not stop otherwise.
+absl::Status AskToStop(const std::vector<LocalNode*>& nodes);
+
+// Waits for nodes that were asked to stop. A node with many partitions may need minutes, so this
+// returns an error only if a node has not used the disk for as long as --timeout says.
+absl::Status WaitUntilStopped(const Globals& globals, const std::vector<LocalNode*>& nodes);
+
+// Waits for nodes that an earlier command has asked to stop.
+absl::Status WaitForEarlierStop(const Globals& globals, const std::vector<LocalNode*>& nodes);
+
+std::vector<LocalNode*> AllNodes(LocalCluster& cluster);
+
+// Reports an error of a start, and returns the exit code. After a start, NOT_READY means that a
+// node has ended, so the exit code is kRefused and not kUnreachable.
+int ReportStart(const absl::Status& status);
+
+std::string DecommissionedText(const std::string& name);
+
+// A broker that was removed while it was down learns that during its start, and ends. This function
+// reports such brokers, and invalidates all pointers to nodes.
+void ReportAndLeaveOutDecommissioned(LocalCluster& cluster);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_CLUSTER_NODE_CONTROL_H_

@@ -1,0 +1,208 @@
+#include <signal.h>
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/error/error.h"
+#include "common/fs/posix_file_system.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/cluster/cluster_description.h"
+#include "tools/cli/cluster/commands.h"
+#include "tools/cli/cluster/locked_cluster.h"
+#include "tools/cli/cluster/node_control.h"
+#include "tools/cli/session/cluster_access.h"
+#include "tools/cluster/local_cluster.h"
+#include "tools/cluster/process.h"
+#include "tools/cluster/readiness.h"
+
+namespace conclave::tools {
+namespace {
+
+struct ProcessArguments {
+  std::string dir;
+  std::vector<std::string> names;
+  bool all = false;
+  std::string signal = "KILL";
+};
+
+int Status(const Globals& globals, const ProcessArguments& arguments) {
+  PosixFileSystem fs;
+  const auto cluster = LocalCluster::Load(fs, arguments.dir);
+  if (!cluster.ok()) return Report(cluster.status());
+  ShowCluster(globals, *cluster);
+  return kDone;
+}
+
+// Returns the named nodes in the order of their names on the command line, or all nodes, brokers
+// first.
+absl::StatusOr<std::vector<LocalNode*>> Chosen(LocalCluster& cluster,
+                                               const ProcessArguments& arguments) {
+  std::vector<LocalNode*> nodes;
+  if (arguments.all == !arguments.names.empty()) {
+    return MakeError(v1::INVALID_REQUEST, "name one or more nodes, or use --all");
+  }
+  for (const std::string& name : arguments.names) {
+    LocalNode* node = cluster.Find(name);
+    if (std::ranges::count(cluster.decommissioned(), name, &LocalNode::name) > 0) {
+      return MakeError(v1::INVALID_REQUEST, DecommissionedText(name));
+    }
+    if (node == nullptr) {
+      std::string names;
+      for (const LocalNode& known : cluster.nodes()) absl::StrAppend(&names, " ", known.name);
+      return MakeError(v1::INVALID_REQUEST,
+                       absl::StrCat("there is no node ", name, "; the nodes are", names));
+    }
+    if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) nodes.push_back(node);
+  }
+  if (!arguments.all) return nodes;
+  for (const NodeRole role : {NodeRole::kBroker, NodeRole::kController}) {
+    for (LocalNode& node : cluster.nodes()) {
+      if (node.role == role) nodes.push_back(&node);
+    }
+  }
+  return nodes;
+}
+
+int Stop(const Globals& globals, const ProcessArguments& arguments) {
+  PosixFileSystem fs;
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  // The brokers need the controllers for a clean stop.
+  for (const NodeRole role : {NodeRole::kBroker, NodeRole::kController}) {
+    std::vector<LocalNode*> nodes = AllNodes(cluster);
+    std::erase_if(nodes, [role](const LocalNode* node) { return node->role != role; });
+    cluster.MarkStopping(fs, nodes);
+    absl::Status status = AskToStop(nodes);
+    if (status.ok()) status = WaitUntilStopped(globals, nodes);
+    if (!status.ok()) return Report(status);
+  }
+  ShowCluster(globals, cluster);
+  return kDone;
+}
+
+int Kill(const Globals& globals, const ProcessArguments& arguments) {
+  static const std::map<std::string, int> kSignals = {
+      {"KILL", SIGKILL}, {"TERM", SIGTERM}, {"STOP", SIGSTOP}, {"CONT", SIGCONT}};
+  PosixFileSystem fs;
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  const auto nodes = Chosen(cluster, arguments);
+  if (!nodes.ok()) return Report(nodes.status());
+  const int signal = kSignals.at(arguments.signal);
+  if (signal == SIGTERM) cluster.MarkStopping(fs, *nodes);
+  size_t hit = 0;
+  std::string missed;
+  // Sends the signal to all nodes before it waits for any of them, so that they stop at the same
+  // time, as in a power failure.
+  for (const LocalNode* node : *nodes) {
+    const absl::Status sent = SendSignal(node->process, signal);
+    if (absl::IsNotFound(sent)) {
+      absl::StrAppend(&missed, missed.empty() ? "" : ", ", node->name);
+      continue;
+    }
+    if (!sent.ok()) return Report(sent);
+    ++hit;
+  }
+  if (arguments.all && hit == 0) {
+    return Report(MakeError(v1::INVALID_REQUEST, "no node is running"));
+  }
+  if (signal == SIGKILL || signal == SIGTERM) {
+    for (const LocalNode* node : *nodes) {
+      if (WaitUntilGone(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
+      return Report(
+          MakeError(v1::REQUEST_TIMED_OUT,
+                    absl::StrCat(node->name, " (pid ", node->process.pid,
+                                 ") is still running after ", globals.timeout_seconds, " s")));
+    }
+  }
+  if (!arguments.all && !missed.empty()) {
+    return Report(
+        MakeError(v1::INVALID_REQUEST,
+                  absl::StrCat(missed, hit + 1 == nodes->size() ? " is" : " are", " not running",
+                               hit > 0 ? "; the signal was sent to the others" : "")));
+  }
+  ShowCluster(globals, cluster);
+  return kDone;
+}
+
+int Restart(const Globals& globals, const ProcessArguments& arguments) {
+  PosixFileSystem fs;
+  const auto programs = FindPrograms(fs);
+  if (!programs.ok()) return Report(programs.status());
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  const auto nodes = Chosen(cluster, arguments);
+  if (!nodes.ok()) return Report(nodes.status());
+  const absl::Status waited = WaitForEarlierStop(globals, *nodes);
+  if (!waited.ok()) return Report(waited);
+  std::vector<LocalNode*> stopped;
+  for (LocalNode* node : *nodes) {
+    if (StateOf(node->process) == ProcessState::kGone) {
+      stopped.push_back(node);
+    } else if (!arguments.all) {
+      return Report(MakeError(
+          v1::INVALID_REQUEST,
+          absl::StrCat(node->name, " is running (pid ", node->process.pid,
+                       "); 'conclave cluster kill ", node->name, " --signal TERM' stops it")));
+    }
+  }
+  const auto login = LoginForNodes(globals, cluster);
+  if (!login.ok()) return Report(login.status());
+  absl::Status status = cluster.CheckBeforeStart(fs, stopped);
+  if (status.ok()) RegisterCluster(fs, cluster);
+  for (LocalNode* node : stopped) {
+    if (status.ok()) status = cluster.Start(fs, *programs, *node);
+  }
+  if (status.ok()) {
+    status = WaitUntilNodesTakePart(fs, cluster, *login, stopped,
+                                    Duration::Seconds(globals.timeout_seconds));
+  }
+  if (!status.ok()) return ReportStart(status);
+  const bool has_failed =
+      !arguments.all && std::ranges::any_of(stopped, &LocalNode::IsDecommissioned);
+  ReportAndLeaveOutDecommissioned(cluster);
+  ShowCluster(globals, cluster);
+  return has_failed ? kRefused : kDone;
+}
+
+}  // namespace
+
+void AddProcessCommands(Command& cluster, const Globals& globals, Run& run) {
+  auto arguments = std::make_shared<ProcessArguments>();
+  const auto add = [&](const char* verb, const char* help,
+                       int (*command)(const Globals&, const ProcessArguments&)) {
+    Command* sub = AddLocalCommand(cluster, verb, help, arguments->dir);
+    sub->OnParsed([&globals, &run, arguments, command] {
+      run = [&globals, arguments, command] { return command(globals, *arguments); };
+    });
+    return sub;
+  };
+  add("status", "Show the nodes and whether they are running", Status);
+  add("stop", "Stop all nodes and keep their data", Stop);
+  for (auto& [verb, help, command] :
+       {std::tuple{"kill", "Send a signal to the named nodes, or to all nodes with --all", &Kill},
+        std::tuple{"restart",
+                   "Start nodes that have ended: the named ones, or all with --all. Wait until "
+                   "they are ready. Does not stop running nodes",
+                   &Restart}}) {
+    Command* sub = add(verb, help, command);
+    sub->AddOption("name", arguments->names, "Names of the nodes, such as broker-1");
+    sub->AddFlag("--all", arguments->all, "Select all nodes");
+    if (command == &Kill) {
+      sub->AddOption("--signal", arguments->signal, "Signal to send")
+          ->Check(OneOf({"KILL", "TERM", "STOP", "CONT"}))
+          ->ShowDefault();
+    }
+  }
+}
+
+}  // namespace conclave::tools
