@@ -48,16 +48,19 @@ class CommandFailed(AssertionError):
 class Cluster:
     """A local cluster with its own directory and its own loopback host. close() stops the cluster
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
-    they have --client-config."""
+    they have --client-config. With `console=True`, the attribute `console` is the URL of the
+    cluster's web console."""
 
-    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0):
+    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0, console=False):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
                                      "--controllers", controllers, "--brokers", brokers,
                                      *(["--data-dirs", data_dirs] if data_dirs > 1 else []),
                                      *(["--racks", racks] if racks else []),
-                                     *(["--secure"] if secure else []))
+                                     *(["--secure"] if secure else []),
+                                     *([] if console else ["--no-console"]))
+        self.console = self.description["console"]
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
 
@@ -113,7 +116,13 @@ class Cluster:
         return next(n for n in nodes if n["name"] == name)
 
     def kill(self, name="--all", signal="KILL"):
+        """Sends a signal to a node. With --all, KILL and TERM also end the web console."""
         self.must("cluster", "kill", name, "--signal", signal, "--dir", self.dir)
+
+    def kill_nodes(self):
+        """Kills all nodes, which must be running. The web console keeps running."""
+        names = [node["name"] for node in self.description["nodes"]]
+        self.must("cluster", "kill", *names, "--dir", self.dir)
 
     def restart(self, name="--all"):
         self.must("cluster", "restart", name, "--dir", self.dir)

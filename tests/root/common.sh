@@ -33,7 +33,7 @@ eventually() {
 }
 
 start_cluster() {
-  conclave cluster start --dir "$dir/cluster" --host "$host" "$@" >"$dir/start" 2>&1 ||
+  conclave cluster start --dir "$dir/cluster" --host "$host" --no-console "$@" >"$dir/start" 2>&1 ||
     fail "$(cat "$dir/start")"
   CONCLAVE_BOOTSTRAP=$(conclave cluster status --dir "$dir/cluster" --output json |
     /usr/bin/python3 -c 'import json, sys; print(json.load(sys.stdin)["bootstrap"])')

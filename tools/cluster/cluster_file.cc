@@ -34,15 +34,26 @@ std::optional<ClusterFileNode> ParseName(const std::string& name) {
   return std::nullopt;
 }
 
+// Throws Json::exception if a field is missing or has another type.
+absl::StatusOr<ClusterFileConsole> ParseConsole(const Json& entry, const std::string& path) {
+  const std::string text = entry.at("listener");
+  const auto listener = ParseEndpoint(text);
+  if (!listener.ok() || listener->port == 0) {
+    return Damaged(path, absl::StrCat("the console's listener '", text,
+                                      "' is not an address such as 127.0.0.1:7500"));
+  }
+  return ClusterFileConsole{*listener,
+                            {.pid = entry.at("pid"), .start_time = entry.at("start_time")}};
+}
+
 }  // namespace
 
 std::string NodeName(NodeRole role, int32_t id) { return absl::StrCat(RoleName(role), "-", id); }
 
-absl::StatusOr<std::vector<ClusterFileNode>> ReadClusterFile(FileSystem& fs,
-                                                             const std::string& directory) {
+absl::StatusOr<ClusterFile> ReadClusterFile(FileSystem& fs, const std::string& directory) {
   const std::string path = JoinPath(directory, kClusterFileName);
   ASSIGN_OR_RETURN(const auto text, ReadWholeFile(fs, path, kMaxFileBytes));
-  std::vector<ClusterFileNode> nodes;
+  ClusterFile file;
   try {
     const Json json = Json::parse(text);
     const int version = json.at("version");
@@ -60,23 +71,31 @@ absl::StatusOr<std::vector<ClusterFileNode>> ReadClusterFile(FileSystem& fs,
       node->stopping = entry.value("stopping", false);
       node->is_decommissioned = entry.value("decommissioned", false);
       if (version == kVersionWithPaths) node->former_data_dir = entry.at("data_dir");
-      nodes.push_back(*std::move(node));
+      file.nodes.push_back(*std::move(node));
+    }
+    if (json.contains("console")) {
+      ASSIGN_OR_RETURN(file.console, ParseConsole(json.at("console"), path));
     }
   } catch (const Json::exception& error) {
     return Damaged(path, error.what());
   }
-  return nodes;
+  return file;
 }
 
 absl::Status WriteClusterFile(FileSystem& fs, const std::string& directory,
-                              const std::vector<ClusterFileNode>& nodes) {
+                              const ClusterFile& file) {
   Json json = {{"version", kVersion}, {"nodes", Json::array()}};
-  for (const ClusterFileNode& node : nodes) {
+  for (const ClusterFileNode& node : file.nodes) {
     json["nodes"].push_back({{"name", NodeName(node.role, node.id)},
                              {"pid", node.process.pid},
                              {"start_time", node.process.start_time},
                              {"stopping", node.stopping}});
     if (node.is_decommissioned) json["nodes"].back()["decommissioned"] = true;
+  }
+  if (file.console.listener) {
+    json["console"] = {{"listener", ToString(*file.console.listener)},
+                       {"pid", file.console.process.pid},
+                       {"start_time", file.console.process.start_time}};
   }
   return WriteFileAtomically(fs, JoinPath(directory, kClusterFileName), json.dump(2) + "\n");
 }

@@ -2,11 +2,13 @@
 #define CONCLAVE_TOOLS_CLUSTER_CLUSTER_FILE_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "common/config/endpoint.h"
 #include "common/fs/file_system.h"
 #include "common/identity/identity.h"
 #include "tools/cluster/process.h"
@@ -14,7 +16,7 @@
 namespace conclave::tools {
 
 // The file cluster.json of a local cluster (docs/formats.md). It holds only what the nodes' own
-// files do not say: which nodes there are, and their processes.
+// files do not say: which nodes there are, their processes, and the web console.
 inline constexpr char kClusterFileName[] = "cluster.json";
 
 struct ClusterFileNode {
@@ -31,16 +33,27 @@ struct ClusterFileNode {
   std::string former_data_dir = {};
 };
 
+struct ClusterFileConsole {
+  // The console gets its address at its first start, and keeps it.
+  std::optional<Endpoint> listener = std::nullopt;
+  // The process that was started last; it may have ended.
+  ProcessId process = {};
+};
+
+struct ClusterFile {
+  std::vector<ClusterFileNode> nodes = {};
+  ClusterFileConsole console = {};
+};
+
 // Returns "controller-1" or "broker-2", which is also the name of the node's folder.
 std::string NodeName(NodeRole role, int32_t id);
 
 // Reads versions 1 and 2. NotFound if there is no file in `directory`; STORAGE_ERROR if it is
 // damaged; UNSUPPORTED_VERSION if a later version of Conclave wrote it.
-absl::StatusOr<std::vector<ClusterFileNode>> ReadClusterFile(FileSystem& fs,
-                                                             const std::string& directory);
+absl::StatusOr<ClusterFile> ReadClusterFile(FileSystem& fs, const std::string& directory);
 // Writes version 2.
 absl::Status WriteClusterFile(FileSystem& fs, const std::string& directory,
-                              const std::vector<ClusterFileNode>& nodes);
+                              const ClusterFile& file);
 
 }  // namespace conclave::tools
 

@@ -2,14 +2,12 @@
 
 #include <limits.h>
 #include <poll.h>
-#include <signal.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <map>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -22,6 +20,7 @@
 #include "common/types/time.h"
 #include "tools/cluster/cluster_registry.h"
 #include "tools/cluster/free_port.h"
+#include "tools/cluster/same_file.h"
 #include "tools/storage/format.h"
 
 namespace conclave::tools {
@@ -43,13 +42,6 @@ std::string AbsolutePath(const std::string& path) {
   char here[PATH_MAX];
   if (getcwd(here, sizeof here) == nullptr) return path;
   return JoinPath(here, path);
-}
-
-bool IsSameFile(const std::string& a, const std::string& b) {
-  // Compares devices and inodes, so symbolic links and other mounts of a directory make no
-  // difference. A path that does not exist is no error, but a difference.
-  std::error_code ignored;
-  return std::filesystem::equivalent(a, b, ignored);
 }
 
 // Returns true if a node that listens on `endpoint` occupies that port on `host`.
@@ -75,15 +67,6 @@ absl::Status ChooseAddresses(const std::string& host, PortChooser& ports, LocalN
   ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
   node.kafka = Endpoint{host, kafka};
   return absl::OkStatus();
-}
-
-void AddPorts(const std::vector<LocalNode>& nodes, const std::string& host,
-              std::set<uint16_t>& ports) {
-  for (const LocalNode& node : nodes) {
-    for (const std::optional<Endpoint>& address : {node.listener, node.http, node.kafka}) {
-      if (address && UsesHost(*address, host)) ports.insert(address->port);
-    }
-  }
 }
 
 // The processes that cluster.json names and that run as nodes.
@@ -135,30 +118,6 @@ absl::Status RunsElsewhere(const std::string& dir, const std::string& other,
                    "). Both have the same ports, so only one can run at a time. Nothing was "
                    "changed. Use the running one with --dir ",
                    other, ", or stop it first: conclave cluster stop --dir ", other));
-}
-
-std::string ProgramDirectory() {
-  char path[PATH_MAX];
-  const ssize_t length = readlink("/proc/self/exe", path, sizeof path);
-  if (length <= 0) return ".";
-  return ParentPath(std::string(path, static_cast<size_t>(length)));
-}
-
-absl::StatusOr<std::string> FindProgram(FileSystem& fs, const std::string& name,
-                                        const std::string& package) {
-  const std::string here = ProgramDirectory();
-  const std::vector<std::string> places = {JoinPath(here, name),
-                                           JoinPath(JoinPath(ParentPath(here), "bin"), name),
-                                           JoinPath(JoinPath(ParentPath(here), package), name)};
-  for (const std::string& place : places) {
-    const auto exists = fs.Exists(place);
-    if (exists.ok() && *exists) return place;
-  }
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat(
-          "cannot find the program ", name, " in ", here,
-          ". Install the package conclave-server, or build everything with 'bazel build //...'"));
 }
 
 std::string VotersText(const std::vector<LocalNode>& nodes, Random& random) {
@@ -236,16 +195,20 @@ absl::Status CheckListener(const LocalNode& node, const Clock& clock, MonotonicT
 
 }  // namespace
 
-absl::StatusOr<ProgramPaths> FindPrograms(FileSystem& fs) {
-  ASSIGN_OR_RETURN(const auto controller, FindProgram(fs, "conclave-controller", "controller"));
-  ASSIGN_OR_RETURN(const auto broker, FindProgram(fs, "conclave-broker", "broker"));
-  return ProgramPaths{controller, broker};
-}
-
 absl::StatusOr<std::unique_ptr<FileLock>> LocalCluster::Lock(FileSystem& fs,
                                                              const std::string& dir) {
   RETURN_IF_ERROR(CreateDirectories(fs, AbsolutePath(dir)));
   return fs.Lock(JoinPath(AbsolutePath(dir), ".lock"));
+}
+
+void LocalCluster::AddPorts(const std::string& host, std::set<uint16_t>& ports) const {
+  std::vector<std::optional<Endpoint>> addresses = {console_.stored().listener};
+  for (const LocalNode& node : nodes_) {
+    addresses.insert(addresses.end(), {node.listener, node.http, node.kafka});
+  }
+  for (const std::optional<Endpoint>& address : addresses) {
+    if (address && UsesHost(*address, host)) ports.insert(address->port);
+  }
 }
 
 std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
@@ -257,7 +220,7 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
   for (const std::string& directory : *clusters) {
     const auto cluster = Read(fs, directory);
     // Skips a cluster that cannot be read. Commands that use that cluster report the error.
-    if (cluster.ok()) AddPorts(cluster->nodes_, host, ports);
+    if (cluster.ok()) cluster->AddPorts(host, ports);
   }
   return ports;
 }
@@ -268,6 +231,7 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
                                                   Protection protection, int data_dirs, int racks) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
+  cluster.console_ = LocalConsole(cluster.dir_, {});
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(JoinPath(cluster.dir_, kClusterFileName)));
   if (exists) {
     return MakeError(v1::INVALID_REQUEST, absl::StrCat("there is already a cluster in ", dir));
@@ -329,7 +293,7 @@ absl::Status LocalCluster::AddBroker(FileSystem& fs, const std::string& rack, Ra
   const ClusterRegistry registry(fs, ClusterRegistry::UserDirectory());
   const auto lock = registry.Lock();
   std::set<uint16_t> reserved = PortsOfOtherClusters(fs, registry, address.host);
-  AddPorts(nodes_, address.host, reserved);
+  AddPorts(address.host, reserved);
   PortChooser ports(address.host, std::move(reserved));
   RETURN_IF_ERROR(ChooseAddresses(address.host, ports, node));
   RETURN_IF_ERROR(FormatNode(fs, node, *cluster_id, "", random));
@@ -383,14 +347,15 @@ void LocalCluster::LeaveOutDecommissioned() {
 absl::StatusOr<LocalCluster> LocalCluster::Read(FileSystem& fs, const std::string& dir) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
-  const auto nodes = ReadClusterFile(fs, cluster.dir_);
-  if (absl::IsNotFound(nodes.status())) {
+  const auto file = ReadClusterFile(fs, cluster.dir_);
+  if (absl::IsNotFound(file.status())) {
     return absl::NotFoundError(absl::StrCat("there is no local cluster in ", dir,
                                             "; 'conclave cluster start --dir ", dir,
                                             "' creates one"));
   }
-  if (!nodes.ok()) return nodes.status();
-  for (const ClusterFileNode& node : *nodes) {
+  if (!file.ok()) return file.status();
+  cluster.console_ = LocalConsole(cluster.dir_, file->console);
+  for (const ClusterFileNode& node : file->nodes) {
     if (node.is_decommissioned) {
       cluster.decommissioned_.push_back(ReadLocalNode(cluster.dir_, node));
       continue;
@@ -526,38 +491,46 @@ absl::Status LocalCluster::Start(FileSystem& fs, const ProgramPaths& programs, L
   absl::Status saved = Save(fs);
   if (!saved.ok()) {
     // Stops the node, because without its process id in cluster.json no command could find it.
-    SendSignal(node.process, SIGTERM).IgnoreError();
-    if (!WaitUntilGone(node.process, Duration::Seconds(10))) {
-      SendSignal(node.process, SIGKILL).IgnoreError();
-      WaitUntilGone(node.process, Duration::Seconds(10));
-    }
+    EndProcess(node.process, Duration::Seconds(10));
     node.process = {};
   }
   return saved;
 }
 
+absl::Status LocalCluster::ChooseConsoleAddress(FileSystem& fs) {
+  // The console has no certificate, so it must listen on loopback even if the nodes do not.
+  const auto model = std::ranges::find_if(nodes_, [](const LocalNode& node) {
+    return node.listener && node.listener->host.starts_with("127.");
+  });
+  const std::string host = model == nodes_.end() ? kDefaultHost : model->listener->host;
+  // As in Create(), the lock prevents that two commands choose the same port.
+  const ClusterRegistry registry(fs, ClusterRegistry::UserDirectory());
+  const auto lock = registry.Lock();
+  std::set<uint16_t> reserved = PortsOfOtherClusters(fs, registry, host);
+  AddPorts(host, reserved);
+  PortChooser ports(host, std::move(reserved));
+  ASSIGN_OR_RETURN(const uint16_t port, ports.Choose(LocalConsole::kUsualPort));
+  console_.set_listener({host, port});
+  return Save(fs);
+}
+
+absl::Status LocalCluster::StartConsole(FileSystem& fs, const std::string& program,
+                                        Duration timeout) {
+  if (console_.IsRunning()) return absl::OkStatus();
+  if (!console_.stored().listener) RETURN_IF_ERROR(ChooseConsoleAddress(fs));
+  const auto secured = std::ranges::find_if(nodes_, &LocalNode::has_tls);
+  RETURN_IF_ERROR(
+      console_.WriteFiles(fs, Bootstrap(), secured == nodes_.end() ? "" : secured->ca_file));
+  RETURN_IF_ERROR(console_.Launch(program));
+  absl::Status status = Save(fs);
+  if (status.ok()) status = console_.WaitUntilServing(fs, timeout);
+  if (!status.ok()) console_.Stop().IgnoreError();
+  return status;
+}
+
 void LocalCluster::MarkStopping(FileSystem& fs, const std::vector<LocalNode*>& nodes) {
   for (LocalNode* node : nodes) node->stopping = true;
   Save(fs).IgnoreError();
-}
-
-std::string LocalCluster::LogTail(FileSystem& fs, const LocalNode& node) {
-  constexpr uint64_t kBytes = 1500;
-  const auto file = fs.Open(node.log_file, FileSystem::OpenMode::kReadOnly);
-  if (!file.ok()) return "";
-  const uint64_t size = (*file)->size();
-  const auto tail = (*file)->ReadAt(size > kBytes ? size - kBytes : 0, kBytes);
-  return tail.ok() ? *tail : "";
-}
-
-std::string LocalCluster::LastLogMessage(FileSystem& fs, const LocalNode& node) {
-  std::string last;
-  std::istringstream lines(LogTail(fs, node));
-  for (std::string line; std::getline(lines, line);) {
-    // Skips the lines of a stack trace.
-    if (!line.empty() && line[0] != ' ' && line.rfind("***", 0) != 0) last = line;
-  }
-  return last;
 }
 
 absl::Status LocalCluster::Save(FileSystem& fs) const {
@@ -568,7 +541,7 @@ absl::Status LocalCluster::Save(FileSystem& fs) const {
   for (const LocalNode& node : decommissioned_) {
     nodes.push_back({.role = node.role, .id = node.id, .is_decommissioned = true});
   }
-  return WriteClusterFile(fs, dir_, nodes);
+  return WriteClusterFile(fs, dir_, {std::move(nodes), console_.stored()});
 }
 
 }  // namespace conclave::tools

@@ -13,20 +13,12 @@
 #include "common/identity/identity.h"
 #include "common/random/random.h"
 #include "tools/cluster/cluster_registry.h"
+#include "tools/cluster/local_console.h"
 #include "tools/cluster/local_node.h"
 #include "tools/cluster/local_security.h"
+#include "tools/cluster/programs.h"
 
 namespace conclave::tools {
-
-// The paths of the programs for the nodes.
-struct ProgramPaths {
-  std::string controller;
-  std::string broker;
-};
-
-// Finds the programs next to the running program, where Bazel and an installation put them. The
-// error lists the places that were checked.
-absl::StatusOr<ProgramPaths> FindPrograms(FileSystem& fs);
 
 // A cluster of real processes on this machine, for trials and for tests. One directory contains all
 // of it: `cluster.json` lists the nodes, and each node has a folder with its configuration, data
@@ -71,6 +63,8 @@ class LocalCluster {
   // Empty if no node's data directory can be read.
   const std::string& cluster_id() const { return cluster_id_; }
   LocalSecurity security() const { return LocalSecurity(dir_); }
+  LocalConsole& console() { return console_; }
+  const LocalConsole& console() const { return console_; }
   std::vector<LocalNode>& nodes() { return nodes_; }
   const std::vector<LocalNode>& nodes() const { return nodes_; }
   // These brokers stay in cluster.json, so that no new broker gets one of their ids.
@@ -101,15 +95,15 @@ class LocalCluster {
   // Starts the node's program unless it is running, and writes its process id to cluster.json.
   absl::Status Start(FileSystem& fs, const ProgramPaths& programs, LocalNode& node);
 
+  // Starts the web console unless it is running, and waits until it serves requests. `program` is
+  // the path of `conclave`. The first call chooses the console's port, in the same way as for a
+  // node. After an error, the console does not run.
+  absl::Status StartConsole(FileSystem& fs, const std::string& program, Duration timeout);
+
   // Writes to cluster.json that these nodes were asked to stop. Call it before sending SIGTERM, so
   // that the next start waits for their end. Ignores errors, because nodes must be able to stop
   // when the disk is full.
   void MarkStopping(FileSystem& fs, const std::vector<LocalNode*>& nodes);
-
-  // Returns the last lines of the node's log, for error messages.
-  static std::string LogTail(FileSystem& fs, const LocalNode& node);
-  // Returns the last message in the node's log, which usually says why the node ended.
-  static std::string LastLogMessage(FileSystem& fs, const LocalNode& node);
 
  private:
   // Reads the files of a cluster without checking for other copies.
@@ -121,6 +115,9 @@ class LocalCluster {
   absl::StatusOr<Protection> ProtectionOfNewNode() const;
   absl::StatusOr<int32_t> UnusedBrokerId(FileSystem& fs) const;
   std::string RackWithFewestBrokers() const;
+  // Adds the ports that the nodes and the console use on `host`.
+  void AddPorts(const std::string& host, std::set<uint16_t>& ports) const;
+  absl::Status ChooseConsoleAddress(FileSystem& fs);
   absl::Status CheckNoOtherCopyRuns(FileSystem& fs);
   absl::Status Save(FileSystem& fs) const;
 
@@ -128,6 +125,7 @@ class LocalCluster {
   std::string cluster_id_;
   std::vector<LocalNode> nodes_;
   std::vector<LocalNode> decommissioned_;
+  LocalConsole console_;
   std::vector<std::string> copies_;
 };
 

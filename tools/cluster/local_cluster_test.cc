@@ -49,6 +49,17 @@ TEST_F(LocalClusterTest, StoppedClustersKeepTheirPorts) {
   EXPECT_EQ(ports.size(), 9u);
 }
 
+TEST_F(LocalClusterTest, ConsolesKeepTheirPortsWhileTheyAreStopped) {
+  for (const char* name : {"a", "b"}) Create(name);
+  for (const char* name : {"a", "b", "a"}) {
+    auto cluster = LocalCluster::Load(fs_, Path(name));
+    EXPECT_EQ(ErrorCodeOf(cluster->StartConsole(fs_, "/bin/false", Duration::Seconds(60))),
+              v1::NOT_READY);
+  }
+  EXPECT_EQ(LocalCluster::Load(fs_, Path("a"))->console().Url(), "http://" + host_ + ":7500");
+  EXPECT_EQ(LocalCluster::Load(fs_, Path("b"))->console().Url(), "http://" + host_ + ":7520");
+}
+
 TEST_F(LocalClusterTest, ClustersOnDifferentHostsGetTheSamePorts) {
   const LocalCluster first = Create("a");
   host_ = NewLoopbackHost();

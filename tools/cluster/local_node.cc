@@ -11,6 +11,7 @@
 #include "common/config/settings_file.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/tls/tls_paths.h"
 
 namespace conclave::tools {
 namespace {
@@ -57,6 +58,7 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   node.folder = JoinPath(cluster, node.name);
   node.config_file = JoinPath(node.folder, "conclave.toml");
   node.log_file = JoinPath(node.folder, "log");
+  node.ca_file = TlsPaths::InDirectory(JoinPath(node.folder, kTlsFolder)).ca_file;
   SetNewDataDirs(node, 1);
   node.process = in_file.process;
   node.stopping = in_file.stopping;
@@ -68,6 +70,7 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   if (settings->IsGiven("http.listener")) node.http = settings->EndpointOf("http.listener");
   node.advertised = settings->EndpointOf("advertised.listener");
   node.has_tls = settings->IsGiven("tls.dir");
+  if (node.has_tls) node.ca_file = TlsPaths::InDirectory(*settings->Text("tls.dir")).ca_file;
   node.is_insecure = settings->Boolean("security.insecure");
   if (node.role == NodeRole::kBroker) {
     node.rack = settings->Text("rack").value_or("");

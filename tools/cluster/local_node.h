@@ -52,6 +52,8 @@ struct LocalNode {
   std::optional<Endpoint> kafka_advertised;
   // True if the configuration file sets tls.dir.
   bool has_tls = false;
+  // The file with the authorities that the node trusts. It exists only if the node has TLS.
+  std::string ca_file;
   // True if the configuration file sets security.insecure to true.
   bool is_insecure = false;
   // The rack of a broker; empty if it has none.

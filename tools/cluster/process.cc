@@ -165,6 +165,17 @@ bool WaitUntilGone(const ProcessId& process, Duration timeout) {
   return StateOf(process) == ProcessState::kGone;
 }
 
+bool EndProcess(const ProcessId& process, Duration grace) {
+  for (const int signal : {SIGTERM, SIGKILL}) {
+    const absl::Status sent = SendSignal(process, signal);
+    if (!sent.ok()) return absl::IsNotFound(sent);
+    // A paused process could not handle SIGTERM.
+    SendSignal(process, SIGCONT).IgnoreError();
+    if (WaitUntilGone(process, grace)) return true;
+  }
+  return false;
+}
+
 bool WaitWhileUsingDisk(const ProcessId& process, Duration longest_pause) {
   const SystemClock clock;
   MonotonicTime last_use = clock.Now();

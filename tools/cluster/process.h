@@ -45,6 +45,10 @@ absl::Status SendSignal(const ProcessId& process, int signal);
 // Waits until the process has ended. Returns false if this takes longer than `timeout`.
 bool WaitUntilGone(const ProcessId& process, Duration timeout);
 
+// Sends SIGTERM, and SIGKILL if the process still runs after `grace`. Returns false if it has not
+// ended after another `grace`, or if this user may not send signals to it.
+bool EndProcess(const ProcessId& process, Duration grace);
+
 // Waits until the process has ended, for as long as it uses a disk. Returns false if it has not
 // ended and has neither read from a disk nor written to one for `longest_pause`.
 bool WaitWhileUsingDisk(const ProcessId& process, Duration longest_pause);

@@ -23,6 +23,7 @@
 #include "common/rpc/security_methods.h"
 #include "common/transport/grpc_transport.h"
 #include "common/types/ids.h"
+#include "tools/cluster/log_file.h"
 
 namespace conclave::tools {
 namespace {
@@ -82,9 +83,9 @@ using Check = std::function<std::optional<Missing>(Prober&)>;
 absl::Status CheckProcesses(FileSystem& fs, const std::vector<const LocalNode*>& nodes) {
   for (const LocalNode* node : nodes) {
     if (StateOf(node->process) != ProcessState::kGone || node->IsDecommissioned()) continue;
-    return MakeError(v1::NOT_READY, absl::StrCat(node->name, " has ended: ",
-                                                 LocalCluster::LastLogMessage(fs, *node),
-                                                 " (the whole log is in ", node->log_file, ")"));
+    return MakeError(v1::NOT_READY,
+                     absl::StrCat(node->name, " has ended: ", LastLogMessage(fs, node->log_file),
+                                  " (the whole log is in ", node->log_file, ")"));
   }
   return absl::OkStatus();
 }
@@ -102,7 +103,7 @@ absl::Status WaitFor(FileSystem& fs, const ClientSecurity& login,
     if (prober.Now() >= deadline) {
       return MakeError(missing->code, absl::StrCat(missing->node->name, " ", missing->what,
                                                    ". The end of ", missing->node->log_file, ":\n",
-                                                   LocalCluster::LogTail(fs, *missing->node)));
+                                                   EndOfLog(fs, missing->node->log_file)));
     }
     prober.Pause();
   }

@@ -61,7 +61,7 @@ class ConclaveCluster(_Cluster):
 
     def _create(self, *options):
         """Starts a new cluster and returns its description."""
-        return json.loads(self._run("start", *options))
+        return json.loads(self._run("start", "--no-console", *options))
 
     def start(self, brokers, settings):
         nodes = self._create("--host", new_host(), "--brokers", brokers,
@@ -71,7 +71,7 @@ class ConclaveCluster(_Cluster):
             self._run("stop")
             for broker in self.brokers:
                 self._configure(broker, settings)
-            self._run("start")
+            self._run("start", "--no-console")
         self._wait_until_ready()
 
     def _configure(self, broker, settings):

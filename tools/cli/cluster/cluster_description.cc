@@ -82,12 +82,22 @@ Json NodesJson(const LocalCluster& cluster) {
 
 Json ClusterJson(const LocalCluster& cluster) {
   const std::string kafka = cluster.KafkaBootstrap();
+  const LocalConsole& console = cluster.console();
   Json json = {{"bootstrap", cluster.Bootstrap()},
                {"kafka_bootstrap", kafka.empty() ? Json(nullptr) : Json(kafka)},
+               {"console", console.IsRunning() ? Json(console.Url()) : Json(nullptr)},
                {"cluster_id", cluster.cluster_id()},
                {"nodes", NodesJson(cluster)}};
   AddCredentials(cluster.security(), json);
   return json;
+}
+
+void PrintConsole(const LocalCluster& cluster) {
+  std::cout << "\nWeb console: " << cluster.console().Url() << "\n";
+  const LocalSecurity security = cluster.security();
+  if (!security.Exists()) return;
+  std::cout << "  Log in as " << security.kAdminUser << ", with the password in "
+            << security.password_file() << "\n";
 }
 
 // Prints the addresses and the credentials for clients.
@@ -113,6 +123,7 @@ void PrintAccess(const LocalCluster& cluster) {
 void ShowCluster(const Globals& globals, const LocalCluster& cluster) {
   if (globals.json()) return PrintJson(ClusterJson(cluster));
   PrintNodes(cluster);
+  if (cluster.console().IsRunning()) PrintConsole(cluster);
   if (!cluster.Running().empty()) PrintAccess(cluster);
 }
 

@@ -26,6 +26,17 @@ void RegisterCluster(FileSystem& fs, const LocalCluster& cluster) {
   }
 }
 
+void StartConsoleOrWarn(FileSystem& fs, const Globals& globals, LocalCluster& cluster) {
+  const auto program = FindCommandProgram(fs);
+  const Duration timeout = Duration::Seconds(globals.timeout_seconds);
+  const absl::Status status =
+      program.ok() ? cluster.StartConsole(fs, *program, timeout) : program.status();
+  if (status.ok()) return;
+  std::cerr << "conclave: the cluster runs, but its web console cannot start: " << status.message()
+            << ". To try again, run 'conclave cluster start --dir " << cluster.dir() << "'"
+            << std::endl;
+}
+
 absl::Status AskToStop(const std::vector<LocalNode*>& nodes) {
   for (const int signal : {SIGTERM, SIGCONT}) {
     for (const LocalNode* node : nodes) {

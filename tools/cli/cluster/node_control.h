@@ -17,6 +17,10 @@ namespace conclave::tools {
 // registry cannot be written.
 void RegisterCluster(FileSystem& fs, const LocalCluster& cluster);
 
+// Starts the web console unless it is running. A failure is only a warning on stderr, because the
+// cluster works without the console.
+void StartConsoleOrWarn(FileSystem& fs, const Globals& globals, LocalCluster& cluster);
+
 // Asks nodes to stop. Paused ones continue, because they could not stop otherwise.
 absl::Status AskToStop(const std::vector<LocalNode*>& nodes);
 

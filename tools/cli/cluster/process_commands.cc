@@ -74,6 +74,7 @@ int Stop(const Globals& globals, const ProcessArguments& arguments) {
   auto opened = OpenCluster(fs, globals, arguments.dir);
   if (!opened.ok()) return Report(opened.status());
   LocalCluster& cluster = opened->cluster;
+  if (const absl::Status stopped = cluster.console().Stop(); !stopped.ok()) return Report(stopped);
   // The brokers need the controllers for a clean stop.
   for (const NodeRole role : {NodeRole::kBroker, NodeRole::kController}) {
     std::vector<LocalNode*> nodes = AllNodes(cluster);
@@ -87,6 +88,37 @@ int Stop(const Globals& globals, const ProcessArguments& arguments) {
   return kDone;
 }
 
+// Sends the signal to the nodes, and waits for their end if the signal ends a process.
+absl::Status SignalNodes(const Globals& globals, const std::vector<LocalNode*>& nodes, int signal,
+                         bool is_all) {
+  size_t hit = 0;
+  std::string missed;
+  // Sends the signal to all nodes before it waits for any of them, so that they stop at the same
+  // time, as in a power failure.
+  for (const LocalNode* node : nodes) {
+    const absl::Status sent = SendSignal(node->process, signal);
+    if (absl::IsNotFound(sent)) {
+      absl::StrAppend(&missed, missed.empty() ? "" : ", ", node->name);
+      continue;
+    }
+    if (!sent.ok()) return sent;
+    ++hit;
+  }
+  if (is_all && hit == 0) return MakeError(v1::INVALID_REQUEST, "no node is running");
+  if (signal == SIGKILL || signal == SIGTERM) {
+    for (const LocalNode* node : nodes) {
+      if (WaitUntilGone(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
+      return MakeError(v1::REQUEST_TIMED_OUT,
+                       absl::StrCat(node->name, " (pid ", node->process.pid,
+                                    ") is still running after ", globals.timeout_seconds, " s"));
+    }
+  }
+  if (is_all || missed.empty()) return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   absl::StrCat(missed, hit + 1 == nodes.size() ? " is" : " are", " not running",
+                                hit > 0 ? "; the signal was sent to the others" : ""));
+}
+
 int Kill(const Globals& globals, const ProcessArguments& arguments) {
   static const std::map<std::string, int> kSignals = {
       {"KILL", SIGKILL}, {"TERM", SIGTERM}, {"STOP", SIGSTOP}, {"CONT", SIGCONT}};
@@ -98,37 +130,11 @@ int Kill(const Globals& globals, const ProcessArguments& arguments) {
   if (!nodes.ok()) return Report(nodes.status());
   const int signal = kSignals.at(arguments.signal);
   if (signal == SIGTERM) cluster.MarkStopping(fs, *nodes);
-  size_t hit = 0;
-  std::string missed;
-  // Sends the signal to all nodes before it waits for any of them, so that they stop at the same
-  // time, as in a power failure.
-  for (const LocalNode* node : *nodes) {
-    const absl::Status sent = SendSignal(node->process, signal);
-    if (absl::IsNotFound(sent)) {
-      absl::StrAppend(&missed, missed.empty() ? "" : ", ", node->name);
-      continue;
-    }
-    if (!sent.ok()) return Report(sent);
-    ++hit;
-  }
-  if (arguments.all && hit == 0) {
-    return Report(MakeError(v1::INVALID_REQUEST, "no node is running"));
-  }
-  if (signal == SIGKILL || signal == SIGTERM) {
-    for (const LocalNode* node : *nodes) {
-      if (WaitUntilGone(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
-      return Report(
-          MakeError(v1::REQUEST_TIMED_OUT,
-                    absl::StrCat(node->name, " (pid ", node->process.pid,
-                                 ") is still running after ", globals.timeout_seconds, " s")));
-    }
-  }
-  if (!arguments.all && !missed.empty()) {
-    return Report(
-        MakeError(v1::INVALID_REQUEST,
-                  absl::StrCat(missed, hit + 1 == nodes->size() ? " is" : " are", " not running",
-                               hit > 0 ? "; the signal was sent to the others" : "")));
-  }
+  absl::Status status = SignalNodes(globals, *nodes, signal, arguments.all);
+  // Scripts delete the directory after 'kill --all'. No command could find the console after that.
+  if (arguments.all && (signal == SIGKILL || signal == SIGTERM))
+    status.Update(cluster.console().Stop());
+  if (!status.ok()) return Report(status);
   ShowCluster(globals, cluster);
   return kDone;
 }
@@ -170,6 +176,9 @@ int Restart(const Globals& globals, const ProcessArguments& arguments) {
   const bool has_failed =
       !arguments.all && std::ranges::any_of(stopped, &LocalNode::IsDecommissioned);
   ReportAndLeaveOutDecommissioned(cluster);
+  // A cluster that has never had a console does not get one here.
+  if (arguments.all && cluster.console().stored().listener)
+    StartConsoleOrWarn(fs, globals, cluster);
   ShowCluster(globals, cluster);
   return has_failed ? kRefused : kDone;
 }
@@ -186,8 +195,9 @@ void AddProcessCommands(Command& cluster, const Globals& globals, Run& run) {
     });
     return sub;
   };
-  add("status", "Show the nodes and whether they are running", Status);
-  add("stop", "Stop all nodes and keep their data", Stop);
+  add("status", "Show the nodes, whether they are running, and the address of the web console",
+      Status);
+  add("stop", "Stop all nodes and the web console, and keep the data", Stop);
   for (auto& [verb, help, command] :
        {std::tuple{"kill", "Send a signal to the named nodes, or to all nodes with --all", &Kill},
         std::tuple{"restart",
@@ -196,7 +206,10 @@ void AddProcessCommands(Command& cluster, const Globals& globals, Run& run) {
                    &Restart}}) {
     Command* sub = add(verb, help, command);
     sub->AddOption("name", arguments->names, "Names of the nodes, such as broker-1");
-    sub->AddFlag("--all", arguments->all, "Select all nodes");
+    sub->AddFlag("--all", arguments->all,
+                 command == &Kill
+                     ? "Select all nodes. KILL and TERM also end the web console"
+                     : "Select all nodes, and the web console if the cluster has had one");
     if (command == &Kill) {
       sub->AddOption("--signal", arguments->signal, "Signal to send")
           ->Check(OneOf({"KILL", "TERM", "STOP", "CONT"}))

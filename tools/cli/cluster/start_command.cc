@@ -147,6 +147,7 @@ int Start(const Globals& globals, const StartOptions& options) {
   if (const absl::Status fits = CheckOptionsMatch(*cluster, options); !fits.ok())
     return Report(fits);
   if (const int code = StartNodes(fs, globals, *programs, *cluster); code != kDone) return code;
+  if (!options.no_console) StartConsoleOrWarn(fs, globals, *cluster);
   ShowCluster(globals, *cluster);
   return kDone;
 }
@@ -167,7 +168,8 @@ void AddStartCommand(Command& cluster, const Globals& globals, Run& run) {
   auto options = std::make_shared<StartOptions>();
   Command* start = AddLocalCommand(
       cluster, "start",
-      "Start the local cluster, after creating it if it does not exist, and wait until it is ready",
+      "Start the local cluster and its web console, and wait until they are ready. Creates the "
+      "cluster if it does not exist",
       options->dir);
   Option* controllers = start
                             ->AddOption("--controllers", options->controllers,
@@ -195,6 +197,7 @@ void AddStartCommand(Command& cluster, const Globals& globals, Run& run) {
                      ->Check(HostAddress())
                      ->ShowDefault();
   AddProtectionOptions(*start, *options);
+  start->AddFlag("--no-console", options->no_console, "Do not start the web console");
   start->OnParsed([&globals, &run, options, controllers, brokers, data_dirs, host] {
     if (!options->host.starts_with("127.") && !options->secure && !options->insecure) {
       throw WrongUsage("other machines can reach --host " + options->host +

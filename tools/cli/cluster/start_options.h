@@ -19,6 +19,7 @@ struct StartOptions {
   std::string host = LocalCluster::kDefaultHost;
   bool secure = false;
   bool insecure = false;
+  bool no_console = false;
   // True if the command line contains the option.
   bool controllers_given = false;
   bool brokers_given = false;

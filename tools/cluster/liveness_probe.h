@@ -1,0 +1,15 @@
+#ifndef CONCLAVE_TOOLS_CLUSTER_LIVENESS_PROBE_H_
+#define CONCLAVE_TOOLS_CLUSTER_LIVENESS_PROBE_H_
+
+#include "common/config/endpoint.h"
+#include "common/types/time.h"
+
+namespace conclave::tools {
+
+// Returns true if a server at this IPv4 address answers "GET /livez" with the status 200, without
+// TLS. Each step of the request may take `timeout`.
+bool AnswersLivez(const Endpoint& address, Duration timeout);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLUSTER_LIVENESS_PROBE_H_
