@@ -7,6 +7,8 @@ programs=$work/programs
 loader=/lib64/ld-linux-x86-64.so.2
 # The Debian packages of libraries that consist of headers, and are compiled into the programs.
 header_packages=(libcli11-dev libtomlplusplus-dev nlohmann-json3-dev)
+# The Debian packages whose scripts, styles and icons the web console contains.
+console_packages=(bootstrap-icons libjs-bootstrap5 libjs-chart.js node-chart.js node-react node-react-dom node-scheduler)
 
 # Runs a command, and shows its output only if it fails.
 quietly() {
@@ -68,10 +70,12 @@ packages_of() {
 # libraries that are compiled into the programs, and lists where their source code is.
 copy_licences() {
   local directory=$1 package packages
-  packages=$({ printf '%s\n' "${@:2}" "${header_packages[@]}"; packages_of /usr/include/boost/version.hpp; } | sort -u)
+  packages=$({ printf '%s\n' "${@:2}" "${header_packages[@]}" "${console_packages[@]}"
+    packages_of /usr/include/boost/version.hpp; } | sort -u)
   for package in $packages; do
     install -D -m 644 "/usr/share/doc/$package/copyright" "$directory/$package.txt"
   done
+  install -m 644 tools/packaging/kurkle-color.txt "$directory"
   cp -rL /usr/share/common-licenses "$directory"
   {
     cat <<END

@@ -16,7 +16,7 @@ from container import Runtime
 from control_plane import ControlPlane
 from kubelet import NODE_ADDRESS, Kubelet
 from network import Network
-from steps import ROOT, code_blocks, enter, expect_equal, expect_in, run, run_steps, wait_until
+from steps import ROOT, code_blocks, enter, expect_equal, expect_in, fetch_https, run, run_steps, wait_until
 
 CHART = ROOT / "tools/packaging/helm/conclave"
 CONTROLLERS = [f"conclave-controller-{i}" for i in (1, 2, 3)]
@@ -100,7 +100,9 @@ class ChartTest:
 
     def the_chart_passes_lint_and_refuses_wrong_values(self):
         for values in ["", "--set external.enabled=true,external.type=NodePort,external.host=a.example.com "
-                       "--set brokers.storage.volumes=3,brokers.antiAffinity=preferred,admin.enabled=false"]:
+                       "--set brokers.storage.volumes=3,brokers.antiAffinity=preferred,admin.enabled=false",
+                       "--set console.enabled=false", "--set console=null",
+                       "--set console.resources=null,console.hostNames=null"]:
             run(f"helm lint --strict {CHART} {values}")
             manifests = run(f"helm template conclave {CHART} {values}")
             assert "insecure" not in manifests.lower()
@@ -113,6 +115,7 @@ class ChartTest:
                 "external.enabled=true": "external.host is empty",
                 "external.enabled=true,external.host=a.example.com": "must contain {id}",
                 "replaceLostDisk.conclave-broker-1=true": "replaceLostDisk",
+                "console.hostNames={a:1}": "hostNames",
                 "broker.replicas=4": "broker"}.items():
             expect_in(error, run(f"helm template conclave {CHART} --set {values}", fails=True))
         version = run("conclave --version").split()[1]
@@ -155,6 +158,35 @@ class ChartTest:
         admin(f"--bootstrap {address}:7400 topic list")
         expect_in("TLS", run(f"kubectl exec {BROKERS[0]} -- conclave --timeout 3 --bootstrap {address}:7400 "
                              "topic list", fails=True))
+
+    def console(self):
+        """Waits until the console has exactly one pod, which is ready, and returns that pod."""
+        def only_pod():
+            pods = [pod for pod in self.kubelet.pods() if pod.name.startswith("conclave-console-")]
+            return len(pods) == 1 and pods[0].is_ready and pods[0]
+
+        return wait_until(only_pod, "the console is ready")
+
+    def the_console_serves_https_and_has_no_login(self):
+        pod = self.console()
+        for name in ["localhost", "conclave-console.conclave.svc.cluster.local"]:
+            expect_equal(fetch_https((pod.interface.address, 7500), name, "cluster/admin/ca.crt"), 200)
+        expect_equal([file.name for file in pod.volumes.paths["authority"].glob("[!.]*")], ["ca.crt"])
+        # The test has no terminal on which it could type the password.
+        run(page("The web console")[0].replace("-it", "-i"), "a password for ada\n")
+
+    def the_console_takes_its_own_certificate_and_options(self):
+        before = self.running()
+        run(f"""conclave cert authority own --new-cluster
+                conclave cert server own/tls --authority own --host console.example.com
+                kubectl create secret generic own --from-file=own/tls
+                helm upgrade conclave {CHART} --reuse-values --wait \\
+                  --set 'console.tlsSecret=own,console.readOnly=true,console.hostNames={{proxy.example.com}}'""")
+        pod = self.console()
+        expect_equal(fetch_https((pod.interface.address, 7500), "console.example.com", "own/ca.crt"), 200)
+        expect_equal(pod.manifest["spec"]["containers"][0]["args"][2:], ["--read-only", "--host-name=proxy.example.com"])
+        run("helm rollback conclave --wait")
+        expect_equal(self.running(), before)
 
     def a_pod_has_only_the_keys_of_its_role(self):
         owners = {key.read_bytes(): key.parts[1].partition("-")[0] for key in Path("cluster").rglob("*.key")}
@@ -213,6 +245,9 @@ class ChartTest:
             address = (self.kubelet.pod(name).interface.address, port)
             wait_until(lambda: ssl.get_server_certificate(address, timeout=10) == file.read_text(),
                        f"{name} shows its new certificate")
+        address, file = (self.console().interface.address, 7500), Path("cluster/console/console-tls/tls.crt")
+        wait_until(lambda: ssl.get_server_certificate(address, timeout=10) == file.read_text(),
+                   "the console shows its new certificate")
         self.expect_all_records()
         expect_equal(self.running(), before)
 
@@ -311,9 +346,10 @@ class ChartTest:
         restrict("other")
         notes = run(f"helm install small {CHART} {SMALL} --dry-run=client").partition("\nNOTES:\n")[2]
         apply_template()
-        setup, health, _ = re.findall(r"(?:^  .*\n)+", notes + "\n", re.M)
+        setup, health, _, _ = re.findall(r"(?:^  .*\n)+", notes + "\n", re.M)
         run(f"mkdir other\ncd other\n{setup}")
         self.wait_until_ready("small-controller-1", "small-broker-1")
+        run("kubectl rollout status deploy/small-console --timeout 2m")
         run(health.strip() + " --wait")
 
     def one_empty_volume_of_several_is_formatted_only_on_request(self):
@@ -339,6 +375,7 @@ class ChartTest:
             self.kubernetes_starts,
             self.no_controller_runs_until_all_have_formatted,
             self.the_cluster_is_secured_and_stores_records,
+            self.the_console_serves_https_and_has_no_login,
             self.a_pod_has_only_the_keys_of_its_role,
             self.the_budget_allows_one_eviction,
             self.empty_controllers_found_no_quorum_before_any_upgrade,
@@ -346,6 +383,7 @@ class ChartTest:
             self.nor_if_the_commands_of_the_installation_are_repeated,
             self.the_lost_quorum_is_recovered_from_the_brokers,
             self.renewed_certificates_need_no_restart,
+            self.the_console_takes_its_own_certificate_and_options,
             self.clients_outside_use_load_balancers,
             self.clients_outside_use_node_ports,
             self.new_settings_restart_the_brokers_while_a_producer_writes,

@@ -11,7 +11,7 @@ from pathlib import Path
 from compose_project import ComposeProject
 from container import Runtime
 from network import Network
-from steps import ROOT, code_blocks, enter, expect_equal, expect_in, run, run_steps, wait_until
+from steps import ROOT, code_blocks, enter, expect_equal, expect_in, fetch_https, run, run_steps, wait_until
 
 FOLDER = "tools/packaging/compose"
 CONTROLLERS = [f"controller-{i}" for i in (1, 2, 3)]
@@ -98,6 +98,16 @@ class ComposeTest:
             run(f"{kcat} -P -t spread -p {partition}", f"record{partition}\n")
         expect_equal(sorted(run(f"{kcat} -C -t spread -e").split()), ["record0", "record1", "record2"])
 
+    def the_console_serves_https_and_has_no_login(self):
+        console = self.project.containers["console"]
+        wait_until(lambda: "https://" in console.log.read_text(), "the console listens")
+        expect_equal(fetch_https(("127.0.0.1", 17500), "localhost", "admin/ca.crt"), 200)
+        volume = self.project.volume("console")
+        expect_equal([str(key.relative_to(volume)) for key in volume.rglob("*.key")], ["console-tls/tls.key"])
+        # The test has no terminal on which it could type the password.
+        (commands,) = readme("The web console")
+        self.follow("echo secret0123456789 | " + commands.replace("--rm", "--rm -T", 1))
+
     def a_node_has_only_its_own_key(self):
         for name in CONTROLLERS + BROKERS:
             (mount,) = self.project.services[name]["volumes"]
@@ -157,6 +167,7 @@ class ComposeTest:
             self.the_file_names_this_version_and_nothing_insecure,
             self.the_cluster_stores_its_first_record,
             self.clients_on_the_host_need_a_login,
+            self.the_console_serves_https_and_has_no_login,
             self.a_node_has_only_its_own_key,
             self.renewed_certificates_need_no_restart,
             self.a_node_that_does_not_answer_is_not_healthy,

@@ -67,8 +67,13 @@ class PodVolumes:
         found = objects.get((f"{kind.lower()}s", self._namespace, source["secretName" if is_secret else "name"]))
         if not found:
             return {} if source.get("optional") else None
-        return {name: base64.b64decode(text) if is_secret else text.encode()
-                for name, text in found.get("data", {}).items()}
+        files = {name: base64.b64decode(text) if is_secret else text.encode()
+                 for name, text in found.get("data", {}).items()}
+        if "items" not in source:
+            return files
+        if any(item["key"] not in files for item in source["items"]):
+            return None
+        return {item["path"]: files[item["key"]] for item in source["items"]}
 
     @staticmethod
     def _write(path, files, mode):

@@ -2,6 +2,8 @@
 
 import os
 import re
+import socket
+import ssl
 import subprocess
 import sys
 import time
@@ -37,6 +39,14 @@ def expect_equal(actual, expected):
 
 def expect_in(part, text):
     assert part in text, f"{part!r} is missing in:\n{text}"
+
+
+def fetch_https(address, name, ca_file):
+    """Returns the status of a GET request for the host `name`, whose certificate must be valid."""
+    context = ssl.create_default_context(cafile=ca_file)
+    with context.wrap_socket(socket.create_connection(address, timeout=30), server_hostname=name) as connection:
+        connection.sendall(f"GET / HTTP/1.1\r\nHost: {name}:{address[1]}\r\n\r\n".encode())
+        return int(connection.makefile("rb").readline().split()[1])
 
 
 def code_blocks(document, heading):

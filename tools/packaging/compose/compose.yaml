@@ -65,6 +65,7 @@ services:
     volumes:
       - setup:/volumes/setup
       - admin:/volumes/admin
+      - console:/volumes/console
       - controller-1:/volumes/controller-1
       - controller-2:/volumes/controller-2
       - controller-3:/volumes/controller-3
@@ -100,7 +101,15 @@ services:
           mv setup/new setup/cluster
           echo "Created a new cluster."
         fi
-        for name in admin controller-* broker-*; do
+        # A cluster of an earlier version has no files for the console yet.
+        if [ ! -e setup/cluster/console/client.toml ]; then
+          rm -rf setup/cluster/console
+          conclave cert server setup/cluster/console/console-tls --authority setup/cluster/authority \
+            --host console,localhost,127.0.0.1 >/dev/null
+          printf '%s\n' "bootstrap = 'broker-1:7400,broker-2:7400,broker-3:7400'" \
+            "ca.file = 'console-tls/ca.crt'" >setup/cluster/console/client.toml
+        fi
+        for name in admin console controller-* broker-*; do
           chown -R 10001:10001 "setup/cluster/$$name"
           cp -a "setup/cluster/$$name/." "$$name/"
         done
@@ -144,6 +153,18 @@ services:
     ports: ["127.0.0.1:19093:9094", "127.0.0.1:17403:7404"]
     volumes: ["broker-3:/var/lib/conclave"]
 
+  # Serves the web console at https://localhost:17500. It has no login of its own.
+  console:
+    <<: *container
+    restart: unless-stopped
+    depends_on:
+      prepare: {condition: service_completed_successfully}
+    command: [conclave, console, --listen, "0.0.0.0:7500", --tls-dir, /var/lib/conclave/console-tls]
+    environment:
+      CONCLAVE_CLIENT_CONFIG: /var/lib/conclave/client.toml
+    ports: ["127.0.0.1:17500:7500"]
+    volumes: ["console:/var/lib/conclave:ro"]
+
   # Runs commands as the administrator: docker compose run --rm admin conclave cluster health
   admin:
     <<: *container
@@ -157,6 +178,7 @@ volumes:
   # The volume "setup" has the key of the authority. No node mounts it.
   setup:
   admin:
+  console:
   controller-1:
   controller-2:
   controller-3:

@@ -73,7 +73,8 @@ build_image() {
   umoci config --image "$layout:image" --no-history --created "$created" --os linux --architecture amd64 \
     --config.user "$image_user:$image_user" --config.entrypoint /usr/bin/conclave-entrypoint \
     --config.env PATH=/usr/bin --config.workingdir /var/lib/conclave --config.volume /var/lib/conclave \
-    --config.exposedports 7400/tcp --config.exposedports 7480/tcp --config.exposedports 9092/tcp \
+    --config.exposedports 7400/tcp --config.exposedports 7480/tcp --config.exposedports 7500/tcp \
+    --config.exposedports 9092/tcp \
     --config.label org.opencontainers.image.title=Conclave \
     --config.label "org.opencontainers.image.version=$version" \
     --config.label "org.opencontainers.image.revision=$(git rev-parse HEAD)"

@@ -80,3 +80,16 @@ admin:
   enabled: true
   resources:
     requests: {cpu: 10m, memory: 64Mi}
+
+# The web console. It has no login of its own: each user logs in, and has their own permissions.
+console:
+  enabled: true
+  # Forbids all changes through the console, whatever the user's permissions are.
+  readOnly: false
+  # The secret with tls.crt and tls.key for HTTPS. The default is RELEASE-console-tls.
+  tlsSecret: ""
+  # Further names at which browsers reach the console, such as that of an ingress. The console
+  # always accepts localhost and the names in its certificate.
+  hostNames: []
+  resources:
+    requests: {cpu: 50m, memory: 128Mi}
