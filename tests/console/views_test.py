@@ -24,7 +24,7 @@ VIEWS = {"overview": "/", "topics": "/topics", "records": "/topics/orders", "par
 def real_log_lines(cluster):
     """Returns the lines that the nodes of the cluster have logged."""
     lines = []
-    for path in sorted(glob.glob(os.path.join(cluster.dir, "*", "*.log"))):
+    for path in sorted(glob.glob(os.path.join(cluster.dir, "*", "*log"))):
         with open(path, encoding="utf-8") as file:
             lines += [line.strip() for line in file if line.strip()]
     return lines
@@ -94,7 +94,7 @@ class ViewsTest(BrowserTest):
         def tab_to(text):
             for _ in range(40):
                 self.page.press(Keys.TAB)
-                if text in self.page.run("return document.activeElement.ariaLabel ?? document.activeElement.innerText"):
+                if self.page.run("return document.activeElement.ariaLabel ?? document.activeElement.innerText").startswith(text):
                     return
             self.fail(f"the key Tab does not reach {text}")
 

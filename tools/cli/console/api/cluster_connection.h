@@ -17,6 +17,7 @@
 #include "common/rpc/client.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/metadata.pb.h"
+#include "tools/cli/console/api/timestamp_cache.h"
 
 namespace conclave::tools::console {
 
@@ -46,6 +47,7 @@ class ClusterConnection {
   const absl::Status& status() const { return runtime_.status(); }
   client::AdminClient& reader() { return *reader_; }
   client::AdminClient& changer() { return *changer_; }
+  TimestampCache& timestamps() { return timestamps_; }
 
   // Returns the active brokers and these topics, as one broker knows them.
   absl::StatusOr<Metadata> MetadataOf(const std::vector<std::string>& topics);
@@ -106,6 +108,7 @@ class ClusterConnection {
   std::unique_ptr<client::AdminClient> reader_;
   std::unique_ptr<client::AdminClient> changer_;
   std::unique_ptr<client::ClusterCaller> caller_;
+  TimestampCache timestamps_;
 
   Mutex mutex_;
   Metadata all_topics_ ABSL_GUARDED_BY(mutex_);

@@ -9,9 +9,9 @@
 #include "common/clock/system_clock.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
-#include "common/rpc/fetch_methods.h"
 #include "common/rpc/group_methods.h"
 #include "tools/cli/console/api/leader_requests.h"
+#include "tools/cli/console/api/record_times.h"
 #include "tools/cli/group/group_progress.h"
 
 namespace conclave::tools::console {
@@ -76,23 +76,18 @@ void AddLagsInTime(ClusterConnection& cluster, const v1::GetMetadataResponse& me
   }
   std::ranges::stable_sort(lagging, std::greater(), &v1::console::PartitionLag::lag);
   lagging.resize(std::min(lagging.size(), kMaxLookupsOfTime));
-  v1::ListOffsetsRequest request;
+  std::vector<RecordPosition> positions;
   for (const v1::console::PartitionLag* partition : lagging) {
-    v1::ListOffsetsPartition& asked = *request.add_partitions();
-    asked.set_topic(partition->topic());
-    asked.set_partition(partition->partition());
-    asked.set_spec(v1::OFFSET_SPEC_BATCH);
-    const PartitionProgress& known =
-        progress.partitions().at({partition->topic(), partition->partition()});
-    asked.set_offset(std::max(partition->committed(), *known.log_start));
+    const std::string& topic = partition->topic();
+    const int64_t log_start = *progress.partitions().at({topic, partition->partition()}).log_start;
+    positions.push_back({topic, progress.topic_ids().at(topic), partition->partition(),
+                         std::max(partition->committed(), log_start)});
   }
-  const auto batches =
-      CallLeaders(cluster, metadata, fetch_methods::kListOffsets, std::move(request));
   const int64_t now_ms = SystemClock().WallNow().unix_millis();
+  FindRecordTimes(cluster, metadata, now_ms, positions);
   for (size_t i = 0; i < lagging.size(); ++i) {
-    const v1::ListOffsetsResult& batch = batches.partitions(static_cast<int>(i));
-    if (batch.error().code() == v1::NONE && batch.timestamp_ms() >= 0)
-      lagging[i]->set_lag_ms(std::max<int64_t>(0, now_ms - batch.timestamp_ms()));
+    const int64_t timestamp_ms = positions[i].timestamp_ms.value_or(-1);
+    if (timestamp_ms >= 0) lagging[i]->set_lag_ms(std::max<int64_t>(0, now_ms - timestamp_ms));
   }
 }
 

@@ -95,6 +95,9 @@ v1::console::RangeResult RangeScanner::Scan(const v1::console::OffsetRange& rang
       has_scanned_all = false;
       break;
     }
+    // No batch has the offsets before this one.
+    pass.next = std::max(pass.next, placed.header.base_offset.value());
+    if (pass.next >= range.end()) break;
     const auto size = static_cast<size_t>(placed.header.size_bytes());
     if (!placed.header.is_control()) ScanBatch(batches.Sub(placed.position, size), pass);
     pass.scanned_bytes += size;
@@ -143,9 +146,12 @@ void RangeScanner::FinishBackward(int64_t fetched_from, Pass& pass) const {
   v1::console::OffsetRange& rest = *pass.result.mutable_rest();
   const int64_t scanned = std::min(pass.next, rest.end()) - fetched_from;
   if (scanned <= 0) return;
-  // The next window should fill most of a fetch, if its records are like these.
-  const double fitting = 0.7 * FetchBytes() * static_cast<double>(pass.next - fetched_from) /
-                         static_cast<double>(std::max<size_t>(1, pass.scanned_bytes));
+  // The next window should fill most of a fetch, if its records are like these. After a window
+  // without a batch, it grows several times.
+  const double fitting =
+      0.7 * FetchBytes() * static_cast<double>(pass.next - fetched_from) /
+      static_cast<double>(pass.scanned_bytes > 0 ? pass.scanned_bytes
+                                                 : static_cast<size_t>(1 + FetchBytes() / 8));
   const auto window =
       static_cast<int64_t>(std::clamp(fitting, 1.0, static_cast<double>(kMaxWindow)));
   if (pass.next < rest.end()) {

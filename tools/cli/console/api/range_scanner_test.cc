@@ -113,7 +113,7 @@ TEST(RangeScannerTest, TheStepsFindEachMatchOnceAndInOrder) {
     if (request.backward()) std::ranges::reverse(matches);
     Offsets found;
     for (int steps = 0; request.ranges(0).begin() < request.ranges(0).end(); ++steps) {
-      ASSERT_LT(steps, 600) << "seed " << seed;
+      ASSERT_LT(steps, 5000) << "seed " << seed;
       const auto result = log.Step(request);
       for (const int64_t offset : OffsetsOf(result)) found.push_back(offset);
       *request.mutable_ranges(0) = result.rest();

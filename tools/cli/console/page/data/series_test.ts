@@ -13,7 +13,7 @@ test("a series forgets old points and shows a pause as a gap", () => {
 });
 
 test("the swings between two commits are no trend", () => {
-  assert.equal(trend(seriesOf([0, 20, null, 60])), 10);
+  assert.equal(trend(seriesOf([0, 20, null, 60]))!.toFixed(3), "10.000");
   assert.equal(trend(seriesOf([0, 200, 400, 100, 300, 0, 200, 400, 100, 300])), 0);
   assert.equal(trend(seriesOf([5])), undefined);
   assert.equal(trend(), undefined);

@@ -5,7 +5,7 @@ import { command, quote } from "./command";
 
 test("a shell reads a quoted word unchanged", () => {
   for (const word of ["plain", "", "a b", "it's", "$(touch x)`id`", "a\nb\u001b'\\", "=ls", "~", "*", "größe\u202e", "!!"]) {
-    assert.equal(execFileSync("bash", ["-c", `printf %s ${quote(word)}`]).toString(), word);
+    assert.equal(execFileSync("bash", ["--norc", "-c", `printf %s ${quote(word)}`]).toString(), word);
     assert.doesNotMatch(quote(word), /[\n\u001b\u202e]/);
   }
 });
