@@ -182,7 +182,8 @@ class ViewsTest(BrowserTest):
         self.page.fill("Text", "LEADER" + Keys.ENTER)
         self.page.expect(f"{min(50, len(expected))} found.")
         self.page.screenshot("logs")
-        self.assertEqual([row[4][:60].split() for row in self.page.rows()], [" ".join(line.split())[:60].split() for line in expected[:50]])
+        self.assertEqual([lines[int(row[2])] for row in self.page.rows()], expected[:50])
+        self.assertEqual({text.lower() for text in self.page.texts("mark")}, {"leader"})
         self.assertEqual(self.run_shown_command().splitlines(), expected)
 
     def test_a_search_can_be_stopped_and_ends_when_the_user_leaves(self):

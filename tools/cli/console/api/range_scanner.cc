@@ -155,8 +155,11 @@ void RangeScanner::FinishBackward(int64_t fetched_from, Pass& pass) const {
   const auto window =
       static_cast<int64_t>(std::clamp(fitting, 1.0, static_cast<double>(kMaxWindow)));
   if (pass.next < rest.end()) {
-    rest.set_window(std::max<int64_t>(
-        1, std::min({window, rest.end() - pass.next, (rest.end() - FetchOffset(rest)) / 2})));
+    // One large batch says little about the others, so the window shrinks by a limited factor.
+    const int64_t missed = rest.end() - FetchOffset(rest);
+    const int64_t smaller =
+        std::min(rest.end() - pass.next, std::clamp(window, missed / 16, missed / 2));
+    rest.set_window(std::max<int64_t>(1, smaller));
     pass.result.clear_unreadable();
     return;
   }

@@ -113,8 +113,9 @@ TEST(RangeScannerTest, TheStepsFindEachMatchOnceAndInOrder) {
     if (request.backward()) std::ranges::reverse(matches);
     Offsets found;
     for (int steps = 0; request.ranges(0).begin() < request.ranges(0).end(); ++steps) {
-      ASSERT_LT(steps, 5000) << "seed " << seed;
+      ASSERT_LT(steps, 2000) << "seed " << seed;
       const auto result = log.Step(request);
+      ASSERT_EQ(result.error().message(), "");
       for (const int64_t offset : OffsetsOf(result)) found.push_back(offset);
       *request.mutable_ranges(0) = result.rest();
     }

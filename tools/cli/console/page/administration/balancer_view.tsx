@@ -25,7 +25,7 @@ const reasonOf = (row: { reason: string }) => enumWords(row.reason, "MOVE_REASON
 type Goal = Balance["goals"][0];
 const goalColumns: Column<Goal>[] = [
   { title: "Goal, the most important one first", cell: (goal) => GOALS[reasonOf(goal)] ?? capitalized(reasonOf(goal)) },
-  { title: "State", cell: (goal) => (goal.isMet ? <Badge tone="good">Met</Badge> : goal.blocked > 0 ? <Badge tone="warning">Blocked</Badge> : <Badge tone="accent">{goal.running > 0 ? "Moving" : "Planned"}</Badge>) },
+  { title: "State", cell: (goal) => (goal.isMet ? <Badge tone="good">Met</Badge> : goal.blocked > 0 ? <Badge tone="warning">Blocked</Badge> : <Badge tone="accent">{goal.running > 0 ? "Moving" : goal.planned > 0 ? "Planned" : "Not met"}</Badge>) },
   ...(["running", "planned", "blocked"] as const).map((count): Column<Goal> => ({ title: capitalized(count), cell: (goal) => number(goal[count]), isNumber: true, isMinor: true })),
 ];
 
@@ -55,7 +55,7 @@ function BalanceContents({ data }: { data: Balance }) {
     <>
       {data.pause && <Notice tone={data.isPausedByOperator ? "warning" : "accent"} title="The balancer starts no moves now.">{sentence(data.pause)}</Notice>}
       {data.blocked.map((blocked, index) => (
-        <Notice key={index} tone="warning" title={`${counted(blocked.partitions, "partition")} cannot move. ${sentence(blocked.cause)}`}>{sentence(blocked.nextStep)}</Notice>
+        <Notice key={index} tone="warning" title={`${blocked.partitions > 0 ? counted(blocked.partitions, "partition") : "Replicas"} cannot move.`}>{sentence(blocked.cause)} {sentence(blocked.nextStep)}</Notice>
       ))}
       {data.decommissions.map(({ brokerId, directory, replicas, remainingReplicas }) => (
         <Notice key={brokerId + directory} tone="accent" title={`${directory ? `The directory ${directory} of broker` : "Broker"} ${brokerId} is being emptied.`}>

@@ -53,7 +53,7 @@ export class Source<Data> {
     // Each denial is a line in the audit log, so only a change of the metadata repeats the request.
     if (this.reading.error?.isDenial && !this.isRefreshDue) return;
     // Rates need two answers, so the second one should come soon. So should the end of a failure.
-    const pause = isFirst || this.reading.error ? Math.min(2000, this.intervalMs()) : this.intervalMs();
+    const pause = isFirst || this.reading.error ? Math.min(isFirst ? 1000 : 2000, this.intervalMs()) : this.intervalMs();
     this.timer = window.setTimeout(() => this.refresh(), this.isRefreshDue ? 100 : pause);
   }
 

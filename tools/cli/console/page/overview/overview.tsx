@@ -23,11 +23,11 @@ function FindingNotice({ finding }: { finding: Finding }) {
         <dd>{sentence(finding.nextStep)}</dd>
         {finding.partitions.length > 0 && (
           <>
-            <dt>Partitions</dt>
+            <dt>Topics</dt>
             <dd className="spaced">
               {finding.partitions.slice(0, MAX_TOPICS_OF_FINDING).map(({ topic, partitions }) => (
                 <span key={topic}>
-                  <Link href={topicUrl(topic, "partitions")}>{topic}</Link> {partitions.length > 12 ? `(${number(partitions.length)} partitions)` : ranges(partitions)}
+                  <Link href={topicUrl(topic, "partitions")}>{topic}</Link> ({partitions.length > 12 ? `${number(partitions.length)} partitions` : `${partitions.length === 1 ? "partition" : "partitions"} ${ranges(partitions)}`})
                 </span>
               ))}
               {others > 0 && <span>and {counted(others, "other topic")}</span>}
@@ -57,7 +57,7 @@ function Charts() {
   const denial = error?.isDenial ? "You may not describe the cluster." : undefined;
   const recordRate = lastValue(data?.receivedRecords);
   return (
-    <div className="charts">
+    <div className={`charts ${error && !denial ? "old" : ""}`}>
       <LiveChart
         title="Throughput"
         note={recordRate !== undefined && `${number(recordRate)} records/s`}
@@ -120,8 +120,8 @@ export function Overview() {
   return (
     <View title="Overview" command={command("cluster health")}>
       <Loaded reading={findings}>{(data) => <Findings health={data} isOld={!!findings.error} />}</Loaded>
-      <Charts />
       {replicas.data && <Brokers placement={replicas.data} isOld={!!replicas.error} />}
+      <Charts />
       <Controllers />
     </View>
   );

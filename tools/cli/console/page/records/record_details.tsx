@@ -11,12 +11,23 @@ const MAX_DUMP_BYTES = 64 << 10;
 const MAX_COLOURED_PIECES = 20_000;
 const MAX_HEADERS = 200;
 
-/** Shows a key, a header or the beginning of a value in one line. */
-export function BytesText({ base64, isShortened, limit = 300 }: { base64?: string; isShortened: boolean; limit?: number }) {
+/** Shows a text from shortly before its first match, and marks the match. */
+function Excerpt({ text, sought, limit }: { text: string; sought: string; limit: number }) {
+  const lowerCase = (letters: string) => letters.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
+  const at = sought ? lowerCase(text).indexOf(lowerCase(sought)) : -1;
+  if (at < 0) return <>{visible(text.slice(0, limit))}{text.length > limit && "…"}</>;
+  const [begin, end] = [at > 40 ? at - 30 : 0, at + sought.length];
+  return <>{begin > 0 && "…"}{visible(text.slice(begin, at))}<mark>{visible(text.slice(at, end))}</mark>{visible(text.slice(end, end + limit))}</>;
+}
+
+type BytesProps = { base64?: string; isShortened: boolean; limit?: number; sought?: string };
+
+/** Shows a key, a header or a part of a value in one line. */
+export function BytesText({ base64, isShortened, limit = 300, sought = "" }: BytesProps) {
   if (base64 === undefined || base64 === "") return <span className="absent">{base64 === undefined ? "null" : "empty"}</span>;
   const bytes = fromBase64(base64);
   const text = asText(bytes, isShortened);
-  if (text !== undefined) return <>{visible(text.slice(0, limit))}{text.length > limit && "…"}</>;
+  if (text !== undefined) return <Excerpt text={text} sought={sought} limit={limit} />;
   return <><Badge tone="neutral">binary</Badge> <span className="muted">{hex(bytes.subarray(0, limit / 4))}{bytes.length > limit / 4 && " …"}</span></>;
 }
 

@@ -4,9 +4,10 @@ import { dateTime } from "../text/format";
 import { BytesText, RecordDetails } from "./record_details";
 import type { Row } from "./record_search";
 
-type RowProps = { topic: string; row: Row; onOpen?: () => void };
+/** `sought` is the text of the search. */
+type CommonProps = { topic: string; sought: string; onOpen?: () => void };
 
-const RecordRow = memo(function RecordRow({ topic, row, onOpen }: RowProps) {
+const RecordRow = memo(function RecordRow({ topic, sought, row, hasKeys, onOpen }: CommonProps & { row: Row; hasKeys: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const { key, value, offset, timestampMs } = row.record;
   function toggle() {
@@ -22,15 +23,17 @@ const RecordRow = memo(function RecordRow({ topic, row, onOpen }: RowProps) {
         </td>
         <td className="number minor">{row.partition}</td>
         <td className="number minor">{offset}</td>
-        <td className="key mono"><BytesText base64={key} isShortened={row.isShortened} /></td>
-        <td className="preview mono"><BytesText base64={value} isShortened={row.isShortened} /></td>
+        {hasKeys && <td className="key mono"><BytesText base64={key} isShortened={row.isShortened} sought={sought} /></td>}
+        <td className="preview mono"><BytesText base64={value} isShortened={row.isShortened} sought={sought} /></td>
       </tr>
-      {isOpen && <tr className="details"><td colSpan={5}><RecordDetails topic={topic} preview={row} /></td></tr>}
+      {isOpen && <tr className="details"><td colSpan={hasKeys ? 5 : 4}><RecordDetails topic={topic} preview={row} /></td></tr>}
     </>
   );
 });
 
-export function RecordTable({ topic, rows, onOpen }: { topic: string; rows: Row[]; onOpen?: () => void }) {
+export function RecordTable({ rows, ...common }: CommonProps & { rows: Row[] }) {
+  // Log lines usually have no keys, and need the room.
+  const hasKeys = rows.some((row) => row.record.key !== undefined);
   return (
     <table className="table records">
       <thead>
@@ -38,11 +41,11 @@ export function RecordTable({ topic, rows, onOpen }: { topic: string; rows: Row[
           <th scope="col" className="time">Local time</th>
           <th scope="col" className="number minor partition">Partition</th>
           <th scope="col" className="number minor offset">Offset</th>
-          <th scope="col" className="key">Key</th>
+          {hasKeys && <th scope="col" className="key">Key</th>}
           <th scope="col">Value</th>
         </tr>
       </thead>
-      <tbody>{rows.map((row) => <RecordRow key={`${row.partition}/${row.record.offset}`} topic={topic} row={row} onOpen={onOpen} />)}</tbody>
+      <tbody>{rows.map((row) => <RecordRow key={`${row.partition}/${row.record.offset}`} row={row} hasKeys={hasKeys} {...common} />)}</tbody>
     </table>
   );
 }

@@ -43,7 +43,7 @@ function SearchResult({ topic, partitions, query }: ResultProps) {
       {error && <ErrorNotice error={error} />}
       {!isRunning && !error && <Failures failures={failures} />}
       {!!search?.unreadable.size && <Notice tone="warning" title="Some records were skipped.">{[...search.unreadable][0]}</Notice>}
-      {rows.length > 0 && <RecordTable topic={topic} rows={rows} />}
+      {rows.length > 0 && <RecordTable topic={topic} sought={query.contains} rows={rows} />}
       {rows.length === 0 && !isRunning && isComplete && failures.length === 0 && <NoRecords query={query} />}
       {isComplete && hasMore && <div className="more"><button type="button" className="btn btn-plain" disabled={isRunning} onClick={more}>Show more</button></div>}
     </>
@@ -66,7 +66,7 @@ function LiveResult({ topic, partitions, query }: ResultProps) {
       <Failures failures={failures} />
       {!rows && !error && <Loading />}
       {rows?.length === 0 && <Empty icon="records" title={hasFilter(query) ? "Waiting for a matching record" : "Waiting for records"} />}
-      {!!rows?.length && <RecordTable topic={topic} rows={rows} onOpen={pause} />}
+      {!!rows?.length && <RecordTable topic={topic} sought={query.contains} rows={rows} onOpen={pause} />}
     </>
   );
 }
