@@ -146,12 +146,11 @@ void RangeScanner::FinishBackward(int64_t fetched_from, Pass& pass) const {
   v1::console::OffsetRange& rest = *pass.result.mutable_rest();
   const int64_t scanned = std::min(pass.next, rest.end()) - fetched_from;
   if (scanned <= 0) return;
-  // The next window should fill most of a fetch, if its records are like these. After a window
-  // without a batch, it grows several times.
-  const double fitting =
-      0.7 * FetchBytes() * static_cast<double>(pass.next - fetched_from) /
-      static_cast<double>(pass.scanned_bytes > 0 ? pass.scanned_bytes
-                                                 : static_cast<size_t>(1 + FetchBytes() / 8));
+  // The next window should fill most of a fetch, if its records are like these.
+  const auto offsets = static_cast<double>(pass.next - fetched_from);
+  const double fitting = pass.scanned_bytes == 0 ? 4.0 * static_cast<double>(scanned)
+                                                 : 0.7 * FetchBytes() * offsets /
+                                                       static_cast<double>(pass.scanned_bytes);
   const auto window =
       static_cast<int64_t>(std::clamp(fitting, 1.0, static_cast<double>(kMaxWindow)));
   if (pass.next < rest.end()) {

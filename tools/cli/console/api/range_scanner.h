@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "common/buffer/buffer.h"
-#include "conclave/v1/console.pb.h"
+#include "conclave/console/console.pb.h"
 #include "tools/cli/records/record_filter.h"
 
 namespace conclave::tools::console {

@@ -2,7 +2,7 @@
 #define CONCLAVE_TOOLS_CLI_CONSOLE_API_RECORD_METHODS_H_
 
 #include "absl/status/statusor.h"
-#include "conclave/v1/console.pb.h"
+#include "conclave/console/console.pb.h"
 #include "tools/cli/console/api/cluster_connection.h"
 
 namespace conclave::tools::console {

@@ -11,7 +11,7 @@
 #include "common/tls/tls_files.h"
 #include "common/tls/tls_material.h"
 #include "common/transport/listening_sockets.h"
-#include "conclave/v1/console.pb.h"
+#include "conclave/console/console.pb.h"
 #include "tools/cli/console/api/cluster_connection.h"
 #include "tools/cli/console/api/message_json.h"
 #include "tools/cli/console/api/methods.h"

@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "client/config/client_config.h"
-#include "conclave/v1/console.pb.h"
+#include "conclave/console/console.pb.h"
 
 namespace conclave::tools::console {
 

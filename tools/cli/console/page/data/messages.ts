@@ -1,5 +1,5 @@
 // The messages of the API as protobuf's JSON writes them, with the fields that the page uses. The
-// files in proto/conclave/v1 describe the fields.
+// files in proto/conclave describe the fields.
 
 /** A 64-bit number. JSON has it as text. */
 export type Int64 = string;
