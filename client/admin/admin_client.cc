@@ -43,6 +43,11 @@ void AdminClient::CreateTopics(v1::CreateTopicsRequest request,
 
 void AdminClient::DeleteTopics(v1::DeleteTopicsRequest request,
                                Done<v1::DeleteTopicsResponse> done) {
+  // The caller may name the ids itself, so that a later topic with the same name is never deleted.
+  if (!request.topic_ids().empty() && std::ranges::count(request.topic_ids(), std::string()) == 0) {
+    return Call(admin_methods::kDeleteTopics, std::move(request), Repeatable::kYes,
+                std::move(done));
+  }
   v1::DescribeTopicsRequest describe;
   *describe.mutable_names() = request.names();
   DescribeTopics(

@@ -154,6 +154,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Handle() {
     timeout_.cancel();
     auto& message = parser_->get();
+    // A proxy might see the end of such a request elsewhere than this server (RFC 9112, 6.3).
+    if (message.count(http::field::transfer_encoding) > 0 && !parser_->chunked()) {
+      message.keep_alive(false);
+      return Write({400, "the only supported Transfer-Encoding is chunked\n"});
+    }
     HttpRequest request = ParseTarget({message.target().data(), message.target().size()});
     request.method = std::string(message.method_string());
     request.body = std::move(message.body());

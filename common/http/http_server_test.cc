@@ -87,6 +87,13 @@ TEST_F(HttpPostTest, PassesOnHeadersAndTheBody) {
   EXPECT_EQ(last_.body, body);
 }
 
+TEST_F(HttpPostTest, TheBodyOfAnUnknownEncodingIsNoSecondRequest) {
+  const std::string response = Send(
+      "POST / HTTP/1.1\r\nTransfer-Encoding: chunked, identity\r\n\r\nGET /2 HTTP/1.1\r\n\r\n");
+  EXPECT_EQ(response.substr(0, 12), "HTTP/1.1 400");
+  EXPECT_EQ(last_.path, "");
+}
+
 TEST_F(HttpPostTest, RefusesALargerBodyAndOtherMethods) {
   EXPECT_EQ(Send("POST / HTTP/1.1\r\nContent-Length: 100001\r\n\r\n").substr(0, 12),
             "HTTP/1.1 413");

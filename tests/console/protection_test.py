@@ -65,7 +65,8 @@ class ProtectionTest(BrowserTest):
         for method in ("GetPlacement", "GetHealth", "ReadRecords", "Unknown", *CHANGES):
             self.assertEqual(api.call(method)[0], 401, method)
         self.assertEqual(api.call("GetSession")[1]["bootstrap"], "")
-        for login, status in [({"user": "admin", "password": "wrong"}, 401), ({"token": "a.b.c"}, 401), ({"user": "admin"}, 400), ({}, 400)]:
+        for login, status in [({"user": "admin", "password": "wrong"}, 401), ({"token": "a.b.c"}, 401), ({"user": "admin"}, 400),
+                              ({"user": "admin", "token": "x"}, 400), ({}, 400)]:
             self.assertEqual(api.call("LogIn", login)[0], status, login)
 
     def test_a_session_needs_its_cookie_and_its_proof(self):
@@ -105,7 +106,7 @@ class ProtectionTest(BrowserTest):
         self.page.expect("You lack a permission")
         self.page.click("Cancel")
         self.page.click("Overview")
-        self.page.expect("You lack a permission", "Broker 1")
+        self.page.expect("need the permission Describe on the cluster", "Broker 1")
         self.page.screenshot("few-permissions")
         self.assertNotIn("does not answer", self.page.text())
         self.page.click("Log out reader")
@@ -200,6 +201,7 @@ class ProtectionTest(BrowserTest):
         for body in (b"", b"{", b"[]", b"\xff", b'{"unknown": 1}', b'{"topic":' * 5000, b'{"ranges": [{"end": 1e99}]}', b"{}"):
             self.assertEqual(admin.request("POST", "/api/ReadRecords", body).status, 400, body[:30])
         self.assertEqual(admin.call("ReadRecords", {**read_request("open"), "maxFetchBytes": 2**31 - 1})[0], 400)
+        self.assertIn("too many items", admin.call("CreateTopics", {"topics": [{}] * 100_000})[1]["message"])
         self.assertEqual(admin.call("Unknown")[0], 404)
         self.assertEqual(admin.call("GetHealth")[0], 200)
 

@@ -11,6 +11,8 @@ class TroubleTest(BrowserTest):
     @classmethod
     def setUpClass(cls):
         cls.start(Cluster())
+        # Only the tests may move replicas.
+        cls.cluster.must("balance", "pause")
 
     def broker(self, number):
         return self.page.texts(f"[data-broker='{number}']")[0]
@@ -95,6 +97,15 @@ class TroubleTest(BrowserTest):
         self.page.expect_row("safe")
         self.assertEqual(console.close(), 0)
         self.page.expect("The console does not answer. The data on this page is up to", "safe")
+
+    def test_6_the_console_of_a_local_cluster_outlives_its_first_broker(self):
+        with Cluster(controllers=1, brokers=1, console=True) as cluster:
+            self.page.open(cluster.console)
+            self.page.expect("Broker 1")
+            cluster.add_broker()
+            self.page.expect("Broker 2 became active.")
+            cluster.kill("broker-1")
+            self.page.expect("Broker 1 went down.", "Next step")
 
 
 if __name__ == "__main__":

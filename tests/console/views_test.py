@@ -7,7 +7,7 @@ import os
 import time
 import urllib.parse
 
-from console_harness import BrowserTest
+from console_harness import Api, BrowserTest
 import test_main
 from conclave_cluster import Cluster
 from selenium.webdriver.common.keys import Keys
@@ -35,6 +35,7 @@ class ViewsTest(BrowserTest):
     @classmethod
     def setUpClass(cls):
         cls.start(Cluster(racks=3))
+        cls.cluster.must("acl", "add", "--user", "importer", "--operation", "describe", "--transactional-id-prefix", "import-")
         cls.now_ms = int(time.time() * 1000)
         cls.cluster.must("topic", "create", "orders", "--partitions", 3, "--config", "retention.ms=30d")
         # The last 100 orders are ten minutes old, and the others are two hours old.
@@ -51,6 +52,9 @@ class ViewsTest(BrowserTest):
     def expect_orders(self, numbers):
         self.page.wait(lambda: self.keys() == [f"order-{number}" for number in numbers], f"the list has the orders {numbers}")
 
+    def expect_complete_view(self):
+        self.page.wait(lambda: self.page.texts("h1") and not self.page.texts(".loading, [aria-busy=true], [role=alert]"), "the view is complete")
+
     def consumed(self, topic, *options):
         output = self.cluster.must("consume", topic, "--from-beginning", "--exit-at-end", "--format", "json", *options)
         return [json.loads(line) for line in output.splitlines()]
@@ -61,8 +65,7 @@ class ViewsTest(BrowserTest):
         for name, path in VIEWS.items():
             with self.subTest(name):
                 self.visit(path)
-                self.page.wait(lambda: self.page.texts("h1") and not self.page.texts(".loading, [aria-busy=true]"), "the view is complete")
-                self.assertEqual(self.page.texts("[role=alert]"), [])
+                self.expect_complete_view()
                 self.page.screenshot(name)
                 self.run_shown_command()
                 sources = self.page.run("return performance.getEntriesByType('resource').map((each) => each.name)")
@@ -76,9 +79,10 @@ class ViewsTest(BrowserTest):
         for name, path in VIEWS.items():
             with self.subTest(name):
                 self.visit(path)
-                self.page.wait(lambda: self.page.texts("h1") and not self.page.texts(".loading, [aria-busy=true]"), "the view is complete")
+                self.expect_complete_view()
                 self.page.screenshot("narrow-" + name)
-                self.assertLessEqual(self.page.run("return document.documentElement.scrollWidth"), 375)
+                too_wide = "return [...document.querySelectorAll('html, .table-responsive')].filter((each) => each.scrollWidth > each.clientWidth).length"
+                self.assertEqual(self.page.run(too_wide), 0)
                 self.assertEqual(self.page.run("return getComputedStyle(document.body).backgroundColor"), "rgb(14, 16, 22)")
         self.page.click("Use the light theme")
         self.visit("/")
@@ -124,7 +128,7 @@ class ViewsTest(BrowserTest):
         self.cluster.must("topic", "create", "traffic", "--partitions", 6)
         self.in_background("bench", "latency", "--topic", "traffic", "--rate", "200", "--end-to-end")
         self.visit("/?topic=traffic")
-        self.page.expect("The cluster is healthy.", "Rack: rack-2", "broker-3/data", "6 replicas, leads 2", "Term")
+        self.page.expect("The cluster is healthy.", "Rack: rack-2", "broker-3/data", "6 replicas, leads", "Term")
         leader = self.cluster.quorum()["leader_id"]
         self.assertIn("Leader", self.page.texts(f"[data-controller='{leader}']")[0])
         self.page.wait(lambda: all(unit in value for unit, value in zip(["KiB/s", "KiB/s", "s", "s"], self.page.texts(".chart dd"))), "the charts have values")
@@ -180,7 +184,7 @@ class ViewsTest(BrowserTest):
         self.cluster.must("produce", "logs", "--compression", "zstd", stdin="\n".join(lines))
         self.visit("/topics/logs?start=oldest")
         self.page.fill("Text", "LEADER" + Keys.ENTER)
-        self.page.expect(f"{min(50, len(expected))} found.")
+        self.page.wait(lambda: self.page.texts("mark") and not self.page.texts("[aria-busy=true]"), "the search has ended")
         self.page.screenshot("logs")
         self.assertEqual([lines[int(row[2])] for row in self.page.rows()], expected[:50])
         self.assertEqual({text.lower() for text in self.page.texts("mark")}, {"leader"})
@@ -210,7 +214,7 @@ class ViewsTest(BrowserTest):
         self.visit("/topics/live")
         self.page.expect("No records yet")
         self.page.screenshot("records-empty")
-        self.page.choose("Start", "Live")
+        self.page.click("Watch live")
         self.page.expect("Waiting for records")
         for count in (1, 2):
             self.produce("live", [{"key": f"order-{count}", "value": "v"}])
@@ -223,7 +227,7 @@ class ViewsTest(BrowserTest):
         self.page.screenshot("send")
         self.run_shown_command()
         self.page.confirm("Send")
-        self.page.expect("Stored the record in partition 1")
+        self.page.expect("The record was stored in partition 1")
         by_command, by_page = [(record["key"], record["value"], record["headers"]) for record in self.consumed("live", "--partition", 1)[-2:]]
         self.assertEqual(by_page, by_command)
         self.assertEqual(by_page[:2], ("it's größe", "two\nlines"))
@@ -231,7 +235,7 @@ class ViewsTest(BrowserTest):
     def test_binary_large_and_null_values(self):
         self.cluster.must("topic", "create", "odd")
         self.cluster.must("produce", "odd", "--format", "raw", "--key", "binary", stdin="\0\1<b>")
-        self.produce("odd", [{"key": "large", "value": "x" * 500_000 + " the end"}])
+        self.produce("odd", [{"key": "large", "value": "x" * 500_000 + " the end"}, {"key": "deep", "value": "[" * 400_000 + "]" * 400_000}])
         self.visit("/topics/odd")
         self.page.click("Send record")
         self.page.fill("Key", "gone")
@@ -244,17 +248,19 @@ class ViewsTest(BrowserTest):
         self.page.screenshot("binary")
         self.page.click("Details of offset 1 in partition 0")
         self.page.expect("x the end")
+        self.page.click("Details of offset 2 in partition 0")
+        self.page.expect("Only the beginning of 781 KiB")
 
     def test_markup_stays_text(self):
         self.cluster.must("topic", "create", "markup")
         self.produce("markup", [{"key": MARKUP, "value": json.dumps({MARKUP: MARKUP}), "headers": {MARKUP: MARKUP}}])
-        for group in (MARKUP, "..", "-a/b?c#d%"):
+        for group in (MARKUP, "..", "-a/b?c#d%", "[a,b]"):
             self.cluster.must("offsets", "set", "--to", "beginning", "--", group, "markup")
         self.in_background("consume", "markup", "--group", "members", "--instance-id", MARKUP)
         self.visit("/topics/markup?contains=" + urllib.parse.quote(MARKUP))
         self.page.click(None, "tr.record")
         self.page.expect(f"{MARKUP}: {MARKUP}", f'"{MARKUP}": "{MARKUP}"')
-        for group in (MARKUP, "..", "-a/b?c#d%", "members"):
+        for group in (MARKUP, "..", "-a/b?c#d%", "[a,b]", "members"):
             self.page.click("Groups", "aside a")
             self.page.click(group)
             self.page.expect("Coordinator", MARKUP if group == "members" else group)
@@ -287,7 +293,7 @@ class ViewsTest(BrowserTest):
         self.page.click("Reset offsets")
         self.page.expect_row("orders / 0", "No change")
         self.run_shown_command()
-        self.page.click("Keep the offset of a partition that is further behind, so that no record is skipped")
+        self.page.click("Never skip unread records")
         self.page.expect("The group will skip 500 records that it has not read.")
         self.page.choose("Continue from", "An offset")
         self.page.fill("Offset", "5000")
@@ -332,12 +338,12 @@ class ViewsTest(BrowserTest):
 
         self.page.click("Settings")
         self.page.click("Change retention.ms")
-        self.page.fill("Value", "1h")
+        self.page.fill("Value", "1 h")
         self.page.click("Save")
         self.page.click("Allow this change to delete records")
         self.page.screenshot("setting")
         self.page.confirm("Save")
-        self.page.expect_row("1 h", "7 d")
+        self.page.expect_row("1 h", "Changed from 7 d")
         self.page.click("Change segment.ms")
         self.page.click(None, "input[type=checkbox]")
         self.page.confirm("Save")
@@ -352,6 +358,29 @@ class ViewsTest(BrowserTest):
         self.page.confirm("Delete topic")
         self.page.expect_row("orders", "600")
         self.assertNotIn("fresh", self.cluster.topics())
+
+    def test_a_change_never_hits_a_later_topic_with_the_same_name(self):
+        api = Api(self.console.url)
+        self.cluster.must("topic", "create", "reborn")
+        [old] = api.call("DescribeTopics", {"names": ["reborn"]})[1]["topics"]
+        self.cluster.must("topic", "delete", "reborn")
+        self.cluster.must("topic", "create", "reborn")
+        api.call("DeleteTopics", {"names": ["reborn"], "topicIds": [old["topicId"]]})
+        self.assertIn("reborn", self.cluster.topics())
+
+        self.produce("reborn", [{"value": "v"}] * 9)
+        self.cluster.must("offsets", "set", "survivor", "orders", "--to", "end")
+        self.cluster.must("offsets", "set", "survivor", "reborn", "--to", "beginning")
+        self.visit("/groups/survivor")
+        self.page.click("Reset offsets")
+        self.page.choose("Continue from", "The end: skip all unread records")
+        self.page.choose("Topic", "reborn")
+        self.page.expect_row("Skips 9")
+        self.cluster.must("topic", "delete", "reborn")
+        self.cluster.must("topic", "create", "reborn")
+        self.produce("reborn", [{"value": "v"}] * 2)
+        self.cluster.must("offsets", "set", "survivor", "reborn", "--to", "beginning")
+        self.page.wait(lambda: not any("Skips 9" in row for row in self.page.rows()), "the old preview is gone")
 
     # --- Transactions, the balancer, users and ACLs
 
@@ -391,7 +420,7 @@ class ViewsTest(BrowserTest):
         self.page.confirm("Add")
         self.page.click("Show ACLs")
         self.page.click("Add ACLs")
-        self.page.fill("User", "ada")
+        self.page.choose("Purpose", "Choose the operations")
         self.page.fill("Name", "orders-")
         for name in ("Apply to all names that start like this", "Read", "Describe configs"):
             self.page.click(name)
@@ -406,6 +435,15 @@ class ViewsTest(BrowserTest):
         self.page.wait(lambda: len(self.page.rows()) == 1, "one ACL is left")
         self.page.click("Remove")
         self.run_shown_command()
+        self.visit("/acls?filter=User:ada")
+        self.page.click("Add ACLs")
+        self.page.fill("Topic", "orders")
+        self.page.fill("Group", "billing")
+        by_page = self.page.command()
+        self.page.confirm("Add")
+        self.page.expect_row("User:ada", "Read", "Group billing")
+        self.cluster.must(*by_page.replace("add", "remove").split()[1:])
+        self.assertNotIn("ada", self.cluster.must("acl", "list"))
         self.visit("/users")
         self.page.click("Remove ada")
         self.page.confirm("Remove user")

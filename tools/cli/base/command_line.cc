@@ -237,11 +237,36 @@ int CommandLine::ShowHelp(const std::vector<std::string>& words) const {
   return kDone;
 }
 
+namespace {
+
+// CLI11 splits a value such as "[a,b]" into a list, so 'group delete' would delete other groups
+// than the named one. A zero byte at the end of such a word prevents that. No real argument
+// contains one.
+std::vector<std::string> ReversedWordsWithMarks(int argc, char** argv) {
+  std::vector<std::string> words;
+  for (int i = argc - 1; i > 0; --i) {
+    std::string& word = words.emplace_back(argv[i]);
+    if (word.ends_with(']')) word.push_back('\0');
+  }
+  return words;
+}
+
+// Lets every option remove that mark before it checks its value.
+void RemoveMarksIn(CLI::App& app) {
+  const auto remove_mark = [](std::string value) { return value.substr(0, value.find('\0')); };
+  for (CLI::Option* option : app.get_options()) option->transform(remove_mark);
+  for (CLI::App* command : app.get_subcommands(nullptr)) RemoveMarksIn(*command);
+}
+
+}  // namespace
+
 std::optional<int> CommandLine::Parse(int argc, char** argv) {
   // The help command is added last, so that it is the last one in the list of commands.
   AddHelpCommand();
+  RemoveMarksIn(*app_);
+  if (argc > 0) app_->name(argv[0]);
   try {
-    app_->parse(argc, argv);
+    app_->parse(ReversedWordsWithMarks(argc, argv));
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) {
       app_->exit(error);

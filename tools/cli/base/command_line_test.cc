@@ -18,6 +18,23 @@ const OptionDescription* Find(const CommandDescription& command, const Names& na
   return found == command.options.end() ? nullptr : &*found;
 }
 
+TEST(CommandLineTest, BracketsAreOrdinaryCharacters) {
+  CommandLine line("A program", "1.0");
+  Command* command = line.root().AddCommand("delete", "Delete");
+  Names groups, headers;
+  std::string key;
+  command->AddOption("group", groups, "Groups");
+  command->AddOption("--header", headers, "Headers");
+  command->AddOption("--key", key, "Key")->Check(OneOf({"[k]"}));
+  Names words = {"program", "delete", "[a,b]", "[]", "--key", "[k]", "--header=[c,d]"};
+  std::vector<char*> argv;
+  for (std::string& word : words) argv.push_back(word.data());
+  ASSERT_EQ(line.Parse(static_cast<int>(argv.size()), argv.data()), std::nullopt);
+  EXPECT_EQ(groups, (Names{"[a,b]", "[]"}));
+  EXPECT_EQ(headers, Names{"[c,d]"});
+  EXPECT_EQ(key, "[k]");
+}
+
 TEST(CommandLineTest, DescribesCommandsAndOptions) {
   CommandLine line("A program", "1.0");
   Command* topic = line.root().AddGroup("topic", "Topics");

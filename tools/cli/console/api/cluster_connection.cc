@@ -17,37 +17,42 @@ std::string VersionOf(const v1::GetMetadataResponse& metadata) {
                       metadata.metadata_index());
 }
 
-ClusterConnection::ClusterConnection(const client::ClientConfig& config) : runtime_(config) {
-  const auto make_admin = [&](const client::AdminClient::Options& options) {
-    return std::make_unique<client::AdminClient>(options, runtime_.transport(), runtime_.executor(),
-                                                 Random(EntropySeed()));
-  };
-  reader_ = make_admin({config.bootstrap, kReadTimeout, kReadAttemptTimeout});
-  changer_ = make_admin({.bootstrap = config.bootstrap, .timeout = kChangeTimeout});
-  caller_ = std::make_unique<client::ClusterCaller>(
-      client::ClusterCaller::Options{config.bootstrap, kReadTimeout, kReadAttemptTimeout},
-      runtime_.transport(), runtime_.executor());
+ClusterConnection::Clients::Clients(std::vector<std::string> known_addresses,
+                                    client::ClientRuntime& runtime)
+    : addresses(std::move(known_addresses)),
+      reader({addresses, kReadTimeout, kReadAttemptTimeout}, runtime.transport(),
+             runtime.executor(), Random(EntropySeed())),
+      changer({.bootstrap = addresses, .timeout = kChangeTimeout}, runtime.transport(),
+              runtime.executor(), Random(EntropySeed())),
+      caller({addresses, kReadTimeout, kReadAttemptTimeout}, runtime.transport(),
+             runtime.executor()) {}
+
+ClusterConnection::ClusterConnection(const client::ClientConfig& config)
+    : runtime_(config), clients_(std::make_shared<Clients>(config.bootstrap, runtime_)) {}
+
+std::shared_ptr<ClusterConnection::Clients> ClusterConnection::clients() {
+  const MutexLock lock(mutex_);
+  return clients_;
 }
 
-ClusterConnection::~ClusterConnection() {
-  runtime_.Run([this] {
-    caller_.reset();
-    changer_.reset();
-    reader_.reset();
-  });
+std::shared_ptr<client::AdminClient> ClusterConnection::reader() {
+  const auto all = clients();
+  return {all, &all->reader};
+}
+
+std::shared_ptr<client::AdminClient> ClusterConnection::changer() {
+  const auto all = clients();
+  return {all, &all->changer};
 }
 
 absl::StatusOr<ClusterConnection::Metadata> ClusterConnection::AskForMetadata(
     v1::GetMetadataRequest request) {
   ASSIGN_OR_RETURN(auto metadata, Await<v1::GetMetadataResponse>([&](auto done) {
-                     caller_->Call<v1::GetMetadataRequest, v1::GetMetadataResponse>(
+                     clients()->caller.Call<v1::GetMetadataRequest, v1::GetMetadataResponse>(
                          metadata_methods::kGetMetadata, std::move(request), Repeatable::kYes,
                          runtime_.executor().clock().Now() + kReadTimeout, std::move(done));
                    }));
-  const MutexLock lock(mutex_);
-  active_addresses_.clear();
-  for (const v1::BrokerEndpoint& broker : metadata.brokers())
-    active_addresses_.push_back(broker.endpoint());
+  LearnBrokers(metadata);
   return std::make_shared<const v1::GetMetadataResponse>(std::move(metadata));
 }
 
@@ -118,13 +123,17 @@ ClusterConnection::ByBroker<absl::StatusOr<Buffer>> ClusterConnection::CallWithB
   return answers;
 }
 
-std::vector<std::string> ClusterConnection::KnownAddresses() {
-  const MutexLock lock(mutex_);
-  std::vector<std::string> addresses = active_addresses_;
+void ClusterConnection::LearnBrokers(const v1::GetMetadataResponse& metadata) {
+  // The active brokers come first, so that a new client does not wait for one that hangs.
+  std::vector<std::string> addresses;
+  for (const v1::BrokerEndpoint& broker : metadata.brokers())
+    addresses.push_back(broker.endpoint());
   for (const std::string& address : runtime_.bootstrap()) {
-    if (std::ranges::find(addresses, address) == addresses.end()) addresses.push_back(address);
+    if (std::ranges::count(addresses, address) == 0) addresses.push_back(address);
   }
-  return addresses;
+  const MutexLock lock(mutex_);
+  if (addresses != clients_->addresses)
+    clients_ = std::make_shared<Clients>(std::move(addresses), runtime_);
 }
 
 }  // namespace conclave::tools::console

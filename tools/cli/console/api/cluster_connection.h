@@ -41,12 +41,12 @@ class ClusterConnection {
 
   // `config` must have bootstrap addresses.
   explicit ClusterConnection(const client::ClientConfig& config);
-  ~ClusterConnection();
 
   // OK, or the reason why the credentials cannot be used.
   const absl::Status& status() const { return runtime_.status(); }
-  client::AdminClient& reader() { return *reader_; }
-  client::AdminClient& changer() { return *changer_; }
+  // Keep the pointer until the client has called its callback.
+  std::shared_ptr<client::AdminClient> reader();
+  std::shared_ptr<client::AdminClient> changer();
   TimestampCache& timestamps() { return timestamps_; }
 
   // Returns the active brokers and these topics, as one broker knows them.
@@ -69,7 +69,7 @@ class ClusterConnection {
   // lives only for this call, so that the connection does not grow with the names that it has seen.
   template <class Client, class Response, class Options, class Start>
   absl::StatusOr<Response> AwaitNew(Options options, Start start) {
-    options.bootstrap = KnownAddresses();
+    options.bootstrap = clients()->addresses;
     std::unique_ptr<Client> client;
     auto response = Await<Response>([&](auto done) {
       client = std::make_unique<Client>(std::move(options), runtime_.transport(),
@@ -98,21 +98,29 @@ class ClusterConnection {
   }
 
  private:
+  // The clients for one list of addresses.
+  struct Clients {
+    Clients(std::vector<std::string> known_addresses, client::ClientRuntime& runtime);
+
+    const std::vector<std::string> addresses;
+    client::AdminClient reader;
+    client::AdminClient changer;
+    client::ClusterCaller caller;
+  };
+
   absl::StatusOr<Metadata> AskForMetadata(v1::GetMetadataRequest request);
   ByBroker<absl::StatusOr<Buffer>> CallWithBytes(const v1::GetMetadataResponse& metadata,
                                                  const char* method, ByBroker<Buffer> requests);
-  // Returns the addresses of the brokers that were active last, and then the bootstrap addresses.
-  std::vector<std::string> KnownAddresses();
+  // Replaces the clients if the active brokers have changed.
+  void LearnBrokers(const v1::GetMetadataResponse& metadata);
+  std::shared_ptr<Clients> clients();
 
   client::ClientRuntime runtime_;
-  std::unique_ptr<client::AdminClient> reader_;
-  std::unique_ptr<client::AdminClient> changer_;
-  std::unique_ptr<client::ClusterCaller> caller_;
   TimestampCache timestamps_;
 
   Mutex mutex_;
   Metadata all_topics_ ABSL_GUARDED_BY(mutex_);
-  std::vector<std::string> active_addresses_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<Clients> clients_ ABSL_GUARDED_BY(mutex_);
   absl::Status denial_ ABSL_GUARDED_BY(mutex_);
   std::string version_of_denial_ ABSL_GUARDED_BY(mutex_);
 };

@@ -37,8 +37,9 @@ void AddMoves(ClusterConnection& cluster, const v1::GetMetadataResponse& metadat
               v1::console::Placement& placement) {
   const v1::DescribeTopicsRequest request = TopicsThatCopy(metadata);
   if (request.names().empty()) return;
+  const auto reader = cluster.reader();
   const auto described = cluster.Await<v1::DescribeTopicsResponse>(
-      [&](auto done) { cluster.reader().DescribeTopics(request, std::move(done)); });
+      [&](auto done) { reader->DescribeTopics(request, std::move(done)); });
   // Without the controllers, the page shows these replicas as not in sync, which is also true.
   if (!described.ok()) return;
   for (const v1::TopicDescription& topic : described->topics()) {

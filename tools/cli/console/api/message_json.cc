@@ -3,6 +3,8 @@
 #include <google/protobuf/message.h>
 #include <google/protobuf/util/json_util.h>
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
@@ -20,7 +22,19 @@ std::string ToJson(const google::protobuf::Message& message) {
   return json;
 }
 
+size_t CountValuesAtMost(const std::string& json) {
+  // An object becomes a message, which needs more memory than a number.
+  return static_cast<size_t>(1 + std::ranges::count(json, ',') + 5 * std::ranges::count(json, '{'));
+}
+
 absl::Status ParseJson(const std::string& json, google::protobuf::Message& message) {
+  // This is enough for the offsets of 15,000 partitions.
+  constexpr size_t kMaxValues = 150'000;
+  if (CountValuesAtMost(json) > kMaxValues) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the request has too many items for the console; choose fewer, or use the "
+                     "conclave command");
+  }
   if (IsValidUtf8(json) && google::protobuf::util::JsonStringToMessage(json, &message).ok())
     return absl::OkStatus();
   return MakeError(

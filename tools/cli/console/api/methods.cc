@@ -43,8 +43,9 @@ ApiMethod From(Effect effect,
 template <class Request, class Response>
 ApiMethod From(Effect effect, void (AdminClient::*method)(Request, AdminClient::Done<Response>)) {
   return WithJson<Request>(effect, [=](ClusterConnection& cluster, const Request& request) {
-    AdminClient& admin = effect == kChange ? cluster.changer() : cluster.reader();
-    return cluster.Await<Response>([&](auto done) { (admin.*method)(request, std::move(done)); });
+    const auto admin = effect == kChange ? cluster.changer() : cluster.reader();
+    return cluster.Await<Response>(
+        [&](auto done) { ((*admin).*method)(request, std::move(done)); });
   });
 }
 
@@ -98,8 +99,9 @@ absl::StatusOr<v1::AlterUsersResponse> SetPassword(ClusterConnection& cluster,
   if (login.password().empty()) return MakeError(v1::INVALID_REQUEST, "the password is empty");
   v1::AlterUsersRequest request;
   *request.add_changes() = client::PasswordChange(login.user(), login.password());
+  const auto changer = cluster.changer();
   return cluster.Await<v1::AlterUsersResponse>(
-      [&](auto done) { cluster.changer().AlterUsers(std::move(request), std::move(done)); });
+      [&](auto done) { changer->AlterUsers(std::move(request), std::move(done)); });
 }
 
 }  // namespace

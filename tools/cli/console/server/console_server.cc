@@ -26,6 +26,8 @@ namespace {
 constexpr std::string_view kApiPrefix = "/api/";
 // This is enough for a record of 1 MiB in Base64, and for the offsets of 10,000 partitions.
 constexpr size_t kMaxBodyBytes = 4 << 20;
+// A step of a search has fewer values.
+constexpr size_t kValuesOfLargeRequest = 2000;
 
 absl::Status CheckProtection(const ConsoleOptions& options) {
   if (!IsBeyondLoopback(options.listen)) return absl::OkStatus();
@@ -102,6 +104,7 @@ ConsoleServer::ConsoleServer(ConsoleOptions options, std::shared_ptr<TlsFiles> t
 ConsoleServer::~ConsoleServer() {
   logins_.Stop();
   calls_.Stop();
+  large_calls_.Stop();
   http_.reset();
 }
 
@@ -140,7 +143,9 @@ void ConsoleServer::HandleApi(const HttpRequest& request, HttpServer::Respond re
   if (session == nullptr)
     return Send(respond, ErrorResponse(MakeError(v1::AUTHENTICATION_FAILED,
                                                  "your session has ended; log in again")));
-  AnswerOnThread(calls_, session->user, respond, [this, request, session] {
+  RequestThreads& threads =
+      CountValuesAtMost(request.body) > kValuesOfLargeRequest ? large_calls_ : calls_;
+  AnswerOnThread(threads, session->user, respond, [this, request, session] {
     HttpResponse response = AnswerCall(request, *session);
     // The password has changed, for example, or the token has expired.
     if (response.status == 401) sessions_.Remove(session->id);
@@ -153,7 +158,13 @@ HttpResponse ConsoleServer::AnswerLogin(const HttpRequest& request) {
   v1::console::LoginRequest login;
   if (const absl::Status parsed = ParseJson(request.body, login); !parsed.ok())
     return ErrorResponse(parsed);
+  const std::string host = HostOfPeer(request.peer);
+  if (const absl::Status allowed = login_limit_.BeginAttempt(host, login.user(), clock_.Now());
+      !allowed.ok())
+    return ErrorResponse(allowed);
   auto cluster = LogIn(options_.cluster, login, is_beyond_loopback_);
+  if (ErrorCodeOf(cluster.status()) != v1::AUTHENTICATION_FAILED)
+    login_limit_.Forgive(host, login.user(), clock_.Now());
   if (!cluster.ok()) return ErrorResponse(cluster.status());
   const auto session = sessions_.Add(login.user(), *std::move(cluster));
   HttpResponse response = JsonResponse(StateJson(session.get(), true));

@@ -10,6 +10,7 @@
 #include "common/clock/system_clock.h"
 #include "common/config/endpoint.h"
 #include "common/http/http_server.h"
+#include "tools/cli/console/server/login_limit.h"
 #include "tools/cli/console/server/request_check.h"
 #include "tools/cli/console/server/request_threads.h"
 #include "tools/cli/console/server/session_table.h"
@@ -60,11 +61,14 @@ class ConsoleServer {
   const RequestCheck check_;
   const SystemClock clock_{};
   SessionTable sessions_{clock_};
+  LoginLimit login_limit_;
   // The session of everybody if the cluster has no logins. Otherwise it is nullptr.
   std::shared_ptr<const Session> shared_session_;
   // Logins have their own limits, so that strangers cannot use up the threads of users.
   RequestThreads logins_{32, 4};
   RequestThreads calls_{256, 48};
+  // A request with thousands of items needs much memory.
+  RequestThreads large_calls_{6, 3};
   std::unique_ptr<HttpServer> http_;
 };
 

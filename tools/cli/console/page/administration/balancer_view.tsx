@@ -17,7 +17,7 @@ const GOALS: Record<string, string> = {
   decommission: "Empty decommissioned brokers and disks",
   racks: "Keep the replicas of a partition in different racks",
   "full disk": "Relieve disks that are almost full",
-  leaders: "Spread the leaders evenly",
+  leaders: "Spread the preferred leaders evenly",
   load: "Spread bytes and traffic evenly",
 };
 const reasonOf = (row: { reason: string }) => enumWords(row.reason, "MOVE_REASON_");
@@ -81,7 +81,7 @@ function PauseDialog({ pauses, close }: { pauses: boolean; close: () => void }) 
   const verb = pauses ? "Pause" : "Resume";
   async function submit() {
     await call("AlterBalance", { isPaused: pauses });
-    return `${verb}d the balancer.`;
+    return `The balancer was ${verb.toLowerCase()}d.`;
   }
   return (
     <Dialog title={`${verb} the balancer`} action={verb} close={close} submit={submit} command={command(`balance ${verb.toLowerCase()}`)}>

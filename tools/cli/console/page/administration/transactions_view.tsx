@@ -13,11 +13,15 @@ import { duration, sentence } from "../text/format";
 const transactions = new Source(() => call<{ transactions: Transaction[] }>("ListTransactions", { onlyOpen: true }), () => 2000);
 const isOngoing = (transaction: Transaction) => transaction.state === "TRANSACTION_STATE_ONGOING";
 
-function AbortDialog({ id, close }: { id: string; close: () => void }) {
-  const details = useSource(useMemo(() => new Source(() => call<Transaction>("DescribeTransaction", { transactionalId: id }), () => 5000), [id]));
+function AbortDialog({ transaction, close }: { transaction: Transaction; close: () => void }) {
+  const id = transaction.transactionalId;
+  const describe = () => call<Transaction>("DescribeTransaction", { transactionalId: id });
+  const details = useSource(useMemo(() => new Source(describe, () => 5000), [id]));
   async function submit() {
+    // The cluster aborts whichever transaction is open, and the producer may have begun its next one.
+    if ((await describe()).startedUnixMs !== transaction.startedUnixMs) return `The transaction of ${id} had already ended.`;
     const { wasOpen } = await call<{ wasOpen: boolean }>("AbortTransaction", { transactionalId: id });
-    return wasOpen ? `Aborted the transaction of ${id}.` : `The transaction of ${id} had already ended.`;
+    return wasOpen ? `The transaction of ${id} was aborted.` : `The transaction of ${id} had already ended.`;
   }
   return (
     <Dialog title={`Abort the transaction of ${visible(id)}`} action="Abort transaction" isDangerous close={close} submit={submit} command={command("transaction abort", [id])}>
@@ -41,7 +45,7 @@ const columns: Column<Transaction>[] = [
   numberColumn("Age", (row) => row.ageMs, duration),
   numberColumn("Timeout", (row) => row.timeoutMs, duration, true),
   { title: "Coordinator", cell: (row) => `Broker ${row.coordinator}`, isMinor: true },
-  { title: "", isNumber: true, cell: (row) => isOngoing(row) && <ChangeButton look="btn-plain btn-sm" dialog={(close) => <AbortDialog id={row.transactionalId} close={close} />}>Abort</ChangeButton> },
+  { title: "", isNumber: true, cell: (row) => isOngoing(row) && <ChangeButton look="btn-plain btn-sm" dialog={(close) => <AbortDialog transaction={row} close={close} />}>Abort</ChangeButton> },
 ];
 
 export function TransactionsView() {
@@ -51,7 +55,7 @@ export function TransactionsView() {
         <Loaded reading={useSource(transactions)}>
           {(data) =>
             data.transactions.length > 0
-              ? <Table rows={data.transactions} columns={columns} keyOf={(row) => row.transactionalId} />
+              ? <Table isStacked rows={data.transactions} columns={columns} keyOf={(row) => `${row.startedUnixMs} ${row.transactionalId}`} />
               : <Empty icon="transactions" title="No transaction is open">Consumers of committed records wait for open transactions. Look here if they do not advance.</Empty>
           }
         </Loaded>

@@ -1,5 +1,5 @@
 import { useContext, useState } from "react";
-import { call, checkItems } from "../data/api";
+import { ApiError, call, checkItems } from "../data/api";
 import type { ItemError, User } from "../data/messages";
 import { Source, useSource } from "../data/source";
 import { bind, Card, ChangeButton, Empty, Field, Loaded, Notice, SessionContext } from "../parts/basics";
@@ -11,7 +11,8 @@ import { visible } from "../text/bytes";
 import { command } from "../text/command";
 
 export type ItemErrors = { errors: ItemError[] };
-const users = new Source(() => call<{ users: User[] }>("DescribeUsers"), () => 10_000);
+const listUsers = () => call<{ users: User[] }>("DescribeUsers");
+const users = new Source(listUsers, () => 10_000);
 
 export function WithoutLoginsNotice() {
   if (useContext(SessionContext).hasLogins) return null;
@@ -25,8 +26,12 @@ function PasswordDialog({ user, close }: { user?: string; close: () => void }) {
   const [repeated, setRepeated] = useState("");
   const isTaken = user === undefined && !!users.reading.data?.users.some((each) => each.name === name);
   async function submit() {
+    // The same request adds a user and changes a password, and the list may be old.
+    const exists = (await listUsers()).users.some((each) => each.name === name);
+    if (exists && !user) throw new ApiError("DUPLICATE_RESOURCE", "this user exists already; nothing was changed");
+    if (!exists && user) throw new ApiError("RESOURCE_NOT_FOUND", "this user has been removed meanwhile; nothing was changed");
     checkItems((await call<ItemErrors>("SetPassword", { user: name, password })).errors);
-    return user ? `Changed the password of ${name}.` : `Added the user ${name}. It has no permissions until you add ACLs.`;
+    return user ? `The password of ${name} was changed.` : `The user ${name} was added. It has no permissions until you add ACLs.`;
   }
   return (
     <Dialog title={user ? `Change the password of ${visible(user)}` : "Add a user"} action={user ? "Change password" : "Add"} isDisabled={isTaken || password !== repeated} close={close} submit={submit} command={command(user ? "user passwd" : "user add", [name || "NAME"])}>
@@ -43,7 +48,7 @@ function RemoveDialog({ user, close }: { user: string; close: () => void }) {
   const isSelf = useContext(SessionContext).user === user;
   async function submit() {
     checkItems((await call<ItemErrors>("AlterUsers", { changes: [{ name: user, removeAll: true }] })).errors);
-    return `Removed the user ${user}.`;
+    return `The user ${user} was removed.`;
   }
   return (
     <Dialog title={`Remove the user ${visible(user)}`} action="Remove user" isDangerous close={close} submit={submit} command={command("user remove", [user])}>
@@ -75,12 +80,12 @@ export function UsersView() {
   return (
     <View title="Users" actions={add} command={command("user list")}>
       <WithoutLoginsNotice />
-      <Card actions={reading.data && filter}>
+      <Card actions={!!reading.data?.users.length && filter}>
         <Loaded reading={reading}>
           {(data) => {
             const rows = data.users.filter((user) => matches(user.name));
             if (data.users.length === 0) return <Empty icon="users" title="No users yet">This list has the users with a password, but not those with a certificate or a token.</Empty>;
-            return rows.length > 0 ? <Table rows={rows} columns={columns} keyOf={(user) => user.name} /> : <Empty icon="search" title="No user matches the filter" />;
+            return rows.length > 0 ? <Table isStacked rows={rows} columns={columns} keyOf={(user) => user.name} /> : <Empty icon="search" title="No user matches the filter" />;
           }}
         </Loaded>
       </Card>

@@ -131,6 +131,7 @@ export interface Transaction {
   transactionalId: string;
   state: string;
   timeoutMs: number;
+  startedUnixMs?: Int64;
   ageMs?: Int64;
   coordinator: number;
   markerError: string;

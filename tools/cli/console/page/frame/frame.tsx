@@ -1,17 +1,22 @@
-import { ReactNode, useContext, useEffect, useRef, useState } from "react";
+import { ReactNode, useContext, useEffect, useMemo, useRef, useState } from "react";
 import { logOut } from "../data/api";
 import { placement } from "../data/cluster";
 import { useSource } from "../data/source";
-import { Badge, Icon, Notice, SessionContext } from "../parts/basics";
+import { Icon, Notice, SessionContext } from "../parts/basics";
 import { CHANGE_DONE } from "../parts/dialog";
 import { Link, useUrl } from "../parts/router";
 import { setTheme, useTheme } from "../parts/theme";
 import { visible } from "../text/bytes";
+import { problemsOf } from "../topics/topic_health";
 import { LiveIndicator, StalenessNotice } from "./staleness";
 
 const SECTIONS = ["Overview", "Topics", "Groups", "Transactions", "Balancer", "Users", "ACLs"];
 
 function Navigation() {
+  // Every view also notices through this source that the cluster does not answer.
+  const { data } = useSource(placement);
+  const problems = useMemo(() => problemsOf(data?.topics.flatMap((topic) => topic.partitions) ?? [], []), [data]);
+  const hasTrouble = problems.offline > 0 || problems.underReplicated > (data?.moves.length ?? 0);
   const present = useUrl().pathname.split("/")[1] || "overview";
   return (
     <nav aria-label="Sections">
@@ -21,6 +26,7 @@ function Navigation() {
           <Link key={name} href={name === "overview" ? "/" : `/${name}`} aria-current={name === present ? "page" : undefined}>
             <Icon name={name} />
             {title}
+            {name === "overview" && hasTrouble && <span className={`trouble tone-${problems.offline > 0 ? "bad" : "warning"}`} title="Some partitions have a problem."><Icon name="warning" /></span>}
           </Link>
         );
       })}
@@ -33,7 +39,6 @@ function Account() {
   const otherTheme = useTheme() === "dark" ? "light" : "dark";
   return (
     <div className="account">
-      {session.isReadOnly && <Badge tone="neutral">Read-only</Badge>}
       <button type="button" className="btn btn-quiet" aria-label={`Use the ${otherTheme} theme`} onClick={() => setTheme(otherTheme)}>
         <Icon name={otherTheme} />
         <span className="minor">{otherTheme === "dark" ? "Dark theme" : "Light theme"}</span>
@@ -45,7 +50,7 @@ function Account() {
         </button>
       )}
       <small className="minor" title={`--bootstrap ${session.bootstrap}`}>
-        {session.bootstrap.split(",")[0]}
+        Cluster at {session.bootstrap.split(",")[0]}
         <br />
         Version {session.version}
       </small>
@@ -78,8 +83,6 @@ function focusSearch(event: KeyboardEvent) {
 
 /** Everything around a view. */
 export function Frame({ children }: { children: ReactNode }) {
-  // Every view notices through this source that the cluster does not answer.
-  useSource(placement);
   const main = useRef<HTMLElement>(null);
   const { pathname } = useUrl();
   const firstPath = useRef(pathname);

@@ -31,5 +31,5 @@ export function StalenessNotice() {
 
 export function LiveIndicator() {
   const isLive = failingSources(useNow()).length === 0;
-  return <span className={`live tone-${isLive ? "good" : "bad"}`}>{isLive ? "Live" : "Old data"}</span>;
+  return <span className={`live tone-${isLive ? "good" : "bad"}`}>{isLive ? "Online" : "Old data"}</span>;
 }

@@ -12,7 +12,7 @@ import { Column, numberColumn, Table } from "../parts/table";
 import { View } from "../parts/view";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
-import { capitalized, compactNumber, duration, number, ranges, UNKNOWN } from "../text/format";
+import { compactNumber, duration, number, ranges, UNKNOWN } from "../text/format";
 import { lagText, StateBadge, Trend } from "./lag";
 import { ResetDialog } from "./reset_dialog";
 
@@ -33,7 +33,7 @@ function Partitions({ group }: { group: GroupReading }) {
     numberColumn("End offset", (row) => row.highWatermark, number, true),
     numberColumn("Lag in records", (row) => row.lag),
     numberColumn("Lag in time", (row) => row.lagMs, (ms) => lagTime(ms ?? undefined)),
-    { title: "Trend", cell: (row) => <Trend series={group.lags.get(keyOf(row))} />, isMinor: true },
+    { title: "Trend", cell: (row) => <Trend members={group.summary.members} series={group.lags.get(keyOf(row))} />, isMinor: true },
   ];
   return <Card title="Partitions">{group.partitions.length > 0 ? <Table rows={group.partitions} columns={columns} keyOf={keyOf} /> : <Empty icon="topics" title="The group has no offsets and no partitions" />}</Card>;
 }
@@ -60,14 +60,14 @@ function GroupContents({ group }: { group: GroupReading }) {
         figures={[
           ["Lag in records", lagText(summary)],
           ["Lag in time", lagTime(times.length > 0 ? times.reduce((a, b) => Math.max(a, b)) : undefined)],
-          ["Trend", <Trend series={group.lag} />],
+          ["Trend", <Trend members={group.summary.members} series={group.lag} />],
           ["Members", number(summary.members)],
           ["Coordinator", `Broker ${group.description.coordinator}`],
         ]}
       />
-      {summary.lagNote && <Notice tone={summary.isLagPartial ? "warning" : "accent"} title="The lag is not exact.">{capitalized(summary.lagNote)}.</Notice>}
+      {summary.lagNote && <Notice tone={summary.isLagPartial ? "warning" : "accent"} title="The lag is not exact.">The group has {summary.lagNote}.</Notice>}
       {hasCompactedLag && <Notice tone="accent">The lag also counts records that compaction has removed.</Notice>}
-      <LiveChart title="Lag" note="Since this page was opened" lines={[{ label: "Unread records", points: group.lag }]} format={compactNumber} />
+      <LiveChart title="Lag" note="Since this page was opened" lines={[{ label: "Unread records", points: group.lag }]} format={compactNumber} emptyText="The lag is not known for all partitions." />
       <Partitions group={group} />
       <Members members={group.description.members} />
     </>
@@ -78,7 +78,7 @@ function DeleteGroupDialog({ name, close }: { name: string; close: () => void })
   async function submit() {
     await call("DeleteGroup", { group: name });
     navigate("/groups");
-    return `Deleted the group ${name}.`;
+    return `The group ${name} was deleted.`;
   }
   return (
     <Dialog title={`Delete the group ${visible(name)}`} action="Delete group" isDangerous close={close} submit={submit} command={command("group delete", [name])}>

@@ -30,7 +30,7 @@ function GroupTable({ selects, emptyTitle }: { selects: (group: GroupSummary) =>
           numberColumn("Members", (group) => group.members, number, true),
           { title: "Topics", cell: (group) => <TopicLinks topics={group.topics} />, isMinor: true },
           { ...numberColumn("Lag in records", (group) => group.lag), cell: (group) => <span title={group.lagNote}>{lagText(group)}</span> },
-          { title: "Trend", order: (group) => -(trend(lags.get(group.name)) ?? 0), cell: (group) => <Trend series={lags.get(group.name)} />, isMinor: true },
+          { title: "Trend", order: (group) => -(trend(lags.get(group.name)) ?? 0), cell: (group) => <Trend members={group.members} series={lags.get(group.name)} />, isMinor: true },
         ];
         const rows = groups.filter(selects);
         return (

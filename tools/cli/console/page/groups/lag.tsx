@@ -11,9 +11,10 @@ export function StateBadge({ state }: { state: string }) {
 }
 
 /** Says how a lag has changed in the last minute. */
-export function Trend({ series }: { series?: Point[] }) {
+export function Trend({ series, members }: { series?: Point[]; members: number }) {
   const change = trend(series);
   if (lastValue(series) === 0) return <span className="trend muted">Up to date</span>;
+  if (members === 0 && lastValue(series) && !(change && change > 0)) return <span className="trend tone-warning">Not reading</span>;
   if (change === undefined || lastValue(series) === undefined) return <>{UNKNOWN}</>;
   if (Math.abs(change) < 0.05) return <span className="trend muted">Steady</span>;
   return (

@@ -1,8 +1,9 @@
 import { useEffect, useMemo, useState } from "react";
 import { ApiError, call, hasFailed, toApiError } from "../data/api";
+import { placement } from "../data/cluster";
 import type { GroupDetails, ItemError } from "../data/messages";
 import { sum } from "../data/series";
-import type { Reading } from "../data/source";
+import { Reading, useSource } from "../data/source";
 import { bind, Check, Field, Loaded, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { Column, Table } from "../parts/table";
@@ -10,7 +11,7 @@ import { PartitionOptions, toTimeInput } from "../records/query_form";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
 import { counted, dateTime, number } from "../text/format";
-import { NewOffset, planReset, Target, withoutSkips } from "./reset_plan";
+import { NewOffset, PartitionName, planReset, Target, withoutSkips } from "./reset_plan";
 
 const AGES: Record<string, [string, number]> = { "15m": ["15 minutes ago", 15 * 60_000], "1h": ["1 hour ago", 3_600_000], "1d": ["1 day ago", 86_400_000] };
 const OTHER_CHOICES = { time: "A date and time", beginning: "The beginning: read everything again", end: "The end: skip all unread records", offset: "An offset" };
@@ -24,8 +25,8 @@ function targetOf(choice: string, time: string, offset: string): Target | undefi
 }
 
 /** Returns the plan for the present input, never one for an earlier input. */
-function usePlan(partitions: { topic: string; partition: number }[], target?: Target): Reading<NewOffset[]> {
-  const input = JSON.stringify([partitions.map(({ topic, partition }) => [topic, partition]), target]);
+function usePlan(partitions: PartitionName[], target?: Target): Reading<NewOffset[]> {
+  const input = JSON.stringify([partitions, target]);
   const [plan, setPlan] = useState<Reading<NewOffset[]> & { input?: string }>({});
   useEffect(() => {
     const controller = new AbortController();
@@ -48,12 +49,12 @@ function Preview({ plan, group }: { plan: NewOffset[]; group: GroupDetails }) {
   const committed = new Map(group.partitions.map((row) => [`${row.topic}/${row.partition}`, row.committed]));
   const rows = plan.map((row) => {
     const before = committed.get(`${row.topic}/${row.partition}`);
-    return { ...row, before, change: before === undefined ? 0 : Math.max(row.offset, row.logStart) - Math.max(Number(before), row.logStart) };
+    return { ...row, before, change: Math.max(row.offset, row.logStart) - Math.max(Number(before ?? 0), row.logStart) };
   });
   const again = sum(rows.map((row) => Math.max(0, -row.change)));
   const skipped = sum(rows.map((row) => Math.max(0, row.change)));
   const effect = ({ before, change }: typeof rows[0]) =>
-    before === undefined ? "Starts here" : change < 0 ? `Reads ${number(-change)} again` : change > 0 ? <span className="trend tone-warning">Skips {number(change)}</span> : <span className="muted">No change</span>;
+    before === undefined && change === 0 ? "Starts here" : change < 0 ? `Reads ${number(-change)} again` : change > 0 ? <span className="trend tone-warning">Skips {number(change)}</span> : <span className="muted">No change</span>;
   const columns: Column<typeof rows[0]>[] = [
     { title: "Partition", cell: (row) => <span className="wraps">{row.topic} / {row.partition}</span> },
     { title: "Offset now", cell: (row) => number(row.before), isNumber: true, isMinor: true },
@@ -78,17 +79,19 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
   const [partition, setPartition] = useState("");
   const target = useMemo(() => targetOf(choice, time, offset), [choice, time, offset]);
   const ofTopic = group.partitions.filter((row) => !topic || row.topic === topic);
-  const found = usePlan(ofTopic.filter((row) => !partition || row.partition === Number(partition)), target);
+  const topicIds = new Map(useSource(placement).data?.topics.map((each) => [each.name, each.topicId]));
+  const chosen = ofTopic.filter((row) => !partition || row.partition === Number(partition));
+  const found = usePlan(chosen.map((row) => ({ topic: row.topic, topicId: topicIds.get(row.topic), partition: row.partition })), target);
   // A user who goes back in time does not expect that a lagging partition jumps forward.
   const [prefersNoSkip, setPrefersNoSkip] = useState(true);
   const neverSkips = target?.kind === "time" && prefersNoSkip;
   const plan = { ...found, data: found.data && (neverSkips ? withoutSkips(found.data, group.partitions) : found.data) };
 
   async function submit() {
-    const offsets = plan.data!.map(({ topic, partition, offset }) => ({ topic, partition, offset, leaderEpoch: -1 }));
+    const offsets = plan.data!.map(({ topic, topicId, partition, offset }) => ({ topic, topicId, partition, offset, leaderEpoch: -1 }));
     const results = (await call<{ offsets: { error?: ItemError }[] }>("SetOffsets", { group: name, offsets })).offsets;
     const errors = results.map((result) => result.error).filter(hasFailed);
-    if (errors.length === 0) return `Reset the offsets of ${counted(offsets.length, "partition")}. Start the consumers of ${name} to continue there.`;
+    if (errors.length === 0) return `The offsets of ${counted(offsets.length, "partition")} were reset. Start the consumers of ${name} to continue there.`;
     const others = offsets.length - errors.length;
     throw new ApiError(errors[0].code, errors[0].message + (others > 0 ? `. The offsets of the other ${counted(others, "partition")} were reset` : ""));
   }
@@ -97,7 +100,7 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
   const commands = (topic ? [topic] : topics).map((each) => command("offsets set", [name, each], { ...(choice === "time" && !target ? { timestamp: "TIME" } : place), partition, "no-skip": neverSkips }));
   return (
     <Dialog title={`Reset the offsets of ${visible(name)}`} action="Reset offsets" isWide isDisabled={!plan.data || members > 0} close={close} submit={submit} command={commands.join("\n")}>
-      {members > 0 && <Notice tone="warning" title={`Stop the ${members === 1 ? "consumer" : `${number(members)} consumers`} of this group first.`}>A running consumer would overwrite the new offsets. This dialog notices when the group has no members.</Notice>}
+      {members > 0 && <Notice tone="warning" title={`Stop the ${members === 1 ? "consumer" : `${number(members)} consumers`} of this group first.`}>A running consumer would overwrite the new offsets. You can continue here when the group has no members.</Notice>}
       <div className="fields">
         <Field label="Continue from" hint={choice in AGES && target?.kind === "time" && `That is ${dateTime(target.ms)}.`}>
           <select className="form-select" {...bind(choice, setChoice)}>
@@ -122,7 +125,7 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
           </select>
         </Field>
       </div>
-      {target?.kind === "time" && <Check checked={prefersNoSkip} set={setPrefersNoSkip}>Keep the offset of a partition that is further behind, so that no record is skipped</Check>}
+      {target?.kind === "time" && <Check checked={prefersNoSkip} set={setPrefersNoSkip}>Never skip unread records</Check>}
       <h3>Preview</h3>
       {target ? <Loaded reading={plan}>{(data) => <Preview plan={data} group={group} />}</Loaded> : <p className="muted">Enter {choice === "time" ? "a time in the past" : "an offset"} to see the preview.</p>}
     </Dialog>

@@ -3,7 +3,9 @@ import { ApiError, call, checkItems } from "../data/api";
 import type { OffsetResult, PartitionLag } from "../data/messages";
 
 export type Target = { kind: "beginning" | "end" } | { kind: "time"; ms: number } | { kind: "offset"; offset: number };
-export type NewOffset = { topic: string; partition: number; offset: number; logStart: number };
+/** The id makes sure that an offset never goes to a later topic with the same name. */
+export type PartitionName = { topic: string; topicId?: string; partition: number };
+export type NewOffset = PartitionName & { offset: number; logStart: number };
 
 /** Follows the rules of `conclave offsets set`. Throws an error if an offset is outside a log. */
 export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
@@ -17,16 +19,16 @@ export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
   return { topic, partition, offset, logStart };
 }
 
-/** Keeps each committed offset that is lower than the new one, like `conclave offsets set --no-skip`. */
+/** Keeps each committed offset that is lower than the new one, like `conclave offsets set --no-skip`. A partition without one gets the new offset. */
 export function withoutSkips(plan: NewOffset[], partitions: PartitionLag[]) {
   const committed = new Map(partitions.map((row) => [`${row.topic}/${row.partition}`, row.committed]));
   return plan.map((row) => ({ ...row, offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? Infinity)) }));
 }
 
-export async function planReset(partitions: { topic: string; partition: number }[], target: Target, signal: AbortSignal) {
+export async function planReset(partitions: PartitionName[], target: Target, signal: AbortSignal) {
   const place = target.kind === "time" ? { spec: "OFFSET_SPEC_TIMESTAMP", timestampMs: target.ms } : { spec: target.kind === "beginning" ? "OFFSET_SPEC_EARLIEST" : "OFFSET_SPEC_LATEST" };
-  const request = { partitions: partitions.map(({ topic, partition }) => ({ topic, partition, ...place })) };
+  const request = { partitions: partitions.map((name) => ({ ...name, ...place })) };
   const results = (await call<{ partitions: OffsetResult[] }>("ListOffsets", request, signal)).partitions;
   checkItems(results.map((result) => result.error));
-  return results.map((result) => newOffsetOf(result, target));
+  return results.map((result, index) => ({ ...newOffsetOf(result, target), ...partitions[index] }));
 }

@@ -59,6 +59,7 @@ function Legend({ selected }: { selected?: Cell }) {
       {Object.entries(CELL_KINDS).map(([kind, label]) => (
         <span key={kind}><span className={`swatch ${kind}`} />{label}</span>
       ))}
+      <span><span className="swatch changed" />Just changed</span>
       <span className="selection" aria-live="polite">
         {partition
           ? <><strong>{selected.topic}-{partition.partition}</strong>: {partition.leader < 0 ? "no leader" : `leader ${partition.leader}`}, in sync {partition.isr.join(", ") || "none"}</>

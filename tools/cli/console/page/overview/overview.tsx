@@ -3,7 +3,8 @@ import { allGroups } from "../data/groups";
 import type { Finding, Health, QuorumMember } from "../data/messages";
 import { lastValue } from "../data/series";
 import { useSource } from "../data/source";
-import { Badge, Card, Icon, Loaded, Notice } from "../parts/basics";
+import { isInternal } from "../data/topics";
+import { Badge, Card, ClusterText, Icon, Loaded, Notice } from "../parts/basics";
 import { LiveChart } from "../parts/chart";
 import { Link, topicUrl } from "../parts/router";
 import { View } from "../parts/view";
@@ -18,9 +19,9 @@ function FindingNotice({ finding }: { finding: Finding }) {
   return (
     <Notice tone={finding.isWarning ? "warning" : "bad"} title={sentence(finding.what)}>
       <dl className="finding">
-        {finding.cause && <><dt>Cause</dt><dd>{sentence(finding.cause)}</dd></>}
+        {finding.cause && <><dt>Cause</dt><dd><ClusterText text={finding.cause} /></dd></>}
         <dt>Next step</dt>
-        <dd>{sentence(finding.nextStep)}</dd>
+        <dd><ClusterText text={finding.nextStep} /></dd>
         {finding.partitions.length > 0 && (
           <>
             <dt>Topics</dt>
@@ -41,7 +42,8 @@ function FindingNotice({ finding }: { finding: Finding }) {
 
 function Findings({ health, isOld }: { health: Health; isOld: boolean }) {
   const isHealthy = health.findings.every((finding) => finding.isWarning);
-  const sizes = [counted(health.controllers, "controller"), counted(health.brokers, "broker"), counted(health.topics, "topic"), counted(health.partitions, "partition")];
+  const internal = useSource(placement).data?.topics.filter((topic) => isInternal(topic.name)).length ?? 0;
+  const sizes = [counted(health.controllers, "controller"), counted(health.brokers, "broker"), counted(health.topics, "topic") + (internal > 0 ? ` (${internal} internal)` : ""), counted(health.partitions, "partition")];
   return (
     <div className="findings">
       {isHealthy && !isOld && <Notice tone="good" title="The cluster is healthy.">{sizes.join(" · ")}</Notice>}
@@ -54,23 +56,22 @@ function Findings({ health, isOld }: { health: Health; isOld: boolean }) {
 function Charts() {
   const { data, error } = useSource(traffic);
   const groups = useSource(allGroups).data;
-  const denial = error?.isDenial ? "You may not describe the cluster." : undefined;
+  if (error?.isDenial) return null;
   const recordRate = lastValue(data?.receivedRecords);
   return (
-    <div className={`charts ${error && !denial ? "old" : ""}`}>
+    <div className={`charts ${error ? "old" : ""}`}>
       <LiveChart
         title="Throughput"
         note={recordRate !== undefined && `${number(recordRate)} records/s`}
         lines={[{ label: "Produced", points: data?.receivedBytes }, { label: "Consumed", points: data?.sentBytes }]}
         format={byteRate}
         base={1024}
-        emptyText={denial}
       />
       <LiveChart
         title="Acknowledgement time"
         lines={[{ label: "Mean", points: data?.meanAcknowledgement }, { label: "99th percentile", points: data?.slowAcknowledgement }]}
         format={duration}
-        emptyText={denial ?? (data?.meanAcknowledgement && "No producer is sending records.")}
+        emptyText={data?.meanAcknowledgement && "No producer is sending records."}
       />
       <LiveChart
         title="Consumer lag"
@@ -119,7 +120,13 @@ export function Overview() {
   const replicas = useSource(placement);
   return (
     <View title="Overview" command={command("cluster health")}>
-      <Loaded reading={findings}>{(data) => <Findings health={data} isOld={!!findings.error} />}</Loaded>
+      {findings.error?.isDenial ? (
+        <Notice tone="accent" title={<>Go to your <Link href="/topics">topics</Link> or your <Link href="/groups">groups</Link>.</>}>
+          The health and the traffic of the cluster need the permission Describe on the cluster.
+        </Notice>
+      ) : (
+        <Loaded reading={findings}>{(data) => <Findings health={data} isOld={!!findings.error} />}</Loaded>
+      )}
       {replicas.data && <Brokers placement={replicas.data} isOld={!!replicas.error} />}
       <Charts />
       <Controllers />

@@ -3,6 +3,7 @@ import { createContext, ReactNode, useContext, useEffect, useState } from "react
 import type { ApiError } from "../data/api";
 import type { SessionState } from "../data/messages";
 import type { Reading } from "../data/source";
+import { visibleText } from "../text/bytes";
 import { sentence } from "../text/format";
 
 export type Tone = "good" | "warning" | "bad" | "accent" | "neutral";
@@ -28,9 +29,14 @@ export function Notice({ tone, title, children }: { tone: Tone; title?: ReactNod
   );
 }
 
+/** Shows a message of the cluster as a sentence, and the commands in it as code. */
+export const ClusterText = ({ text }: { text: string }) => (
+  <>{visibleText(sentence(text)).split(/'(conclave [^']+)'/).map((part, index) => (index % 2 === 0 ? part : <code key={index} className="inline">{part}</code>))}</>
+);
+
 export function ErrorNotice({ error }: { error: ApiError }) {
-  if (error.isDenial) return <Notice tone="neutral" title="You lack a permission">{sentence(error.message)}</Notice>;
-  return <Notice tone="bad">{sentence(error.message)}</Notice>;
+  const text = <ClusterText text={error.message} />;
+  return error.isDenial ? <Notice tone="neutral" title="You lack a permission">{text}</Notice> : <Notice tone="bad">{text}</Notice>;
 }
 
 export const Empty = ({ icon, title, children }: { icon: string; title: string } & Children) => (

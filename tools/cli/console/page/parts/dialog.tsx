@@ -15,8 +15,8 @@ interface DialogProps {
   isDisabled?: boolean;
   isWide?: boolean;
   command: string;
-  /** Makes the change, and returns the message for the user. */
-  submit: () => Promise<string>;
+  /** Makes the change, and returns the message for the user. Without a message, the dialog stays open. */
+  submit: () => Promise<string | undefined>;
   close: () => void;
   children: ReactNode;
 }
@@ -40,18 +40,23 @@ export function Dialog(props: DialogProps) {
     setBusy(true);
     setError(undefined);
     try {
-      window.dispatchEvent(new CustomEvent(CHANGE_DONE, { detail: await props.submit() }));
-      props.close();
+      const message = await props.submit();
+      if (message) window.dispatchEvent(new CustomEvent(CHANGE_DONE, { detail: message }));
+      if (message) props.close();
     } catch (thrown) {
       setError(toApiError(thrown));
-      setBusy(false);
     }
+    setBusy(false);
     Source.refreshAll();
   }
 
+  function onClose() {
+    // The user must see the outcome of a running change, so the dialog returns after Escape.
+    if (element.current?.isConnected) isBusy ? element.current.showModal() : props.close();
+  }
+
   return createPortal(
-    // The user must see the outcome of a running change, so Escape does nothing meanwhile.
-    <dialog ref={element} className={props.isWide ? "wide" : ""} aria-labelledby={titleId} onCancel={(event) => isBusy && event.preventDefault()} onClose={props.close}>
+    <dialog ref={element} className={props.isWide ? "wide" : ""} aria-labelledby={titleId} onClose={onClose}>
       <form onSubmit={submit}>
         <h2 id={titleId}>{props.title}</h2>
         {props.children}

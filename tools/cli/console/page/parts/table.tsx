@@ -59,13 +59,19 @@ function Pager<Row>({ pages: { page, pageSize, total, setPage } }: { pages: Page
   );
 }
 
-export function PagedTable<Row>({ pages, keyOf }: { pages: Pages<Row>; keyOf: (row: Row) => string | number }) {
+interface Look<Row> {
+  keyOf: (row: Row) => string | number;
+  /** A narrow screen gives the first cell of each row its own line. The cells must be clear without their titles. */
+  isStacked?: boolean;
+}
+
+export function PagedTable<Row>({ pages, keyOf, isStacked }: { pages: Pages<Row> } & Look<Row>) {
   const { columns, sorting } = pages;
   const direction = sorting?.isDescending ? "descending" : "ascending";
   return (
     <>
       <div className="table-responsive">
-        <table className="table">
+        <table className={`table ${isStacked ? "stacked" : ""}`}>
           <thead>
             <tr>
               {columns.map((column) => (
@@ -91,8 +97,8 @@ export function PagedTable<Row>({ pages, keyOf }: { pages: Pages<Row>; keyOf: (r
   );
 }
 
-export function Table<Row>(props: { rows: Row[]; columns: Column<Row>[]; keyOf: (row: Row) => string | number; pageSize?: number }) {
-  return <PagedTable pages={usePages(props.rows, props.columns, props.pageSize)} keyOf={props.keyOf} />;
+export function Table<Row>({ rows, columns, pageSize, ...look }: { rows: Row[]; columns: Column<Row>[]; pageSize?: number } & Look<Row>) {
+  return <PagedTable pages={usePages(rows, columns, pageSize)} {...look} />;
 }
 
 /** Returns an input that filters a list, and the test for a row's text. The filter is in the URL. */

@@ -1,6 +1,6 @@
-import { ReactNode, useEffect } from "react";
+import { ReactNode, useContext, useEffect } from "react";
 import { visible } from "../text/bytes";
-import { CommandLine } from "./basics";
+import { Badge, CommandLine, Icon, SessionContext } from "./basics";
 import { Link } from "./router";
 
 interface ViewProps {
@@ -24,7 +24,7 @@ export function View({ title, parent, badge, actions, command, children }: ViewP
           <h1>{visible(title)}</h1>
           {badge}
         </div>
-        <div className="actions">{actions}</div>
+        <div className="actions">{useContext(SessionContext).isReadOnly ? <Badge tone="neutral"><Icon name="lock" /> Read-only console</Badge> : actions}</div>
       </header>
       <CommandLine text={command} />
       {children}

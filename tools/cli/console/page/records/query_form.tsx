@@ -44,6 +44,7 @@ export function QueryForm({ topic, query, apply }: { topic: Topic; query: Query;
           <option value="">All partitions</option>
           {topic.partitions.map(({ partition }) => <option key={partition} value={partition}>Partition {partition}</option>)}
         </select>
+        {draft.start !== "live" && <button type="button" className="btn btn-plain btn-sm" onClick={() => chooseStart("live")}><Icon name="live" />Watch live</button>}
         <Check checked={!!draft.uncommitted} set={(checked) => applyWith({ uncommitted: checked ? "1" : "" })}>Include open and aborted transactions</Check>
       </div>
     </form>

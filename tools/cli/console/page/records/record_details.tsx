@@ -2,22 +2,25 @@ import { useEffect, useMemo, useState } from "react";
 import { ApiError, toApiError } from "../data/api";
 import { Badge, CopyButton, ErrorNotice, Loading, Notice } from "../parts/basics";
 import { Link, topicUrl } from "../parts/router";
-import { asText, fromBase64, hex, hexDump, layOutJson, visible } from "../text/bytes";
+import { asText, fromBase64, hex, hexDump, layOutJson, visible, visibleText } from "../text/bytes";
 import { dateTime, size } from "../text/format";
 import { readWholeRecord } from "./reading";
 import type { Row } from "./record_search";
 
+// A browser needs many seconds to lay out more than this.
 const MAX_DUMP_BYTES = 64 << 10;
-const MAX_COLOURED_PIECES = 20_000;
+const MAX_JSON_PIECES = 20_000;
+const MAX_LINES = 5000;
+const MAX_LETTERS = 1 << 20;
 const MAX_HEADERS = 200;
 
 /** Shows a text from shortly before its first match, and marks the match. */
 function Excerpt({ text, sought, limit }: { text: string; sought: string; limit: number }) {
   const lowerCase = (letters: string) => letters.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
   const at = sought ? lowerCase(text).indexOf(lowerCase(sought)) : -1;
-  if (at < 0) return <>{visible(text.slice(0, limit))}{text.length > limit && "…"}</>;
+  if (at < 0) return <>{visibleText(text.slice(0, limit))}{text.length > limit && "…"}</>;
   const [begin, end] = [at > 40 ? at - 30 : 0, at + sought.length];
-  return <>{begin > 0 && "…"}{visible(text.slice(begin, at))}<mark>{visible(text.slice(at, end))}</mark>{visible(text.slice(end, end + limit))}</>;
+  return <>{begin > 0 && "…"}{visibleText(text.slice(begin, at))}<mark>{visibleText(text.slice(at, end))}</mark>{visibleText(text.slice(end, end + limit))}</>;
 }
 
 type BytesProps = { base64?: string; isShortened: boolean; limit?: number; sought?: string };
@@ -36,11 +39,14 @@ function Value({ row }: { row: Row }) {
   const { bytes, text, json } = useMemo(() => {
     const bytes = fromBase64(value ?? "");
     const text = asText(bytes, bytes.length < Number(row.valueBytes));
-    return { bytes, text, json: text === undefined ? undefined : layOutJson(text) };
+    return { bytes, text, json: text === undefined ? undefined : layOutJson(text, MAX_JSON_PIECES) };
   }, [value]);
   const forms = [...(json ? ["JSON"] : []), ...(text === undefined ? [] : ["Text"]), "Hex"];
   const [chosen, choose] = useState("");
   const form = forms.includes(chosen) ? chosen : forms[0];
+  const wholeText = form === "Text" ? visibleText(text!) : "";
+  const shownText = wholeText.slice(0, MAX_LETTERS).split("\n", MAX_LINES).join("\n");
+  const isCut = form === "Hex" ? bytes.length > MAX_DUMP_BYTES : form === "JSON" ? json!.length === MAX_JSON_PIECES : shownText.length < wholeText.length;
   if (!value) return <p className="muted">{value === undefined ? "The value is null. In a compacted topic, this deletes the key." : "The value is empty."}</p>;
   return (
     <div className="value">
@@ -48,13 +54,13 @@ function Value({ row }: { row: Row }) {
         <div className="segments" role="group" aria-label="Form of the value">
           {forms.map((each) => <button key={each} type="button" aria-pressed={each === form} onClick={() => choose(each)}>{each}</button>)}
         </div>
-        <span className="muted">{form === "Hex" && bytes.length > MAX_DUMP_BYTES && `First ${size(MAX_DUMP_BYTES)} of `}{size(row.valueBytes)}</span>
+        <span className="muted">{isCut && "Only the beginning of "}{size(row.valueBytes)}</span>
         <CopyButton text={text ?? value} label={text === undefined ? "Copy the value in Base64" : "Copy the value"} />
       </div>
       <pre tabIndex={0} className={form === "Hex" ? "dump" : ""}>
         {form === "Hex" && hexDump(bytes.subarray(0, MAX_DUMP_BYTES))}
-        {form === "Text" && visible(text!)}
-        {form === "JSON" && (json!.length > MAX_COLOURED_PIECES ? json!.map((piece) => piece.text).join("") : json!.map((piece, index) => <span key={index} className={`json-${piece.kind}`}>{piece.text}</span>))}
+        {form === "Text" && shownText}
+        {form === "JSON" && json!.map((piece, index) => <span key={index} className={`json-${piece.kind}`}>{piece.text}</span>)}
       </pre>
     </div>
   );

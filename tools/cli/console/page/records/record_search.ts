@@ -78,12 +78,13 @@ export class RecordSearch {
   }
 
   private advance(cursor: Cursor, result: RangeResult): Row[] {
-    const reach = (timestamp: string) => (cursor.rank = Math.max(cursor.rank, (this.isBackward ? -1 : 1) * Number(timestamp)));
+    const ranks = [...result.records.map((found) => found.record.timestampMs), result.reachedTimestampMs ?? []].flat().map((ms) => (this.isBackward ? -ms : +ms));
+    // A late record takes the time of the records before it in its log. Otherwise it would hide them.
+    for (let at = ranks.length - 2; at >= 0 && this.isBackward; at--) ranks[at] = Math.min(ranks[at], ranks[at + 1]);
+    ranks.forEach((rank, at) => (ranks[at] = cursor.rank = Math.max(cursor.rank, rank)));
     cursor.range = result.rest;
     cursor.error = hasFailed(result.error) ? new ApiError(result.error.code, result.error.message) : undefined;
     if (result.unreadable) this.unreadable.add(result.unreadable);
-    const rows = result.records.map((found) => ({ ...found, partition: cursor.range.partition, rank: reach(found.record.timestampMs) }));
-    if (result.reachedTimestampMs !== undefined) reach(result.reachedTimestampMs);
-    return rows;
+    return result.records.map((found, at) => ({ ...found, partition: cursor.range.partition, rank: ranks[at] }));
   }
 }

@@ -32,6 +32,10 @@ test("the records of a partition stay in the order of their offsets", async () =
   assert.deepEqual(await timestamps(searchOf([[9, 1, 5], [4]]), 9), [5, 4, 1, 9]);
 });
 
+test("a late record does not hide its partition", async () => {
+  assert.deepEqual(await timestamps(searchOf([[8, 9, 1], [4, 5]]), 3), [1, 9, 8]);
+});
+
 test("a failing partition leaves the search incomplete", async () => {
   const search = searchOf([[1, 2, 3], [7]], 1);
   assert.deepEqual(await timestamps(search, 9), [3, 2, 1]);

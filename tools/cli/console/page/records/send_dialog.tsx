@@ -22,7 +22,7 @@ export function SendDialog({ topic, close, onSent }: { topic: Topic; close: () =
     };
     const sent = await call<{ partition: number; offset: string }>("SendRecord", { topic: topic.name, partition: partition ? Number(partition) : undefined, record });
     onSent();
-    return `Stored the record in partition ${sent.partition} at offset ${sent.offset}.`;
+    return `The record was stored in partition ${sent.partition} at offset ${sent.offset}.`;
   }
   const options = { header: linesOf(headers), partition };
   const produce = isTombstone

@@ -19,7 +19,7 @@ interface LiveState {
 /** Follows the end of a topic. Each round reads the newest records first, so the list never falls behind. */
 export function useLive(topic: string, partitions: number[], query: Query, isPaused: boolean) {
   const [state, setState] = useState<LiveState>({ skipped: 0, failures: [] });
-  /** The end of each partition in the previous round. */
+  /** The end of each partition in the previous round. It is "Infinity" if the partition has never answered, so that its old records do not appear as new. */
   const ends = useRef(new Map<number, string>()).current;
 
   async function readRound(signal: AbortSignal) {
@@ -31,6 +31,7 @@ export function useLive(topic: string, partitions: number[], query: Query, isPau
     await runSearch(search, wanted, ROUND_LIMIT_MS, () => {});
     if (signal.aborted) return;
     ranges.forEach((range) => ends.set(range.partition, range.end));
+    failures.forEach(({ partition }) => ends.set(partition, ends.get(partition) ?? "Infinity"));
     const skipped = isFirst ? 0 : search.remaining + Math.max(0, search.rows.length - wanted);
     setState((old) => ({
       rows: [...search.rows.slice(0, wanted), ...(old.rows ?? [])].slice(0, MAX_ROWS),

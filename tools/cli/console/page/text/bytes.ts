@@ -19,9 +19,13 @@ export function asText(bytes: Uint8Array, isShortened = false) {
   }
 }
 
-/** Writes control characters, and characters that reverse the direction of text, as escape sequences. */
-export const visible = (text: string) =>
-  text.replace(/\r(?=\n|$)/g, "").replace(INVISIBLE, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
+const escaped = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
+
+/** Writes control characters, and characters that reverse the direction of text, as escape sequences. Lines stay lines. */
+export const visibleText = (text: string) => text.replace(/\r(?=\n|$)/g, "").replace(INVISIBLE, escaped);
+
+/** The same for a name. It also escapes spaces that a browser would hide, so that two names do not look equal. */
+export const visible = (name: string) => name.replace(INVISIBLE, escaped).replace(/[^\S ]|^ | $| (?= )/g, escaped);
 
 export const hex = (bytes: Uint8Array) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
 
@@ -42,18 +46,18 @@ export type JsonPiece = { kind: "name" | "string" | "literal" | "layout"; text: 
  * Lays out a JSON object or array; returns undefined for any other text. It copies the tokens, because
  * JSON.stringify() would round large numbers and drop repeated names.
  */
-export function layOutJson(text: string): JsonPiece[] | undefined {
+export function layOutJson(text: string, maxPieces = Infinity): JsonPiece[] | undefined {
   try {
     if (!/^\s*[[{]/.test(text) || !JSON.parse(text)) return undefined;
     const tokens = text.match(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g)!;
     let depth = 0;
     const lineBreak = () => "\n" + "  ".repeat(Math.min(depth, 20));
-    return tokens.map((token, index): JsonPiece => {
+    return tokens.slice(0, maxPieces).map((token, index): JsonPiece => {
       if (token === "{" || token === "[") return { kind: "layout", text: token + (depth++, lineBreak()) };
       if (token === "}" || token === "]") return { kind: "layout", text: (depth--, lineBreak()) + token };
       if (token === "," || token === ":") return { kind: "layout", text: token === "," ? "," + lineBreak() : ": " };
       if (token[0] !== '"') return { kind: "literal", text: token.replace(/\s/g, "") };
-      return { kind: tokens[index + 1] === ":" ? "name" : "string", text: visible(token) };
+      return { kind: tokens[index + 1] === ":" ? "name" : "string", text: visibleText(token) };
     });
   } catch {
     return undefined;

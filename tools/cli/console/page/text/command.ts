@@ -19,6 +19,8 @@ export function command(verb: string, names: (string | number)[] = [], options: 
       return value === true ? `--${option}` : `--${option}${String(value).startsWith("-") ? "=" : " "}${quote(String(value))}`;
     })
   );
+  // A shell would cut the word at this byte, and the command would then name another thing.
+  if ([...names, ...Object.values(options).flat()].some((word) => String(word).includes("\0"))) return "# No command can do this, because a name contains a zero byte.";
   const nameWords = names.map((name) => quote(String(name)));
   // Without "--", the command would take such a name for an option.
   const hasHyphen = names.some((name) => String(name).startsWith("-"));

@@ -12,5 +12,6 @@ test("a shell reads a quoted word unchanged", () => {
 
 test("a name or a value never becomes an option", () => {
   assert.equal(command("consume", ["t"], { key: "--group", header: ["a", "b=1"], tail: 0, follow: false, contains: "" }), "conclave consume t --key=--group --header a --header b=1 --tail 0");
+  assert.match(command("group delete", ["prod\0x"]), /^# No command/);
   assert.equal(command("offsets set", ["-g", "t"], { to: "end" }), "conclave offsets set --to end -- -g t");
 });

@@ -1,22 +1,24 @@
 import { ApiError, hasFailed } from "../data/api";
 import type { Setting, TopicSettings } from "../data/messages";
 import { ownSettings } from "../data/topics";
-import { Card, ChangeButton, Empty, ErrorNotice } from "../parts/basics";
+import { Badge, Card, ChangeButton, ErrorNotice } from "../parts/basics";
 import { Column, Table } from "../parts/table";
+import { compareNames, counted } from "../text/format";
 import { settingText } from "./setting_text";
 import { SettingDialog } from "./topic_dialogs";
+
+/** Users change these most often. */
+const isCommon = (setting: Setting) => /^(retention|cleanup)\./.test(setting.key);
 
 export function SettingsTab({ topic }: { topic: TopicSettings }) {
   const error = [topic.configsError, topic.error].find(hasFailed);
   if (error && topic.configs.length === 0) return <ErrorNotice error={new ApiError(error.code, error.message)} />;
   const own = ownSettings(topic);
-  const valueColumn = (title: string, value: (setting: Setting) => string): Column<Setting> => ({
-    title,
-    cell: (setting) => <span className="setting-value" title={value(setting)}>{settingText(setting.key, value(setting))}</span>,
-  });
-  const columns = (...values: Column<Setting>[]): Column<Setting>[] => [
-    { title: "Setting", cell: (setting) => <div className="setting"><code>{setting.key}</code><small className="minor">{setting.documentation}</small></div> },
-    ...values,
+  const rank = (setting: Setting) => (own.includes(setting) ? 0 : isCommon(setting) ? 1 : 2);
+  const columns: Column<Setting>[] = [
+    { title: "Setting", cell: (setting) => <div className="setting"><code>{setting.key}</code><small>{setting.documentation}</small></div> },
+    { title: "Value", cell: (setting) => <span className="setting-value" title={setting.value}>{settingText(setting.key, setting.value)}</span> },
+    { title: "Origin", cell: (setting) => (own.includes(setting) ? <Badge tone="accent">Changed from {settingText(setting.key, setting.defaultValue)}</Badge> : <span className="muted">Default</span>) },
     {
       title: "",
       isNumber: true,
@@ -25,17 +27,10 @@ export function SettingsTab({ topic }: { topic: TopicSettings }) {
       ),
     },
   ];
-  const value = valueColumn("Value", (setting) => setting.value);
+  const summary = own.length === 0 ? "The topic uses only defaults." : `${counted(own.length, "setting")} changed`;
   return (
-    <>
-      <Card title="Different from the defaults">
-        {own.length === 0
-          ? <Empty icon="settings" title="The topic uses only defaults" />
-          : <Table rows={own} columns={columns(value, { ...valueColumn("Default", (setting) => setting.defaultValue), isMinor: true })} keyOf={(setting) => setting.key} />}
-      </Card>
-      <Card title="Defaults">
-        <Table rows={topic.configs.filter((setting) => !own.includes(setting))} columns={columns(value)} keyOf={(setting) => setting.key} />
-      </Card>
-    </>
+    <Card title="Settings" actions={<span className="muted">{summary}</span>}>
+      <Table isStacked rows={[...topic.configs].sort((a, b) => rank(a) - rank(b) || compareNames(a.key, b.key))} columns={columns} keyOf={(setting) => setting.key} />
+    </Card>
   );
 }

@@ -5,20 +5,20 @@ import { bind, Check, Field, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { navigate } from "../parts/router";
 import { command } from "../text/command";
-import { counted } from "../text/format";
-import { settingText } from "./setting_text";
+import { counted, sentence } from "../text/format";
+import { fromSettingInput, settingText, toSettingInput } from "./setting_text";
 
 type Close = { close: () => void };
 type TopicResults = { topics: { error?: ItemError }[] };
 
-export const linesOf = (text: string) => text.split("\n").map((line) => line.trim()).filter(Boolean);
+export const linesOf = (text: string) => text.split("\n").map((line) => line.trim().replace(/\s*=\s*/, "=")).filter(Boolean);
 
 /** Splits lines of the form name=value, and throws an error for any other line. */
 export function pairsOf(text: string): [string, string][] {
   return linesOf(text).map((line) => {
     const equals = line.indexOf("=");
     if (equals <= 0) throw new ApiError("INVALID_REQUEST", `the line "${line}" is not of the form name=value`);
-    return [line.slice(0, equals).trim(), line.slice(equals + 1).trim()];
+    return [line.slice(0, equals), line.slice(equals + 1)];
   });
 }
 
@@ -30,7 +30,7 @@ export function CreateTopicDialog({ close }: Close) {
   async function submit() {
     const topic = { name, partitions: Number(partitions), replicationFactor: replicas ? Number(replicas) : undefined, configs: Object.fromEntries(pairsOf(settings)) };
     checkItems((await call<TopicResults>("CreateTopics", { topics: [topic] })).topics.map((result) => result.error));
-    return `Created the topic ${name}.`;
+    return `The topic ${name} was created.`;
   }
   return (
     <Dialog title="Create a topic" action="Create" close={close} submit={submit} command={command("topic create", [name || "NAME"], { partitions, replicas, config: linesOf(settings) })}>
@@ -47,9 +47,9 @@ export function CreateTopicDialog({ close }: Close) {
 export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
   const [typed, setTyped] = useState("");
   async function submit() {
-    checkItems((await call<TopicResults>("DeleteTopics", { names: [topic.name] })).topics.map((result) => result.error));
+    checkItems((await call<TopicResults>("DeleteTopics", { names: [topic.name], topicIds: [topic.topicId] })).topics.map((result) => result.error));
     navigate("/topics");
-    return `Deleted the topic ${topic.name}.`;
+    return `The topic ${topic.name} was deleted.`;
   }
   return (
     <Dialog title={`Delete the topic ${topic.name}`} action="Delete topic" isDangerous isDisabled={typed !== topic.name} close={close} submit={submit} command={command("topic delete", [topic.name])}>
@@ -77,30 +77,39 @@ export function AddPartitionsDialog({ topic, close }: { topic: Topic } & Close) 
 
 export function SettingDialog({ topic, setting, close }: { topic: string; setting: Setting } & Close) {
   const { key } = setting;
-  const [value, setValue] = useState(setting.value);
+  const [input, setInput] = useState(toSettingInput(key, setting.value));
   const [usesDefault, setUsesDefault] = useState(false);
+  const value = fromSettingInput(key, input);
   // The cluster decides whether a change can delete records. A consent counts only for the value that it has refused.
   const change = usesDefault ? "default" : `=${value}`;
-  const [refusedChange, setRefusedChange] = useState<string>();
+  const [refusal, setRefusal] = useState<{ change: string; text: string }>();
   const [acceptedChange, setAcceptedChange] = useState<string>();
+  const needsConsent = refusal?.change === change;
   const allowDeletion = acceptedChange === change;
   async function submit() {
     try {
-      await call("AlterConfigs", { resource: "CONFIG_RESOURCE_TOPIC", name: topic, allowDeletion, ...(usesDefault ? { unset: [key] } : { set: { [key]: value.trim() } }) });
+      await call("AlterConfigs", { resource: "CONFIG_RESOURCE_TOPIC", name: topic, allowDeletion, ...(usesDefault ? { unset: [key] } : { set: { [key]: value } }) });
+      return `The setting ${key} of the topic ${topic} was changed.`;
     } catch (error) {
-      if (toApiError(error).code === "POLICY_VIOLATION") setRefusedChange(change);
-      throw error;
+      const { code, message } = toApiError(error);
+      if (code !== "POLICY_VIOLATION" || !message.includes("allow_deletion")) throw error;
+      // The last sentence is advice for the command line.
+      setRefusal({ change, text: sentence(message.replace(/ If you want this.*/, "")) });
     }
-    return `Changed ${key} of the topic ${topic}.`;
   }
   const options = { ...(usesDefault ? { unset: key } : { set: `${key}=${value}` }), "allow-deletion": allowDeletion };
-  const hint = key.endsWith(".ms") ? "Milliseconds, or a number with a unit, such as 7d." : key.endsWith(".bytes") ? "Bytes, or a number with a unit, such as 1GiB." : undefined;
+  const hint = key.endsWith(".ms") ? "A number with the unit ms, s, m, h or d, such as 3d." : key.endsWith(".bytes") ? "A number of bytes, or a size such as 512MiB." : undefined;
   return (
-    <Dialog title={`Change ${key}`} action="Save" isDangerous={allowDeletion} close={close} submit={submit} command={command("topic alter", [topic], options)}>
+    <Dialog title={`Change ${key}`} action="Save" isDangerous={needsConsent} isDisabled={needsConsent && !allowDeletion} close={close} submit={submit} command={command("topic alter", [topic], options)}>
       <p className="muted">{setting.documentation}</p>
-      <Field label="Value" hint={hint}><input className="form-control mono" disabled={usesDefault} {...bind(value, setValue)} /></Field>
+      <Field label="Value" hint={hint}><input className="form-control mono" disabled={usesDefault} {...bind(input, setInput)} /></Field>
       <Check checked={usesDefault} set={setUsesDefault}>Use the default: {settingText(key, setting.defaultValue) || "empty"}</Check>
-      {refusedChange === change && <Check checked={allowDeletion} set={(checked) => setAcceptedChange(checked ? change : undefined)}>Allow this change to delete records</Check>}
+      {needsConsent && (
+        <Notice tone="warning" title="Please confirm this change.">
+          <p className="mb-2">{refusal.text}</p>
+          <Check checked={allowDeletion} set={(checked) => setAcceptedChange(checked ? change : undefined)}>Allow this change to delete records</Check>
+        </Notice>
+      )}
     </Dialog>
   );
 }
