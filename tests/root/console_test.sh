@@ -25,6 +25,7 @@ password=$(cat "$security/admin.password")
 [ "$(log_in "$password")" = 200 ] || fail "the right password was refused"
 
 sed -i '1i security.insecure = true' "$dir/cluster/broker-2/conclave.toml"
+conclave cluster kill broker-2 --signal TERM --dir "$dir/cluster" >/dev/null
 conclave cluster restart broker-2 --dir "$dir/cluster" >/dev/null
 is_refused() { [ "$(log_in "$password")" = 403 ]; }
 eventually is_refused || fail "a login was accepted although broker 2 serves strangers"

@@ -16,7 +16,16 @@ export function resourceText({ resourceType, name, prefixed }: Acl) {
 
 export function aclCommand(verb: string, acl: Acl, operations: string[]) {
   const hyphenated = (words: string) => words.replace(/ /g, "-");
-  const resource = acl.resourceType === CLUSTER ? { cluster: true } : { [hyphenated(typeWords(acl.resourceType)) + (acl.prefixed ? "-prefix" : "")]: acl.name || "NAME" };
+  const resource =
+    acl.resourceType === CLUSTER
+      ? { cluster: true }
+      : { [hyphenated(typeWords(acl.resourceType)) + (acl.prefixed ? "-prefix" : "")]: acl.name || "NAME" };
   const operation = operations.map(operationWords).map(hyphenated).join();
-  return command(`acl ${verb}`, [], { principal: acl.principal, ...resource, operation, deny: acl.deny, host: acl.host !== "*" && acl.host });
+  return command(`acl ${verb}`, [], {
+    principal: acl.principal,
+    ...resource,
+    operation,
+    deny: acl.deny,
+    host: acl.host !== "*" && acl.host,
+  });
 }

@@ -10,7 +10,17 @@ import type { ItemErrors } from "./users_view";
 
 /** The operations that have a meaning for each type of resource. */
 const OPERATIONS: Record<string, string[]> = {
-  RESOURCE_TYPE_TOPIC: ["READ", "WRITE", "DESCRIBE", "CREATE", "DELETE", "ALTER", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "ALL"],
+  RESOURCE_TYPE_TOPIC: [
+    "READ",
+    "WRITE",
+    "DESCRIBE",
+    "CREATE",
+    "DELETE",
+    "ALTER",
+    "DESCRIBE_CONFIGS",
+    "ALTER_CONFIGS",
+    "ALL",
+  ],
   RESOURCE_TYPE_GROUP: ["READ", "DESCRIBE", "DELETE", "ALL"],
   RESOURCE_TYPE_TRANSACTIONAL_ID: ["WRITE", "DESCRIBE", "ALL"],
   [CLUSTER]: ["DESCRIBE", "CREATE", "ALTER", "DESCRIBE_CONFIGS", "ALTER_CONFIGS", "ALL"],
@@ -28,15 +38,44 @@ function RoleForm({ isConsumer, principal, close, children }: FormProps & { isCo
   const [topic, setTopic] = useState("");
   const [group, setGroup] = useState("");
   const allow = (type: string, name: string, operations: string[]) =>
-    operations.map((operation): Acl => ({ principal, resourceType: `RESOURCE_TYPE_${type}`, name, prefixed: false, operation: `ACL_OPERATION_${operation}`, deny: false, host: "*" }));
-  const acls = isConsumer ? [...allow("TOPIC", topic, ["READ", "DESCRIBE"]), ...allow("GROUP", group, ["READ"])] : allow("TOPIC", topic, ["WRITE", "DESCRIBE", "CREATE"]);
-  const options = { principal, consumer: isConsumer, producer: !isConsumer, topic: topic || "NAME", group: isConsumer && (group || "NAME") };
+    operations.map((operation): Acl => ({
+      principal,
+      resourceType: `RESOURCE_TYPE_${type}`,
+      name,
+      prefixed: false,
+      operation: `ACL_OPERATION_${operation}`,
+      deny: false,
+      host: "*",
+    }));
+  const acls = isConsumer
+    ? [...allow("TOPIC", topic, ["READ", "DESCRIBE"]), ...allow("GROUP", group, ["READ"])]
+    : allow("TOPIC", topic, ["WRITE", "DESCRIBE", "CREATE"]);
+  const options = {
+    principal,
+    consumer: isConsumer,
+    producer: !isConsumer,
+    topic: topic || "NAME",
+    group: isConsumer && (group || "NAME"),
+  };
   return (
-    <Dialog title="Add ACLs" action="Add" isWide close={close} submit={() => createAcls(acls)} command={command("acl add", [], options)}>
+    <Dialog
+      title="Add ACLs"
+      action="Add"
+      isWide
+      close={close}
+      submit={() => createAcls(acls)}
+      command={command("acl add", [], options)}
+    >
       {children}
       <div className="fields">
-        <Field label="Topic" hint="* stands for all topics."><input className="form-control" required {...bind(topic, setTopic)} /></Field>
-        {isConsumer && <Field label="Group" hint="* stands for all groups."><input className="form-control" required {...bind(group, setGroup)} /></Field>}
+        <Field label="Topic" hint="* stands for all topics.">
+          <input className="form-control" required {...bind(topic, setTopic)} />
+        </Field>
+        {isConsumer && (
+          <Field label="Group" hint="* stands for all groups.">
+            <input className="form-control" required {...bind(group, setGroup)} />
+          </Field>
+        )}
       </div>
     </Dialog>
   );
@@ -50,29 +89,71 @@ function OperationsForm({ principal, close, children }: FormProps) {
   const [effect, setEffect] = useState("Allow");
   const [host, setHost] = useState("");
   const isCluster = resourceType === CLUSTER;
-  const operations = OPERATIONS[resourceType].filter((operation) => chosen.includes(operation)).map((operation) => `ACL_OPERATION_${operation}`);
-  const acl: Acl = { principal, resourceType, name: isCluster ? "kafka-cluster" : name, prefixed: prefixed && !isCluster, operation: "", deny: effect === "Deny", host: host || "*" };
+  const operations = OPERATIONS[resourceType]
+    .filter((operation) => chosen.includes(operation))
+    .map((operation) => `ACL_OPERATION_${operation}`);
+  const acl: Acl = {
+    principal,
+    resourceType,
+    name: isCluster ? "kafka-cluster" : name,
+    prefixed: prefixed && !isCluster,
+    operation: "",
+    deny: effect === "Deny",
+    host: host || "*",
+  };
   const submit = () => createAcls(operations.map((operation) => ({ ...acl, operation })));
-  const toggle = (operation: string) => (checked: boolean) => setChosen(checked ? [...chosen, operation] : chosen.filter((each) => each !== operation));
+  const toggle = (operation: string) => (checked: boolean) =>
+    setChosen(checked ? [...chosen, operation] : chosen.filter((each) => each !== operation));
   return (
-    <Dialog title="Add ACLs" action="Add" isWide isDisabled={operations.length === 0} close={close} submit={submit} command={aclCommand("add", acl, operations)}>
+    <Dialog
+      title="Add ACLs"
+      action="Add"
+      isWide
+      isDisabled={operations.length === 0}
+      close={close}
+      submit={submit}
+      command={aclCommand("add", acl, operations)}
+    >
       {children}
       <div className="fields">
         <Field label="Resource">
           <select className="form-select" {...bind(resourceType, setResourceType)}>
-            {Object.keys(OPERATIONS).map((type) => <option key={type} value={type}>{capitalized(typeWords(type))}</option>)}
+            {Object.keys(OPERATIONS).map((type) => (
+              <option key={type} value={type}>
+                {capitalized(typeWords(type))}
+              </option>
+            ))}
           </select>
         </Field>
-        {!isCluster && <Field label="Name" hint="* stands for all names."><input className="form-control" required {...bind(name, setName)} /></Field>}
+        {!isCluster && (
+          <Field label="Name" hint="* stands for all names.">
+            <input className="form-control" required {...bind(name, setName)} />
+          </Field>
+        )}
       </div>
-      {!isCluster && <Check checked={prefixed} set={setPrefixed}>Apply to all names that start like this</Check>}
+      {!isCluster && (
+        <Check checked={prefixed} set={setPrefixed}>
+          Apply to all names that start like this
+        </Check>
+      )}
       <fieldset className="checks">
         <legend>Operations</legend>
-        {OPERATIONS[resourceType].map((operation) => <Check key={operation} checked={chosen.includes(operation)} set={toggle(operation)}>{capitalized(operationWords(operation))}</Check>)}
+        {OPERATIONS[resourceType].map((operation) => (
+          <Check key={operation} checked={chosen.includes(operation)} set={toggle(operation)}>
+            {capitalized(operationWords(operation))}
+          </Check>
+        ))}
       </fieldset>
       <div className="fields">
-        <Field label="Effect" hint="Deny wins over Allow."><select className="form-select" {...bind(effect, setEffect)}><option>Allow</option><option>Deny</option></select></Field>
-        <Field label="From the IP address" hint="Empty: from all addresses."><input className="form-control" {...bind(host, setHost)} /></Field>
+        <Field label="Effect" hint="Deny wins over Allow.">
+          <select className="form-select" {...bind(effect, setEffect)}>
+            <option>Allow</option>
+            <option>Deny</option>
+          </select>
+        </Field>
+        <Field label="From the IP address" hint="Empty: from all addresses.">
+          <input className="form-control" {...bind(host, setHost)} />
+        </Field>
       </div>
     </Dialog>
   );
@@ -92,8 +173,16 @@ export function AddAclsDialog({ firstUser, close }: { firstUser: string; close: 
           <option value="other">Choose the operations</option>
         </select>
       </Field>
-      <Field label="User" hint="* stands for all users."><input className="form-control" required {...bind(user, setUser)} /></Field>
+      <Field label="User" hint="* stands for all users.">
+        <input className="form-control" required {...bind(user, setUser)} />
+      </Field>
     </div>
   );
-  return purpose === "other" ? <OperationsForm {...form}>{common}</OperationsForm> : <RoleForm {...form} isConsumer={purpose === "consumer"}>{common}</RoleForm>;
+  return purpose === "other" ? (
+    <OperationsForm {...form}>{common}</OperationsForm>
+  ) : (
+    <RoleForm {...form} isConsumer={purpose === "consumer"}>
+      {common}
+    </RoleForm>
+  );
 }

@@ -10,7 +10,10 @@ export const SESSION_ENDED = "conclave-session-ended";
 
 /** An error with a code of errors.proto, or NO_CONSOLE. */
 export class ApiError extends Error {
-  constructor(readonly code: string, message: string) {
+  constructor(
+    readonly code: string,
+    message: string,
+  ) {
     super(message);
   }
 
@@ -26,7 +29,9 @@ export class ApiError extends Error {
 }
 
 export const toApiError = (error: unknown) =>
-  error instanceof ApiError ? error : new ApiError("PAGE_ERROR", error instanceof Error ? error.message : String(error));
+  error instanceof ApiError
+    ? error
+    : new ApiError("PAGE_ERROR", error instanceof Error ? error.message : String(error));
 
 export const hasFailed = (error?: ItemError): error is ItemError => error !== undefined && error.code !== "NONE";
 
@@ -57,7 +62,10 @@ export async function call<Response>(method: string, request: object = {}, signa
     throw new ApiError(body.code, body.message);
   } catch (error) {
     if (error instanceof ApiError) throw error;
-    throw new ApiError(NO_CONSOLE, "the console does not answer; check that 'conclave console' runs and can be reached");
+    throw new ApiError(
+      NO_CONSOLE,
+      "the console does not answer; check that 'conclave console' runs and can be reached",
+    );
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener("abort", abort);

@@ -15,19 +15,22 @@ export interface PlacementHistory extends Placement {
 }
 
 /** While the metadata does not change, this request costs the cluster almost nothing. */
-export const placement: Source<PlacementHistory> = new Source(async (previous) => {
-  const answer = await call<Placement>("GetPlacement", { knownVersion: previous?.version });
-  if (answer.version === previous?.version) return previous;
-  answer.topics.sort((a, b) => compareNames(a.name, b.name));
-  const { changed, texts } = describeChanges(previous ?? answer, answer);
-  if (previous) refreshAfterChange();
-  return {
-    ...answer,
-    partitionCount: sum(answer.topics.map((topic) => topic.partitions.length)),
-    changed: changed.size > 0 || !previous ? changed : previous.changed,
-    events: [...texts.map((text) => ({ at: Date.now(), text })), ...(previous?.events ?? [])].slice(0, 5),
-  };
-}, () => 700);
+export const placement: Source<PlacementHistory> = new Source(
+  async (previous) => {
+    const answer = await call<Placement>("GetPlacement", { knownVersion: previous?.version });
+    if (answer.version === previous?.version) return previous;
+    answer.topics.sort((a, b) => compareNames(a.name, b.name));
+    const { changed, texts } = describeChanges(previous ?? answer, answer);
+    if (previous) refreshAfterChange();
+    return {
+      ...answer,
+      partitionCount: sum(answer.topics.map((topic) => topic.partitions.length)),
+      changed: changed.size > 0 || !previous ? changed : previous.changed,
+      events: [...texts.map((text) => ({ at: Date.now(), text })), ...(previous?.events ?? [])].slice(0, 5),
+    };
+  },
+  () => 700,
+);
 
 function refreshAfterChange() {
   for (const source of Source.active) {
@@ -38,9 +41,18 @@ function refreshAfterChange() {
 /** The interval for a request whose cost grows with the number of partitions. */
 export const intervalForSize = () => Math.min(30_000, Math.max(2000, placement.reading.data?.partitionCount ?? 0));
 
-export const health = new Source(() => call<Health>("GetHealth"), () => intervalForSize() / 2 + 1000);
-export const quorum = new Source(() => call<Quorum>("DescribeQuorum"), () => 2000);
-export const brokers = new Source(() => call<{ brokers: Broker[] }>("DescribeCluster"), () => 10_000);
+export const health = new Source(
+  () => call<Health>("GetHealth"),
+  () => intervalForSize() / 2 + 1000,
+);
+export const quorum = new Source(
+  () => call<Quorum>("DescribeQuorum"),
+  () => 2000,
+);
+export const brokers = new Source(
+  () => call<{ brokers: Broker[] }>("DescribeCluster"),
+  () => 10_000,
+);
 
 export interface TrafficHistory {
   at: number;
@@ -71,26 +83,31 @@ function acknowledgementTimes(pairs: [Description, Description][]) {
   return { mean: sum(counts) > 0 ? (seconds * 1000) / sum(counts) : undefined, slow: quantile(0.99, bounds, counts) };
 }
 
-export const traffic = new Source<TrafficHistory>(async (previous) => {
-  const answer = await call<{ brokers: BrokerState[] }>("GetBrokerStates");
-  const at = Date.now();
-  if (!previous) return { at, brokers: answer.brokers };
-  const pairs = answer.brokers.flatMap(({ brokerId, description }): [Description, Description][] => {
-    const before = previous.brokers.find((broker) => broker.brokerId === brokerId)?.description;
-    return before && description ? [[before, description]] : [];
-  });
-  const extend = (counter: "receivedBytes" | "receivedRecords" | "sentBytes") => {
-    const rates = pairs.map(([before, after]) => rate(before.traffic[0][counter], after.traffic[0][counter], at - previous.at));
-    return withPoint(previous[counter], at, rates.some((each) => each !== undefined) ? sum(rates) : null);
-  };
-  const times = acknowledgementTimes(pairs);
-  return {
-    at,
-    brokers: answer.brokers,
-    receivedBytes: extend("receivedBytes"),
-    receivedRecords: extend("receivedRecords"),
-    sentBytes: extend("sentBytes"),
-    meanAcknowledgement: withPoint(previous.meanAcknowledgement, at, times.mean),
-    slowAcknowledgement: withPoint(previous.slowAcknowledgement, at, times.slow),
-  };
-}, () => 2000);
+export const traffic = new Source<TrafficHistory>(
+  async (previous) => {
+    const answer = await call<{ brokers: BrokerState[] }>("GetBrokerStates");
+    const at = Date.now();
+    if (!previous) return { at, brokers: answer.brokers };
+    const pairs = answer.brokers.flatMap(({ brokerId, description }): [Description, Description][] => {
+      const before = previous.brokers.find((broker) => broker.brokerId === brokerId)?.description;
+      return before && description ? [[before, description]] : [];
+    });
+    const extend = (counter: "receivedBytes" | "receivedRecords" | "sentBytes") => {
+      const rates = pairs.map(([before, after]) =>
+        rate(before.traffic[0][counter], after.traffic[0][counter], at - previous.at),
+      );
+      return withPoint(previous[counter], at, rates.some((each) => each !== undefined) ? sum(rates) : null);
+    };
+    const times = acknowledgementTimes(pairs);
+    return {
+      at,
+      brokers: answer.brokers,
+      receivedBytes: extend("receivedBytes"),
+      receivedRecords: extend("receivedRecords"),
+      sentBytes: extend("sentBytes"),
+      meanAcknowledgement: withPoint(previous.meanAcknowledgement, at, times.mean),
+      slowAcknowledgement: withPoint(previous.slowAcknowledgement, at, times.slow),
+    };
+  },
+  () => 2000,
+);

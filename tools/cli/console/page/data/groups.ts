@@ -47,7 +47,7 @@ export function groupSource(group: string) {
       return { ...details, lags, lag: withPoint(earlier, at, lagOf(details.summary)) };
     },
     // The lag in time costs a read from the disk for each partition.
-    () => Math.min(15_000, 2000 + 10 * (source.reading.data?.partitions.length ?? 0))
+    () => Math.min(15_000, 2000 + 10 * (source.reading.data?.partitions.length ?? 0)),
   );
   return source;
 }

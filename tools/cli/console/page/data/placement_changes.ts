@@ -29,9 +29,13 @@ export function describeChanges(before: Placement, after: Placement) {
     }
   }
   const onlyIn = (one: Placement, other: Placement) =>
-    one.brokers.map((broker) => broker.brokerId).filter((id) => !other.brokers.some((broker) => broker.brokerId === id));
+    one.brokers
+      .map((broker) => broker.brokerId)
+      .filter((id) => !other.brokers.some((broker) => broker.brokerId === id));
   const texts = [
-    ...[...partitionsByChange].map(([change, names]) => change.replace("#", names.length === 1 ? names[0] : counted(names.length, "partition"))),
+    ...[...partitionsByChange].map(([change, names]) =>
+      change.replace("#", names.length === 1 ? names[0] : counted(names.length, "partition")),
+    ),
     ...onlyIn(before, after).map((id) => `Broker ${id} went down.`),
     ...onlyIn(after, before).map((id) => `Broker ${id} became active.`),
   ];

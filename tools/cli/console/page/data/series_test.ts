@@ -5,11 +5,24 @@ import { HISTORY_MS, quantile, rate, trend, withPoint } from "./series";
 const seriesOf = (values: (number | null)[]) => values.map((y, index) => ({ x: index * 2000, y }));
 
 test("a counter that was reset has no rate", () => {
-  assert.deepEqual([rate("10", "30", 2000), rate("30", "10", 2000), rate(undefined, "10", 2000)], [10, undefined, undefined]);
+  assert.deepEqual(
+    [rate("10", "30", 2000), rate("30", "10", 2000), rate(undefined, "10", 2000)],
+    [10, undefined, undefined],
+  );
 });
 
 test("a series forgets old points and shows a pause as a gap", () => {
-  assert.deepEqual(withPoint([{ x: 0, y: 1 }, { x: 5, y: 2 }], HISTORY_MS, 3).map((point) => point.y), [2, null, 3]);
+  assert.deepEqual(
+    withPoint(
+      [
+        { x: 0, y: 1 },
+        { x: 5, y: 2 },
+      ],
+      HISTORY_MS,
+      3,
+    ).map((point) => point.y),
+    [2, null, 3],
+  );
 });
 
 test("the swings between two commits are no trend", () => {
@@ -20,5 +33,8 @@ test("the swings between two commits are no trend", () => {
 });
 
 test("a quantile is interpolated within its bucket", () => {
-  assert.deepEqual([quantile(0.75, [1, 3], [2, 2, 0]), quantile(0.99, [1, 3], [0, 0, 1]), quantile(0.5, [1], [0, 0])], [2, 3, undefined]);
+  assert.deepEqual(
+    [quantile(0.75, [1, 3], [2, 2, 0]), quantile(0.99, [1, 3], [0, 0, 1]), quantile(0.5, [1], [0, 0])],
+    [2, 3, undefined],
+  );
 });

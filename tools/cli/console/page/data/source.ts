@@ -23,7 +23,10 @@ export class Source<Data> {
   private isRefreshDue = false;
 
   /** `load` gets the previous answer. `intervalMs` is the pause between two requests. */
-  constructor(private load: (previous?: Data) => Promise<Data>, private intervalMs: () => number) {}
+  constructor(
+    private load: (previous?: Data) => Promise<Data>,
+    private intervalMs: () => number,
+  ) {}
 
   static refreshAll() {
     for (const source of Source.active) source.refresh();
@@ -53,7 +56,8 @@ export class Source<Data> {
     // Each denial is a line in the audit log, so only a change of the metadata repeats the request.
     if (this.reading.error?.isDenial && !this.isRefreshDue) return;
     // Rates need two answers, so the second one should come soon. So should the end of a failure.
-    const pause = isFirst || this.reading.error ? Math.min(isFirst ? 1000 : 2000, this.intervalMs()) : this.intervalMs();
+    const pause =
+      isFirst || this.reading.error ? Math.min(isFirst ? 1000 : 2000, this.intervalMs()) : this.intervalMs();
     this.timer = window.setTimeout(() => this.refresh(), this.isRefreshDue ? 100 : pause);
   }
 

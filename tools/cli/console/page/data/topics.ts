@@ -6,7 +6,12 @@ import { rate } from "./series";
 import { Source } from "./source";
 
 /** The rates are for each second. */
-export type TopicRates = TopicUsage & { records: number; recordRate?: number; receivedRate?: number; sentRate?: number };
+export type TopicRates = TopicUsage & {
+  records: number;
+  recordRate?: number;
+  receivedRate?: number;
+  sentRate?: number;
+};
 type UsageReading = { at: number; countedBrokers: string; topics: Map<string, TopicRates> };
 
 /** Returns a source for one topic with its partitions, or for all topics. */
@@ -35,14 +40,19 @@ export const allTopicUsage = usageSource();
 
 /** Returns a source for the settings of some topics, by their names. */
 export function settingsSource(names: string[]) {
-  return new Source(async () => {
-    // A request without names would describe all topics.
-    const topics = names.length > 0 ? (await call<{ topics: TopicSettings[] }>("DescribeTopics", { names })).topics : [];
-    return new Map(topics.map((topic) => [topic.name, topic]));
-  }, () => 30_000);
+  return new Source(
+    async () => {
+      // A request without names would describe all topics.
+      const topics =
+        names.length > 0 ? (await call<{ topics: TopicSettings[] }>("DescribeTopics", { names })).topics : [];
+      return new Map(topics.map((topic) => [topic.name, topic]));
+    },
+    () => 30_000,
+  );
 }
 
-export const ownSettings = (topic?: TopicSettings) => topic?.configs.filter((setting) => setting.origin === "CONFIG_ORIGIN_TOPIC") ?? [];
+export const ownSettings = (topic?: TopicSettings) =>
+  topic?.configs.filter((setting) => setting.origin === "CONFIG_ORIGIN_TOPIC") ?? [];
 
 export const isCompacted = (topic?: TopicSettings) =>
   topic?.configs.some((setting) => setting.key === "cleanup.policy" && setting.value.includes("compact")) ?? false;

@@ -23,10 +23,21 @@ function Navigation() {
       {SECTIONS.map((title) => {
         const name = title.toLowerCase();
         return (
-          <Link key={name} href={name === "overview" ? "/" : `/${name}`} aria-current={name === present ? "page" : undefined}>
+          <Link
+            key={name}
+            href={name === "overview" ? "/" : `/${name}`}
+            aria-current={name === present ? "page" : undefined}
+          >
             <Icon name={name} />
             {title}
-            {name === "overview" && hasTrouble && <span className={`trouble tone-${problems.offline > 0 ? "bad" : "warning"}`} title="Some partitions have a problem."><Icon name="warning" /></span>}
+            {name === "overview" && hasTrouble && (
+              <span
+                className={`trouble tone-${problems.offline > 0 ? "bad" : "warning"}`}
+                title="Some partitions have a problem."
+              >
+                <Icon name="warning" />
+              </span>
+            )}
           </Link>
         );
       })}
@@ -39,7 +50,12 @@ function Account() {
   const otherTheme = useTheme() === "dark" ? "light" : "dark";
   return (
     <div className="account">
-      <button type="button" className="btn btn-quiet" aria-label={`Use the ${otherTheme} theme`} onClick={() => setTheme(otherTheme)}>
+      <button
+        type="button"
+        className="btn btn-quiet"
+        aria-label={`Use the ${otherTheme} theme`}
+        onClick={() => setTheme(otherTheme)}
+      >
         <Icon name={otherTheme} />
         <span className="minor">{otherTheme === "dark" ? "Dark theme" : "Light theme"}</span>
       </button>
@@ -70,7 +86,11 @@ function ChangeMessage() {
       window.removeEventListener(CHANGE_DONE, show);
     };
   }, [message]);
-  return <div className="change-message" aria-live="polite">{message && <Notice tone="good" title={visible(message.text)} />}</div>;
+  return (
+    <div className="change-message" aria-live="polite">
+      {message && <Notice tone="good" title={visible(message.text)} />}
+    </div>
+  );
 }
 
 /** The key "/" goes to the search field of the view. */
@@ -88,7 +108,8 @@ export function Frame({ children }: { children: ReactNode }) {
   const firstPath = useRef(pathname);
   useEffect(() => {
     // After a link, the keyboard continues in the new view.
-    if (pathname !== firstPath.current && !main.current!.contains(document.activeElement)) main.current!.focus({ preventScroll: true });
+    if (pathname !== firstPath.current && !main.current!.contains(document.activeElement))
+      main.current!.focus({ preventScroll: true });
     firstPath.current = pathname;
   }, [pathname]);
   useEffect(() => {
@@ -97,7 +118,13 @@ export function Frame({ children }: { children: ReactNode }) {
   }, []);
   return (
     <div className="frame">
-      <button type="button" className="skip btn btn-primary visually-hidden-focusable" onClick={() => main.current!.focus()}>Skip to the contents</button>
+      <button
+        type="button"
+        className="skip btn btn-primary visually-hidden-focusable"
+        onClick={() => main.current!.focus()}
+      >
+        Skip to the contents
+      </button>
       <aside>
         <div className="brand">
           <img src="/icon.svg" alt="" />

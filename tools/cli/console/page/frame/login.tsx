@@ -32,18 +32,37 @@ export function Login({ onLogin }: { onLogin: (session: SessionState) => void })
       <form className="panel" onSubmit={submit}>
         <img src="/icon.svg" alt="" />
         <h1>Log in to Conclave</h1>
-        <p className="muted">Use your login for the cluster. You have the same permissions here as in any other client.</p>
+        <p className="muted">
+          Use your login for the cluster. You have the same permissions here as in any other client.
+        </p>
         {!usesToken && (
           <Field label="User">
-            <input className="form-control" required autoFocus {...bind(user, setUser)} autoComplete="username" autoCapitalize="none" />
+            <input
+              className="form-control"
+              required
+              autoFocus
+              {...bind(user, setUser)}
+              autoComplete="username"
+              autoCapitalize="none"
+            />
           </Field>
         )}
         <Field label={usesToken ? "OIDC token" : "Password"}>
-          <input type="password" className="form-control" required {...bind(secret, setSecret)} autoComplete={usesToken ? "off" : "current-password"} />
+          <input
+            type="password"
+            className="form-control"
+            required
+            {...bind(secret, setSecret)}
+            autoComplete={usesToken ? "off" : "current-password"}
+          />
         </Field>
         {error && <ErrorNotice error={error} />}
-        <button className="btn btn-primary" disabled={isBusy}>Log in</button>
-        <button type="button" className="btn btn-quiet" onClick={changeKind}>{usesToken ? "Use a password" : "Use a token"}</button>
+        <button className="btn btn-primary" disabled={isBusy}>
+          Log in
+        </button>
+        <button type="button" className="btn btn-quiet" onClick={changeKind}>
+          {usesToken ? "Use a password" : "Use a token"}
+        </button>
       </form>
     </main>
   );

@@ -47,11 +47,18 @@ function viewFor(url: URL) {
 class ErrorBoundary extends Component<{ path: string; children: ReactNode }, { path: string; error?: Error }> {
   state: { path: string; error?: Error } = { path: this.props.path };
   static getDerivedStateFromError = (error: Error) => ({ error });
-  static getDerivedStateFromProps = ({ path }: { path: string }, state: { path: string }) => (path === state.path ? null : { path, error: undefined });
+  static getDerivedStateFromProps = ({ path }: { path: string }, state: { path: string }) =>
+    path === state.path ? null : { path, error: undefined };
 
   render() {
     const { error } = this.state;
-    return error ? <Notice tone="bad" title="This view has failed. Reload the page, and please report the error.">{String(error)}</Notice> : this.props.children;
+    return error ? (
+      <Notice tone="bad" title="This view has failed. Reload the page, and please report the error.">
+        {String(error)}
+      </Notice>
+    ) : (
+      this.props.children
+    );
   }
 }
 

@@ -8,7 +8,9 @@ import { duration, sentence } from "../text/format";
 const PATIENCE_MS = 2500;
 
 function failingSources(now: number) {
-  return [...Source.active].filter(({ reading: { error }, askedAt }) => (error ? !error.isDenial && !error.isMissing : askedAt > 0 && now - askedAt > PATIENCE_MS));
+  return [...Source.active].filter(({ reading: { error }, askedAt }) =>
+    error ? !error.isDenial && !error.isMissing : askedAt > 0 && now - askedAt > PATIENCE_MS,
+  );
 }
 
 /** Says that the cluster does not answer, and how old the data of the view is. */
@@ -17,12 +19,16 @@ export function StalenessNotice() {
   const failing = failingSources(now);
   if (failing.length === 0) return null;
   const error = failing.map((source) => source.reading.error).find(Boolean);
-  const subject = error?.code === NO_CONSOLE ? "The console" : failing.includes(placement) ? "The cluster" : "A part of the cluster";
+  const subject =
+    error?.code === NO_CONSOLE ? "The console" : failing.includes(placement) ? "The cluster" : "A part of the cluster";
   const answers = failing.map((source) => source.answeredAt).filter((at) => at > 0);
   const age = duration(1000 * Math.max(1, Math.round((now - Math.min(...answers)) / 1000)));
   return (
     <div className="staleness">
-      <Notice tone="bad" title={`${subject} does not answer.${answers.length > 0 ? ` The data on this page is up to ${age} old.` : ""}`}>
+      <Notice
+        tone="bad"
+        title={`${subject} does not answer.${answers.length > 0 ? ` The data on this page is up to ${age} old.` : ""}`}
+      >
         {error && sentence(error.message)} The page keeps trying.
       </Notice>
     </div>

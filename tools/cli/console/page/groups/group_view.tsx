@@ -21,31 +21,99 @@ const nameOf = (member: Member) => visible(member.instanceId || member.clientId 
 const lagTime = (ms?: number | string) => (Number(ms) === 0 ? "0 s" : duration(ms));
 
 function Partitions({ group }: { group: GroupReading }) {
-  const owners = new Map(group.description.members.flatMap((member) => member.assignment.flatMap(({ topic, partitions }) => partitions.map((partition) => [keyOf({ topic, partition }), nameOf(member)]))));
-  const nextRecord = (row: PartitionLag) => `${topicUrl(row.topic)}?start=offset&at=${row.committed}&partition=${row.partition}`;
+  const owners = new Map(
+    group.description.members.flatMap((member) =>
+      member.assignment.flatMap(({ topic, partitions }) =>
+        partitions.map((partition) => [keyOf({ topic, partition }), nameOf(member)]),
+      ),
+    ),
+  );
+  const nextRecord = (row: PartitionLag) =>
+    `${topicUrl(row.topic)}?start=offset&at=${row.committed}&partition=${row.partition}`;
   const columns: Column<PartitionLag>[] = [
-    { title: "Partition", order: keyOf, cell: (row) => <><Link className="name" href={topicUrl(row.topic)}>{row.topic}</Link> <span className="muted">/</span> {row.partition}</> },
-    { title: "Member", order: (row) => owners.get(keyOf(row)) ?? "", cell: (row) => <span className="wraps">{owners.get(keyOf(row)) ?? UNKNOWN}</span>, isMinor: true },
+    {
+      title: "Partition",
+      order: keyOf,
+      cell: (row) => (
+        <>
+          <Link className="name" href={topicUrl(row.topic)}>
+            {row.topic}
+          </Link>{" "}
+          <span className="muted">/</span> {row.partition}
+        </>
+      ),
+    },
+    {
+      title: "Member",
+      order: (row) => owners.get(keyOf(row)) ?? "",
+      cell: (row) => <span className="wraps">{owners.get(keyOf(row)) ?? UNKNOWN}</span>,
+      isMinor: true,
+    },
     {
       ...numberColumn("Committed offset", (row) => row.committed, number, true),
-      cell: (row) => (Number(row.lag) > 0 ? <Link href={nextRecord(row)} title="Show the records that the group reads next">{number(row.committed)}</Link> : number(row.committed)),
+      cell: (row) =>
+        Number(row.lag) > 0 ? (
+          <Link href={nextRecord(row)} title="Show the records that the group reads next">
+            {number(row.committed)}
+          </Link>
+        ) : (
+          number(row.committed)
+        ),
     },
     numberColumn("End offset", (row) => row.highWatermark, number, true),
     numberColumn("Lag in records", (row) => row.lag),
-    numberColumn("Lag in time", (row) => row.lagMs, (ms) => lagTime(ms ?? undefined)),
-    { title: "Trend", cell: (row) => <Trend members={group.summary.members} series={group.lags.get(keyOf(row))} />, isMinor: true },
+    numberColumn(
+      "Lag in time",
+      (row) => row.lagMs,
+      (ms) => lagTime(ms ?? undefined),
+    ),
+    {
+      title: "Trend",
+      cell: (row) => <Trend members={group.summary.members} series={group.lags.get(keyOf(row))} />,
+      isMinor: true,
+    },
   ];
-  return <Card title="Partitions">{group.partitions.length > 0 ? <Table rows={group.partitions} columns={columns} keyOf={keyOf} /> : <Empty icon="topics" title="The group has no offsets and no partitions" />}</Card>;
+  return (
+    <Card title="Partitions">
+      {group.partitions.length > 0 ? (
+        <Table rows={group.partitions} columns={columns} keyOf={keyOf} />
+      ) : (
+        <Empty icon="topics" title="The group has no offsets and no partitions" />
+      )}
+    </Card>
+  );
 }
 
 function Members({ members }: { members: Member[] }) {
   const columns: Column<Member>[] = [
     { title: "Client", order: nameOf, cell: (member) => <span className="name">{nameOf(member)}</span> },
     { title: "Host", order: (member) => member.clientHost, cell: (member) => member.clientHost },
-    { title: "Member id", cell: (member) => <span className="mono muted wraps">{visible(member.memberId)}</span>, isMinor: true },
-    { title: "Partitions", cell: (member) => member.assignment.map(({ topic, partitions }) => <span key={topic} className="chip">{topic} {ranges(partitions)}</span>) },
+    {
+      title: "Member id",
+      cell: (member) => <span className="mono muted wraps">{visible(member.memberId)}</span>,
+      isMinor: true,
+    },
+    {
+      title: "Partitions",
+      cell: (member) =>
+        member.assignment.map(({ topic, partitions }) => (
+          <span key={topic} className="chip">
+            {topic} {ranges(partitions)}
+          </span>
+        )),
+    },
   ];
-  return <Card title="Members">{members.length > 0 ? <Table rows={members} columns={columns} keyOf={(member) => member.memberId} /> : <Empty icon="groups" title="No consumer is running">The group keeps its offsets, and continues there when a consumer joins.</Empty>}</Card>;
+  return (
+    <Card title="Members">
+      {members.length > 0 ? (
+        <Table rows={members} columns={columns} keyOf={(member) => member.memberId} />
+      ) : (
+        <Empty icon="groups" title="No consumer is running">
+          The group keeps its offsets, and continues there when a consumer joins.
+        </Empty>
+      )}
+    </Card>
+  );
 }
 
 function GroupContents({ group }: { group: GroupReading }) {
@@ -65,9 +133,19 @@ function GroupContents({ group }: { group: GroupReading }) {
           ["Coordinator", `Broker ${group.description.coordinator}`],
         ]}
       />
-      {summary.lagNote && <Notice tone={summary.isLagPartial ? "warning" : "accent"} title="The lag is not exact.">The group has {summary.lagNote}.</Notice>}
+      {summary.lagNote && (
+        <Notice tone={summary.isLagPartial ? "warning" : "accent"} title="The lag is not exact.">
+          The group has {summary.lagNote}.
+        </Notice>
+      )}
       {hasCompactedLag && <Notice tone="accent">The lag also counts records that compaction has removed.</Notice>}
-      <LiveChart title="Lag" note="Since this page was opened" lines={[{ label: "Unread records", points: group.lag }]} format={compactNumber} emptyText="The lag is not known for all partitions." />
+      <LiveChart
+        title="Lag"
+        note="Since this page was opened"
+        lines={[{ label: "Unread records", points: group.lag }]}
+        format={compactNumber}
+        emptyText="The lag is not known for all partitions."
+      />
       <Partitions group={group} />
       <Members members={group.description.members} />
     </>
@@ -81,8 +159,18 @@ function DeleteGroupDialog({ name, close }: { name: string; close: () => void })
     return `The group ${name} was deleted.`;
   }
   return (
-    <Dialog title={`Delete the group ${visible(name)}`} action="Delete group" isDangerous close={close} submit={submit} command={command("group delete", [name])}>
-      <Notice tone="warning">This deletes the committed offsets of the group. Its consumers then start where their reset policy says, which may skip records.</Notice>
+    <Dialog
+      title={`Delete the group ${visible(name)}`}
+      action="Delete group"
+      isDangerous
+      close={close}
+      submit={submit}
+      command={command("group delete", [name])}
+    >
+      <Notice tone="warning">
+        This deletes the committed offsets of the group. Its consumers then start where their reset policy says, which
+        may skip records.
+      </Notice>
     </Dialog>
   );
 }
@@ -92,12 +180,24 @@ export function GroupView({ name }: { name: string }) {
   const group = reading.data;
   const actions = group && (
     <>
-      <ChangeButton icon="delete" dialog={(close) => <DeleteGroupDialog name={name} close={close} />}>Delete group</ChangeButton>
-      {group.partitions.length > 0 && <ChangeButton look="btn-primary" icon="reset" dialog={(close) => <ResetDialog group={group} close={close} />}>Reset offsets</ChangeButton>}
+      <ChangeButton icon="delete" dialog={(close) => <DeleteGroupDialog name={name} close={close} />}>
+        Delete group
+      </ChangeButton>
+      {group.partitions.length > 0 && (
+        <ChangeButton look="btn-primary" icon="reset" dialog={(close) => <ResetDialog group={group} close={close} />}>
+          Reset offsets
+        </ChangeButton>
+      )}
     </>
   );
   return (
-    <View title={name} parent={{ title: "Groups", url: "/groups" }} badge={group && <StateBadge state={group.summary.state} />} actions={actions} command={command("group describe", [name])}>
+    <View
+      title={name}
+      parent={{ title: "Groups", url: "/groups" }}
+      badge={group && <StateBadge state={group.summary.state} />}
+      actions={actions}
+      command={command("group describe", [name])}
+    >
       <Loaded reading={reading}>{(data) => <GroupContents group={data} />}</Loaded>
     </View>
   );

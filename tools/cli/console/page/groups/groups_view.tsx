@@ -15,7 +15,11 @@ const MAX_TOPIC_LINKS = 3;
 
 const TopicLinks = ({ topics }: { topics: string[] }) => (
   <span className="spaced">
-    {topics.slice(0, MAX_TOPIC_LINKS).map((topic) => <Link key={topic} href={topicUrl(topic)}>{topic}</Link>)}
+    {topics.slice(0, MAX_TOPIC_LINKS).map((topic) => (
+      <Link key={topic} href={topicUrl(topic)}>
+        {topic}
+      </Link>
+    ))}
     {topics.length > MAX_TOPIC_LINKS && <span className="muted">and {topics.length - MAX_TOPIC_LINKS} more</span>}
   </span>
 );
@@ -25,20 +29,44 @@ function GroupTable({ selects, emptyTitle }: { selects: (group: GroupSummary) =>
     <Loaded reading={useSource(allGroups)}>
       {({ groups, problems, lags }) => {
         const columns: Column<GroupSummary>[] = [
-          { title: "Group", order: (group) => group.name, cell: (group) => <Link className="name" href={groupUrl(group.name)}>{visible(group.name)}</Link> },
+          {
+            title: "Group",
+            order: (group) => group.name,
+            cell: (group) => (
+              <Link className="name" href={groupUrl(group.name)}>
+                {visible(group.name)}
+              </Link>
+            ),
+          },
           { title: "State", order: (group) => group.state, cell: (group) => <StateBadge state={group.state} /> },
           numberColumn("Members", (group) => group.members, number, true),
           { title: "Topics", cell: (group) => <TopicLinks topics={group.topics} />, isMinor: true },
-          { ...numberColumn("Lag in records", (group) => group.lag), cell: (group) => <span title={group.lagNote}>{lagText(group)}</span> },
-          { title: "Trend", order: (group) => -(trend(lags.get(group.name)) ?? 0), cell: (group) => <Trend members={group.members} series={lags.get(group.name)} />, isMinor: true },
+          {
+            ...numberColumn("Lag in records", (group) => group.lag),
+            cell: (group) => <span title={group.lagNote}>{lagText(group)}</span>,
+          },
+          {
+            title: "Trend",
+            order: (group) => -(trend(lags.get(group.name)) ?? 0),
+            cell: (group) => <Trend members={group.members} series={lags.get(group.name)} />,
+            isMinor: true,
+          },
         ];
         const rows = groups.filter(selects);
         return (
           <>
-            {problems.length > 0 && <Notice tone="warning" title="The list is not complete.">{problems.join(" ")}</Notice>}
+            {problems.length > 0 && (
+              <Notice tone="warning" title="The list is not complete.">
+                {problems.join(" ")}
+              </Notice>
+            )}
             {rows.length > 0 && <Table rows={rows} columns={columns} keyOf={(group) => group.name} />}
             {rows.length === 0 && groups.length > 0 && <Empty icon="groups" title={emptyTitle} />}
-            {groups.length + problems.length === 0 && <Empty icon="groups" title="No consumer groups yet">A group appears here when a consumer joins it, if you may describe it.</Empty>}
+            {groups.length + problems.length === 0 && (
+              <Empty icon="groups" title="No consumer groups yet">
+                A group appears here when a consumer joins it, if you may describe it.
+              </Empty>
+            )}
           </>
         );
       }}
@@ -57,7 +85,10 @@ export function GroupsView() {
   return (
     <View title="Consumer groups" command={command("group list")}>
       <Card actions={filter}>
-        <GroupTable selects={(group) => [group.name, ...group.topics].some(matches)} emptyTitle="No group matches the filter" />
+        <GroupTable
+          selects={(group) => [group.name, ...group.topics].some(matches)}
+          emptyTitle="No group matches the filter"
+        />
       </Card>
     </View>
   );

@@ -3,7 +3,8 @@ import { lastValue, Point, trend } from "../data/series";
 import { Badge, Icon } from "../parts/basics";
 import { capitalized, number, perSecond, UNKNOWN } from "../text/format";
 
-export const lagText = (group: GroupSummary) => (group.lag !== undefined && group.lagNote ? "≥ " : "") + number(group.lag);
+export const lagText = (group: GroupSummary) =>
+  (group.lag !== undefined && group.lagNote ? "≥ " : "") + number(group.lag);
 
 export function StateBadge({ state }: { state: string }) {
   if (state === "empty") return <Badge tone="neutral">No members</Badge>;
@@ -14,7 +15,8 @@ export function StateBadge({ state }: { state: string }) {
 export function Trend({ series, members }: { series?: Point[]; members: number }) {
   const change = trend(series);
   if (lastValue(series) === 0) return <span className="trend muted">Up to date</span>;
-  if (members === 0 && lastValue(series) && !(change && change > 0)) return <span className="trend tone-warning">Not reading</span>;
+  if (members === 0 && lastValue(series) && !(change && change > 0))
+    return <span className="trend tone-warning">Not reading</span>;
   if (change === undefined || lastValue(series) === undefined) return <>{UNKNOWN}</>;
   if (Math.abs(change) < 0.05) return <span className="trend muted">Steady</span>;
   return (

@@ -1,6 +1,7 @@
 // Finds the new offsets of a group. The dialog shows them, and then commits exactly these.
-import { ApiError, call, checkItems } from "../data/api";
-import type { OffsetResult, PartitionLag } from "../data/messages";
+import { ApiError, call, checkItems, hasFailed } from "../data/api";
+import type { ItemError, OffsetResult, PartitionLag } from "../data/messages";
+import { counted, sentence } from "../text/format";
 
 export type Target = { kind: "beginning" | "end" } | { kind: "time"; ms: number } | { kind: "offset"; offset: number };
 /** The id makes sure that an offset never goes to a later topic with the same name. */
@@ -14,7 +15,10 @@ export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
   // If no record is that new, the group continues with the next record that arrives.
   const offset = target.kind === "offset" ? target.offset : found < 0 ? end : found;
   if (offset < logStart || offset > end) {
-    throw new ApiError("OFFSET_OUT_OF_RANGE", `partition ${partition} of ${topic} has the offsets from ${logStart} to ${end}; use an offset in this range, or choose another partition`);
+    throw new ApiError(
+      "OFFSET_OUT_OF_RANGE",
+      `partition ${partition} of ${topic} has the offsets from ${logStart} to ${end}; use an offset in this range, or choose another partition`,
+    );
   }
   return { topic, partition, offset, logStart };
 }
@@ -22,13 +26,38 @@ export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
 /** Keeps each committed offset that is lower than the new one, like `conclave offsets set --no-skip`. A partition without one gets the new offset. */
 export function withoutSkips(plan: NewOffset[], partitions: PartitionLag[]) {
   const committed = new Map(partitions.map((row) => [`${row.topic}/${row.partition}`, row.committed]));
-  return plan.map((row) => ({ ...row, offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? Infinity)) }));
+  return plan.map((row) => ({
+    ...row,
+    offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? Infinity)),
+  }));
 }
 
 export async function planReset(partitions: PartitionName[], target: Target, signal: AbortSignal) {
-  const place = target.kind === "time" ? { spec: "OFFSET_SPEC_TIMESTAMP", timestampMs: target.ms } : { spec: target.kind === "beginning" ? "OFFSET_SPEC_EARLIEST" : "OFFSET_SPEC_LATEST" };
+  const place =
+    target.kind === "time"
+      ? { spec: "OFFSET_SPEC_TIMESTAMP", timestampMs: target.ms }
+      : { spec: target.kind === "beginning" ? "OFFSET_SPEC_EARLIEST" : "OFFSET_SPEC_LATEST" };
   const request = { partitions: partitions.map((name) => ({ ...name, ...place })) };
   const results = (await call<{ partitions: OffsetResult[] }>("ListOffsets", request, signal)).partitions;
   checkItems(results.map((result) => result.error));
   return results.map((result, index) => ({ ...newOffsetOf(result, target), ...partitions[index] }));
+}
+
+/** Returns the message for the user. */
+export async function commitPlan(group: string, plan: NewOffset[]) {
+  const offsets = plan.map(({ topic, topicId, partition, offset }) => ({
+    topic,
+    topicId,
+    partition,
+    offset,
+    leaderEpoch: -1,
+  }));
+  const results = (await call<{ offsets: { error?: ItemError }[] }>("SetOffsets", { group, offsets })).offsets;
+  const errors = results.map((result) => result.error).filter(hasFailed);
+  const reset = `The offsets of ${counted(offsets.length - errors.length, "partition")} were reset.`;
+  if (errors.length === 0) return `${reset} Start the consumers of ${group} to continue there.`;
+  throw new ApiError(
+    errors[0].code,
+    `${sentence(errors[0].message)} ${errors.length < offsets.length ? reset : "Nothing was changed."}`,
+  );
 }

@@ -16,9 +16,17 @@ function Disk({ directory }: { directory: Directory }) {
       <div>
         <Icon name="disk" />
         <span className="path">{directory.path.split("/").slice(-2).join("/")}</span>
-        {state === "online" ? <span>{size(directory.freeBytes)} free</span> : <Badge tone="bad">{capitalized(state)}</Badge>}
+        {state === "online" ? (
+          <span>{size(directory.freeBytes)} free</span>
+        ) : (
+          <Badge tone="bad">{capitalized(state)}</Badge>
+        )}
       </div>
-      <Meter share={used} label={`Used space of ${directory.path}`} tone={state !== "online" ? "bad" : used > 0.85 ? "warning" : "neutral"} />
+      <Meter
+        share={used}
+        label={`Used space of ${directory.path}`}
+        tone={state !== "online" ? "bad" : used > 0.85 ? "warning" : "neutral"}
+      />
     </div>
   );
 }
@@ -30,7 +38,13 @@ function BrokerBadge({ broker, isActive, state }: { broker: Broker; isActive: bo
   return broker.isDecommissioned ? <Badge tone="warning">Being emptied</Badge> : <Badge tone="good">Active</Badge>;
 }
 
-function BrokerCard(props: { broker: Broker; isActive: boolean; state?: BrokerState; cells: Cell[]; children: ReactNode }) {
+function BrokerCard(props: {
+  broker: Broker;
+  isActive: boolean;
+  state?: BrokerState;
+  cells: Cell[];
+  children: ReactNode;
+}) {
   const { broker, cells, isActive } = props;
   const leaders = cells.filter((cell) => cell.kind === "leader").length;
   const behind = cells.filter((cell) => cell.kind === "behind").length;
@@ -41,13 +55,16 @@ function BrokerCard(props: { broker: Broker; isActive: boolean; state?: BrokerSt
         <h3>Broker {broker.brokerId}</h3>
         <BrokerBadge {...props} />
       </header>
-      <div className="muted">{[broker.endpoint, broker.rack && `Rack: ${broker.rack}`].filter(Boolean).join(" · ")}</div>
+      <div className="muted">
+        {[broker.endpoint, broker.rack && `Rack: ${broker.rack}`].filter(Boolean).join(" · ")}
+      </div>
       {props.children}
       <div className="replica-counts">
         {counted(cells.length, "replica")}, leads {number(leaders)}
         {behind > 0 && `, ${number(behind)} not in sync`}
       </div>
-      {isActive && props.state?.description?.directories.map((directory) => <Disk key={directory.path} directory={directory} />)}
+      {isActive &&
+        props.state?.description?.directories.map((directory) => <Disk key={directory.path} directory={directory} />)}
     </div>
   );
 }
@@ -57,13 +74,27 @@ function Legend({ selected }: { selected?: Cell }) {
   return (
     <div className="legend">
       {Object.entries(CELL_KINDS).map(([kind, label]) => (
-        <span key={kind}><span className={`swatch ${kind}`} />{label}</span>
+        <span key={kind}>
+          <span className={`swatch ${kind}`} />
+          {label}
+        </span>
       ))}
-      <span><span className="swatch changed" />Just changed</span>
+      <span>
+        <span className="swatch changed" />
+        Just changed
+      </span>
       <span className="selection" aria-live="polite">
-        {partition
-          ? <><strong>{selected.topic}-{partition.partition}</strong>: {partition.leader < 0 ? "no leader" : `leader ${partition.leader}`}, in sync {partition.isr.join(", ") || "none"}</>
-          : "Each square is a replica."}
+        {partition ? (
+          <>
+            <strong>
+              {selected.topic}-{partition.partition}
+            </strong>
+            : {partition.leader < 0 ? "no leader" : `leader ${partition.leader}`}, in sync{" "}
+            {partition.isr.join(", ") || "none"}
+          </>
+        ) : (
+          "Each square is a replica."
+        )}
       </span>
     </div>
   );
@@ -80,7 +111,9 @@ export function Brokers({ placement, isOld }: { placement: PlacementHistory; isO
 
   // Without the permission to describe the cluster, only its replicas show that a broker exists.
   const unknown = [...cells.keys()].map((brokerId): Broker => ({ brokerId, endpoint: "", rack: "" }));
-  const all = new Map([...unknown, ...placement.brokers, ...registered].map((broker): [number, Broker] => [broker.brokerId, broker]));
+  const all = new Map(
+    [...unknown, ...placement.brokers, ...registered].map((broker): [number, Broker] => [broker.brokerId, broker]),
+  );
   const mostCells = Math.max(0, ...[...cells.values()].map((list) => list.length));
   const columns = Math.max(20, Math.ceil(Math.sqrt(mostCells * 2.5)));
   const selected = selectedKey ? [...cells.values()].flat().find((cell) => cell.key === selectedKey) : undefined;
@@ -94,19 +127,49 @@ export function Brokers({ placement, isOld }: { placement: PlacementHistory; isO
   return (
     <Card title="Brokers and partitions" actions={placement.topics.length > 0 && topicChoice}>
       <div className={`nodes ${isOld ? "old" : ""}`}>
-        {[...all.values()].sort((a, b) => a.brokerId - b.brokerId).map((broker) => {
-          const id = broker.brokerId;
-          return (
-            <BrokerCard key={id} broker={broker} cells={cells.get(id) ?? []} isActive={placement.brokers.some((active) => active.brokerId === id)} state={states.find((state) => state.brokerId === id)}>
-              {cells.has(id) && <ReplicaMap broker={id} cells={cells.get(id)!} columns={columns} changed={placement.changed} selected={selectedKey} select={(cell) => selectKey(cell?.key)} />}
-            </BrokerCard>
-          );
-        })}
+        {[...all.values()]
+          .sort((a, b) => a.brokerId - b.brokerId)
+          .map((broker) => {
+            const id = broker.brokerId;
+            return (
+              <BrokerCard
+                key={id}
+                broker={broker}
+                cells={cells.get(id) ?? []}
+                isActive={placement.brokers.some((active) => active.brokerId === id)}
+                state={states.find((state) => state.brokerId === id)}
+              >
+                {cells.has(id) && (
+                  <ReplicaMap
+                    broker={id}
+                    cells={cells.get(id)!}
+                    columns={columns}
+                    changed={placement.changed}
+                    selected={selectedKey}
+                    select={(cell) => selectKey(cell?.key)}
+                  />
+                )}
+              </BrokerCard>
+            );
+          })}
       </div>
-      {placement.topics.length > 0 ? <Legend selected={selected} /> : <div className="legend"><span>There are no partitions yet. <Link href="/topics">Create a topic</Link> to see its replicas here.</span></div>}
+      {placement.topics.length > 0 ? (
+        <Legend selected={selected} />
+      ) : (
+        <div className="legend">
+          <span>
+            There are no partitions yet. <Link href="/topics">Create a topic</Link> to see its replicas here.
+          </span>
+        </div>
+      )}
       {placement.events.length > 0 && (
         <ol className="events" aria-label="Recent changes">
-          {placement.events.map(({ at, text }) => <li key={at + text}><time>{clock(at)}</time>{text}</li>)}
+          {placement.events.map(({ at, text }) => (
+            <li key={at + text}>
+              <time>{clock(at)}</time>
+              {text}
+            </li>
+          ))}
         </ol>
       )}
     </Card>

@@ -9,7 +9,17 @@ import { LiveChart } from "../parts/chart";
 import { Link, topicUrl } from "../parts/router";
 import { View } from "../parts/view";
 import { command } from "../text/command";
-import { byteRate, capitalized, compactNumber, counted, duration, enumWords, number, ranges, sentence } from "../text/format";
+import {
+  byteRate,
+  capitalized,
+  compactNumber,
+  counted,
+  duration,
+  enumWords,
+  number,
+  ranges,
+  sentence,
+} from "../text/format";
 import { Brokers } from "./brokers";
 
 const MAX_TOPICS_OF_FINDING = 4;
@@ -19,16 +29,29 @@ function FindingNotice({ finding }: { finding: Finding }) {
   return (
     <Notice tone={finding.isWarning ? "warning" : "bad"} title={sentence(finding.what)}>
       <dl className="finding">
-        {finding.cause && <><dt>Cause</dt><dd><ClusterText text={finding.cause} /></dd></>}
+        {finding.cause && (
+          <>
+            <dt>Cause</dt>
+            <dd>
+              <ClusterText text={finding.cause} />
+            </dd>
+          </>
+        )}
         <dt>Next step</dt>
-        <dd><ClusterText text={finding.nextStep} /></dd>
+        <dd>
+          <ClusterText text={finding.nextStep} />
+        </dd>
         {finding.partitions.length > 0 && (
           <>
             <dt>Topics</dt>
             <dd className="spaced">
               {finding.partitions.slice(0, MAX_TOPICS_OF_FINDING).map(({ topic, partitions }) => (
                 <span key={topic}>
-                  <Link href={topicUrl(topic, "partitions")}>{topic}</Link> ({partitions.length > 12 ? `${number(partitions.length)} partitions` : `${partitions.length === 1 ? "partition" : "partitions"} ${ranges(partitions)}`})
+                  <Link href={topicUrl(topic, "partitions")}>{topic}</Link> (
+                  {partitions.length > 12
+                    ? `${number(partitions.length)} partitions`
+                    : `${partitions.length === 1 ? "partition" : "partitions"} ${ranges(partitions)}`}
+                  )
                 </span>
               ))}
               {others > 0 && <span>and {counted(others, "other topic")}</span>}
@@ -43,12 +66,28 @@ function FindingNotice({ finding }: { finding: Finding }) {
 function Findings({ health, isOld }: { health: Health; isOld: boolean }) {
   const isHealthy = health.findings.every((finding) => finding.isWarning);
   const internal = useSource(placement).data?.topics.filter((topic) => isInternal(topic.name)).length ?? 0;
-  const sizes = [counted(health.controllers, "controller"), counted(health.brokers, "broker"), counted(health.topics, "topic") + (internal > 0 ? ` (${internal} internal)` : ""), counted(health.partitions, "partition")];
+  const sizes = [
+    counted(health.controllers, "controller"),
+    counted(health.brokers, "broker"),
+    counted(health.topics, "topic") + (internal > 0 ? ` (${internal} internal)` : ""),
+    counted(health.partitions, "partition"),
+  ];
   return (
     <div className="findings">
-      {isHealthy && !isOld && <Notice tone="good" title="The cluster is healthy.">{sizes.join(" · ")}</Notice>}
-      {isOld && <Notice tone="warning" title="The health of the cluster is unknown.">The active controller does not answer. Check that a majority of the controllers and at least one broker are running.</Notice>}
-      {health.findings.map((finding, index) => <FindingNotice key={index} finding={finding} />)}
+      {isHealthy && !isOld && (
+        <Notice tone="good" title="The cluster is healthy.">
+          {sizes.join(" · ")}
+        </Notice>
+      )}
+      {isOld && (
+        <Notice tone="warning" title="The health of the cluster is unknown.">
+          The active controller does not answer. Check that a majority of the controllers and at least one broker are
+          running.
+        </Notice>
+      )}
+      {health.findings.map((finding, index) => (
+        <FindingNotice key={index} finding={finding} />
+      ))}
     </div>
   );
 }
@@ -63,13 +102,19 @@ function Charts() {
       <LiveChart
         title="Throughput"
         note={recordRate !== undefined && `${number(recordRate)} records/s`}
-        lines={[{ label: "Produced", points: data?.receivedBytes }, { label: "Consumed", points: data?.sentBytes }]}
+        lines={[
+          { label: "Produced", points: data?.receivedBytes },
+          { label: "Consumed", points: data?.sentBytes },
+        ]}
         format={byteRate}
         base={1024}
       />
       <LiveChart
         title="Acknowledgement time"
-        lines={[{ label: "Mean", points: data?.meanAcknowledgement }, { label: "99th percentile", points: data?.slowAcknowledgement }]}
+        lines={[
+          { label: "Mean", points: data?.meanAcknowledgement },
+          { label: "99th percentile", points: data?.slowAcknowledgement },
+        ]}
         format={duration}
         emptyText={data?.meanAcknowledgement && "No producer is sending records."}
       />
@@ -91,7 +136,9 @@ function Controller({ member, role }: { member: QuorumMember; role: string }) {
       <header>
         <Icon name="controller" />
         <h3>Controller {member.nodeId}</h3>
-        <Badge tone={role === "Leader" ? "accent" : isFine ? "neutral" : state === "unreachable" ? "bad" : "warning"}>{isFine ? role : capitalized(state)}</Badge>
+        <Badge tone={role === "Leader" ? "accent" : isFine ? "neutral" : state === "unreachable" ? "bad" : "warning"}>
+          {isFine ? role : capitalized(state)}
+        </Badge>
       </header>
       <div className="muted">{member.endpoint}</div>
     </div>
@@ -102,12 +149,27 @@ function Controllers() {
   const reading = useSource(quorum);
   if (reading.error?.isDenial) return null;
   return (
-    <Card title="Controllers" actions={reading.data && <span className="muted">{reading.data.leaderId < 0 ? "No leader" : `Term ${reading.data.term}`}</span>}>
+    <Card
+      title="Controllers"
+      actions={
+        reading.data && (
+          <span className="muted">{reading.data.leaderId < 0 ? "No leader" : `Term ${reading.data.term}`}</span>
+        )
+      }
+    >
       <Loaded reading={reading}>
         {({ voters, observers, leaderId }) => (
           <div className={`nodes ${reading.error ? "old" : ""}`}>
-            {voters.map((member) => <Controller key={member.directoryId + member.nodeId} member={member} role={member.nodeId === leaderId ? "Leader" : "Follower"} />)}
-            {observers.map((member) => <Controller key={member.directoryId + member.nodeId} member={member} role="Observer" />)}
+            {voters.map((member) => (
+              <Controller
+                key={member.directoryId + member.nodeId}
+                member={member}
+                role={member.nodeId === leaderId ? "Leader" : "Follower"}
+              />
+            ))}
+            {observers.map((member) => (
+              <Controller key={member.directoryId + member.nodeId} member={member} role="Observer" />
+            ))}
           </div>
         )}
       </Loaded>
@@ -121,7 +183,14 @@ export function Overview() {
   return (
     <View title="Overview" command={command("cluster health")}>
       {findings.error?.isDenial ? (
-        <Notice tone="accent" title={<>Go to your <Link href="/topics">topics</Link> or your <Link href="/groups">groups</Link>.</>}>
+        <Notice
+          tone="accent"
+          title={
+            <>
+              Go to your <Link href="/topics">topics</Link> or your <Link href="/groups">groups</Link>.
+            </>
+          }
+        >
           The health and the traffic of the cluster need the permission Describe on the cluster.
         </Notice>
       ) : (

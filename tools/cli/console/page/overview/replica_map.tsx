@@ -16,8 +16,18 @@ interface MapProps {
 /** One square for each replica of a broker. All squares of a kind are one path, so that thousands stay fast. */
 export function ReplicaMap({ broker, cells, columns, changed, selected, select }: MapProps) {
   const pathOf = (test: (cell: Cell) => boolean) =>
-    cells.map((cell, index) => (test(cell) ? `M${(index % columns) * 10 + 2} ${Math.floor(index / columns) * 10 + 2}h6v6h-6z` : "")).join("");
-  const paths = useMemo(() => Object.keys(CELL_KINDS).map((kind) => <path key={kind} className={kind} d={pathOf((cell) => cell.kind === kind)} />), [cells, columns]);
+    cells
+      .map((cell, index) =>
+        test(cell) ? `M${(index % columns) * 10 + 2} ${Math.floor(index / columns) * 10 + 2}h6v6h-6z` : "",
+      )
+      .join("");
+  const paths = useMemo(
+    () =>
+      Object.keys(CELL_KINDS).map((kind) => (
+        <path key={kind} className={kind} d={pathOf((cell) => cell.kind === kind)} />
+      )),
+    [cells, columns],
+  );
   const flash = useMemo(() => pathOf((cell) => changed.has(cell.key)), [cells, columns, changed]);
   const position = cells.findIndex((cell) => cell.key === selected);
   const open = () => position >= 0 && navigate(topicUrl(cells[position].topic, "partitions"));
@@ -25,7 +35,9 @@ export function ReplicaMap({ broker, cells, columns, changed, selected, select }
   function point(event: MouseEvent<SVGElement>) {
     const box = event.currentTarget.getBoundingClientRect();
     const side = box.width / columns;
-    select(cells[Math.floor((event.clientY - box.top) / side) * columns + Math.floor((event.clientX - box.left) / side)]);
+    select(
+      cells[Math.floor((event.clientY - box.top) / side) * columns + Math.floor((event.clientX - box.left) / side)],
+    );
   }
 
   function press(event: KeyboardEvent) {
@@ -51,7 +63,16 @@ export function ReplicaMap({ broker, cells, columns, changed, selected, select }
     >
       {paths}
       <path key={flash} className="changed" d={flash} />
-      {position >= 0 && <rect className="selected" x={(position % columns) * 10 + 0.5} y={Math.floor(position / columns) * 10 + 0.5} width={9} height={9} rx={2} />}
+      {position >= 0 && (
+        <rect
+          className="selected"
+          x={(position % columns) * 10 + 0.5}
+          y={Math.floor(position / columns) * 10 + 0.5}
+          width={9}
+          height={9}
+          rx={2}
+        />
+      )}
     </svg>
   );
 }

@@ -14,7 +14,9 @@ export const SessionContext = createContext<SessionState>(undefined!);
 /** icons.css lists the names. */
 export const Icon = ({ name }: { name: string }) => <span className={`icon icon-${name}`} aria-hidden="true" />;
 
-export const Badge = ({ tone, children }: { tone: Tone } & Children) => <span className={`pill tone-${tone}`}>{children}</span>;
+export const Badge = ({ tone, children }: { tone: Tone } & Children) => (
+  <span className={`pill tone-${tone}`}>{children}</span>
+);
 
 export function Notice({ tone, title, children }: { tone: Tone; title?: ReactNode } & Children) {
   const icon = { good: "check", warning: "warning", bad: "error", accent: "info", neutral: "lock" }[tone];
@@ -31,12 +33,30 @@ export function Notice({ tone, title, children }: { tone: Tone; title?: ReactNod
 
 /** Shows a message of the cluster as a sentence, and the commands in it as code. */
 export const ClusterText = ({ text }: { text: string }) => (
-  <>{visibleText(sentence(text)).split(/'(conclave [^']+)'/).map((part, index) => (index % 2 === 0 ? part : <code key={index} className="inline">{part}</code>))}</>
+  <>
+    {visibleText(sentence(text))
+      .split(/'(conclave [^']+)'/)
+      .map((part, index) =>
+        index % 2 === 0 ? (
+          part
+        ) : (
+          <code key={index} className="inline">
+            {part}
+          </code>
+        ),
+      )}
+  </>
 );
 
 export function ErrorNotice({ error }: { error: ApiError }) {
   const text = <ClusterText text={error.message} />;
-  return error.isDenial ? <Notice tone="neutral" title="You lack a permission">{text}</Notice> : <Notice tone="bad">{text}</Notice>;
+  return error.isDenial ? (
+    <Notice tone="neutral" title="You lack a permission">
+      {text}
+    </Notice>
+  ) : (
+    <Notice tone="bad">{text}</Notice>
+  );
 }
 
 export const Empty = ({ icon, title, children }: { icon: string; title: string } & Children) => (
@@ -97,7 +117,11 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
     const timer = setTimeout(() => setOutcome(""), 1500);
     return () => clearTimeout(timer);
   }, [outcome]);
-  const copy = () => navigator.clipboard.writeText(text).then(() => setOutcome("check"), () => setOutcome("error"));
+  const copy = () =>
+    navigator.clipboard.writeText(text).then(
+      () => setOutcome("check"),
+      () => setOutcome("error"),
+    );
   return (
     <button type="button" className="btn btn-quiet btn-sm" aria-label={label} title={label} onClick={copy}>
       <Icon name={outcome || "copy"} />
@@ -114,12 +138,19 @@ export const CommandLine = ({ text }: { text: string }) => (
 );
 
 /** A button that opens a dialog for a change. A read-only console does not have it. */
-export function ChangeButton(props: { look?: string; icon?: string; label?: string; dialog: (close: () => void) => ReactNode } & Children) {
+export function ChangeButton(
+  props: { look?: string; icon?: string; label?: string; dialog: (close: () => void) => ReactNode } & Children,
+) {
   const [isOpen, setOpen] = useState(false);
   if (useContext(SessionContext).isReadOnly) return null;
   return (
     <>
-      <button type="button" className={`btn ${props.look ?? "btn-plain"}`} aria-label={props.label} onClick={() => setOpen(true)}>
+      <button
+        type="button"
+        className={`btn ${props.look ?? "btn-plain"}`}
+        aria-label={props.label}
+        onClick={() => setOpen(true)}
+      >
         {props.icon && <Icon name={props.icon} />}
         {props.children}
       </button>
@@ -146,7 +177,12 @@ export const bind = (value: string, set: (value: string) => void) => ({
 
 export const Check = ({ checked, set, children }: { checked: boolean; set: (checked: boolean) => void } & Children) => (
   <label className="check">
-    <input type="checkbox" className="form-check-input" checked={checked} onChange={(event) => set(event.target.checked)} />
+    <input
+      type="checkbox"
+      className="form-check-input"
+      checked={checked}
+      onChange={(event) => set(event.target.checked)}
+    />
     <span>{children}</span>
   </label>
 );

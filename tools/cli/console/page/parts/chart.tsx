@@ -14,7 +14,7 @@ const colour = (name: string) => getComputedStyle(document.documentElement).getP
 /** Returns a step for at most four ticks, which is a round number in the unit that the axis shows. */
 function tickStep(greatest: number, base: number) {
   const unit = base ** Math.floor(Math.log(greatest) / Math.log(base));
-  return unit * [0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500].find((step) => step * unit * 3 >= greatest)!;
+  return unit * [0.5, 1, 2, 5, 10, 20, 50, 100, 200, base / 2].find((step) => step * unit * 3 >= greatest)!;
 }
 
 function optionsFor(lines: Line[], format: Format, base: number): ChartOptions<"line"> {
@@ -30,11 +30,33 @@ function optionsFor(lines: Line[], format: Format, base: number): ChartOptions<"
     maintainAspectRatio: false,
     interaction: { mode: "nearest", axis: "x", intersect: false },
     scales: {
-      x: { type: "linear", min: begin, max: end, grid: { display: false, drawBorder: false }, ticks: { ...ticks, includeBounds: false, stepSize: timeStep, align: "end", callback: (ms) => clock(Number(ms)) } },
-      y: { min: 0, max: Math.ceil(greatest / step) * step, grid: { color: colour("--line"), drawBorder: false, tickLength: 0 }, ticks: { ...ticks, padding: 8, stepSize: step, callback: (value) => (value ? format(Number(value)) : "0") } },
+      x: {
+        type: "linear",
+        min: begin,
+        max: end,
+        grid: { display: false, drawBorder: false },
+        ticks: {
+          ...ticks,
+          includeBounds: false,
+          stepSize: timeStep,
+          align: "end",
+          callback: (ms) => clock(Number(ms)),
+        },
+      },
+      y: {
+        min: 0,
+        max: Math.ceil(greatest / step) * step,
+        grid: { color: colour("--line"), drawBorder: false, tickLength: 0 },
+        ticks: { ...ticks, padding: 8, stepSize: step, callback: (value) => (value ? format(Number(value)) : "0") },
+      },
     },
     plugins: {
-      tooltip: { callbacks: { title: ([item]) => clock(item.parsed.x), label: (item) => ` ${item.dataset.label}: ${format(item.parsed.y)}` } },
+      tooltip: {
+        callbacks: {
+          title: ([item]) => clock(item.parsed.x),
+          label: (item) => ` ${item.dataset.label}: ${format(item.parsed.y)}`,
+        },
+      },
     },
   };
 }
@@ -89,7 +111,10 @@ export function LiveChart({ title, lines, format, base = 1000, note, emptyText =
       <dl>
         {lines.map((line, index) => (
           <div key={line.label}>
-            <dt><span className={`swatch series-${index}`} />{line.label}</dt>
+            <dt>
+              <span className={`swatch series-${index}`} />
+              {line.label}
+            </dt>
             <dd>{format(lastValue(line.points))}</dd>
           </div>
         ))}

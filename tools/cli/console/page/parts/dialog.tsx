@@ -61,17 +61,24 @@ export function Dialog(props: DialogProps) {
         <h2 id={titleId}>{props.title}</h2>
         {props.children}
         {error && <ErrorNotice error={error} />}
-        {error?.code === NO_CONSOLE && <Notice tone="warning">The change may have been made. Check that before you try again.</Notice>}
+        {error?.code === NO_CONSOLE && (
+          <Notice tone="warning">The change may have been made. Check that before you try again.</Notice>
+        )}
         <CommandLine text={props.command} />
         <footer>
-          <button type="button" className="btn btn-plain" disabled={isBusy} onClick={props.close}>Cancel</button>
-          <button className={`btn ${props.isDangerous ? "btn-danger" : "btn-primary"}`} disabled={isBusy || props.isDisabled}>
+          <button type="button" className="btn btn-plain" disabled={isBusy} onClick={props.close}>
+            Cancel
+          </button>
+          <button
+            className={`btn ${props.isDangerous ? "btn-danger" : "btn-primary"}`}
+            disabled={isBusy || props.isDisabled}
+          >
             {isBusy && <span className="spinner-border spinner-border-sm" />}
             {props.action}
           </button>
         </footer>
       </form>
     </dialog>,
-    document.body
+    document.body,
   );
 }

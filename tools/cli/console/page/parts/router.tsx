@@ -27,14 +27,18 @@ export function withQuery(path: string, parameters: Record<string, string>) {
 /** Like useState(), for a parameter of the URL. A change adds no step to the browser's history. */
 export function useParameter(name: string): [string, (value: string) => void] {
   const set = (value: string) =>
-    navigate(withQuery(location.pathname, { ...Object.fromEntries(new URLSearchParams(location.search)), [name]: value }), true);
+    navigate(
+      withQuery(location.pathname, { ...Object.fromEntries(new URLSearchParams(location.search)), [name]: value }),
+      true,
+    );
   return [useUrl().searchParams.get(name) ?? "", set];
 }
 
 export const topicUrl = (topic: string, tab = "") => `/topics/${encodeURIComponent(topic)}${tab && "/" + tab}`;
 
 /** A browser would remove the names "." and ".." from a path. */
-export const groupUrl = (group: string) => (/^\.\.?$/.test(group) ? `/groups/-?name=${group}` : `/groups/${encodeURIComponent(group)}`);
+export const groupUrl = (group: string) =>
+  /^\.\.?$/.test(group) ? `/groups/-?name=${group}` : `/groups/${encodeURIComponent(group)}`;
 
 export function Link(props: AnchorHTMLAttributes<HTMLAnchorElement> & { href: string }) {
   const follow = (event: MouseEvent) => {

@@ -15,8 +15,19 @@ export interface Column<Row> {
 }
 
 /** Returns a column for a number, which may be unknown. */
-export function numberColumn<Row>(title: string, value: (row: Row) => string | number | undefined, format = number, isMinor = false): Column<Row> {
-  return { title, cell: (row) => format(value(row)), order: (row) => Number(value(row) ?? -1), isNumber: true, isMinor };
+export function numberColumn<Row>(
+  title: string,
+  value: (row: Row) => string | number | undefined,
+  format = number,
+  isMinor = false,
+): Column<Row> {
+  return {
+    title,
+    cell: (row) => format(value(row)),
+    order: (row) => Number(value(row) ?? -1),
+    isNumber: true,
+    isMinor,
+  };
 }
 
 export type Sorting = { title: string; isDescending: boolean };
@@ -53,8 +64,12 @@ function Pager<Row>({ pages: { page, pageSize, total, setPage } }: { pages: Page
   return (
     <nav className="pager" aria-label="Pages">
       <span>{`${number(page * pageSize + 1)}–${number(end)} of ${number(total)}`}</span>
-      <button type="button" className="btn btn-plain btn-sm" disabled={page === 0} onClick={() => setPage(page - 1)}>Previous</button>
-      <button type="button" className="btn btn-plain btn-sm" disabled={end === total} onClick={() => setPage(page + 1)}>Next</button>
+      <button type="button" className="btn btn-plain btn-sm" disabled={page === 0} onClick={() => setPage(page - 1)}>
+        Previous
+      </button>
+      <button type="button" className="btn btn-plain btn-sm" disabled={end === total} onClick={() => setPage(page + 1)}>
+        Next
+      </button>
     </nav>
   );
 }
@@ -75,8 +90,19 @@ export function PagedTable<Row>({ pages, keyOf, isStacked }: { pages: Pages<Row>
           <thead>
             <tr>
               {columns.map((column) => (
-                <th key={column.title} scope="col" className={classOf(column)} aria-sort={sorting?.title === column.title ? direction : undefined}>
-                  {column.order ? <button type="button" onClick={() => pages.sortBy(column)}>{column.title}</button> : column.title}
+                <th
+                  key={column.title}
+                  scope="col"
+                  className={classOf(column)}
+                  aria-sort={sorting?.title === column.title ? direction : undefined}
+                >
+                  {column.order ? (
+                    <button type="button" onClick={() => pages.sortBy(column)}>
+                      {column.title}
+                    </button>
+                  ) : (
+                    column.title
+                  )}
                 </th>
               ))}
             </tr>
@@ -85,7 +111,9 @@ export function PagedTable<Row>({ pages, keyOf, isStacked }: { pages: Pages<Row>
             {pages.rows.map((row) => (
               <tr key={keyOf(row)}>
                 {columns.map((column) => (
-                  <td key={column.title} className={classOf(column)}>{column.cell(row)}</td>
+                  <td key={column.title} className={classOf(column)}>
+                    {column.cell(row)}
+                  </td>
                 ))}
               </tr>
             ))}
@@ -97,7 +125,12 @@ export function PagedTable<Row>({ pages, keyOf, isStacked }: { pages: Pages<Row>
   );
 }
 
-export function Table<Row>({ rows, columns, pageSize, ...look }: { rows: Row[]; columns: Column<Row>[]; pageSize?: number } & Look<Row>) {
+export function Table<Row>({
+  rows,
+  columns,
+  pageSize,
+  ...look
+}: { rows: Row[]; columns: Column<Row>[]; pageSize?: number } & Look<Row>) {
   return <PagedTable pages={usePages(rows, columns, pageSize)} {...look} />;
 }
 
@@ -107,7 +140,14 @@ export function useFilter(label: string): [ReactNode, (text: string) => boolean]
   const input = (
     <div className="filter">
       <Icon name="search" />
-      <input type="search" className="form-control" placeholder={label} aria-label={label} data-search {...bind(filter, setFilter)} />
+      <input
+        type="search"
+        className="form-control"
+        placeholder={label}
+        aria-label={label}
+        data-search
+        {...bind(filter, setFilter)}
+      />
     </div>
   );
   const wanted = filter.trim().toLowerCase();

@@ -20,11 +20,23 @@ export function View({ title, parent, badge, actions, command, children }: ViewP
     <>
       <header className="view-header">
         <div className="view-title">
-          {parent && <Link href={parent.url} className="parent">{parent.title}</Link>}
+          {parent && (
+            <Link href={parent.url} className="parent">
+              {parent.title}
+            </Link>
+          )}
           <h1>{visible(title)}</h1>
           {badge}
         </div>
-        <div className="actions">{useContext(SessionContext).isReadOnly ? <Badge tone="neutral"><Icon name="lock" /> Read-only console</Badge> : actions}</div>
+        <div className="actions">
+          {useContext(SessionContext).isReadOnly ? (
+            <Badge tone="neutral">
+              <Icon name="lock" /> Read-only console
+            </Badge>
+          ) : (
+            actions
+          )}
+        </div>
       </header>
       <CommandLine text={command} />
       {children}

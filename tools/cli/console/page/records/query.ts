@@ -1,7 +1,13 @@
 // What the user wants to see of a topic. All of it is in the URL.
 import { command } from "../text/command";
 
-export const STARTS = { newest: "Newest first", live: "Live", oldest: "Oldest first", time: "From a time", offset: "From an offset" };
+export const STARTS = {
+  newest: "Newest first",
+  live: "Live",
+  oldest: "Oldest first",
+  time: "From a time",
+  offset: "From an offset",
+};
 export type Start = keyof typeof STARTS;
 
 /** Empty texts are not set. */
@@ -21,10 +27,19 @@ export function queryOf(parameters: URLSearchParams): Query {
   const digits = (name: string) => (/^\d{1,15}$/.test(text(name)) ? text(name) : "");
   const start = Object.keys(STARTS).includes(text("start")) ? (text("start") as Start) : "newest";
   const at = start === "time" || start === "offset" ? digits("at") || "0" : "";
-  return { start, at, partition: digits("partition"), key: text("key"), header: text("header"), contains: text("contains"), uncommitted: text("uncommitted") };
+  return {
+    start,
+    at,
+    partition: digits("partition"),
+    key: text("key"),
+    header: text("header"),
+    contains: text("contains"),
+    uncommitted: text("uncommitted"),
+  };
 }
 
-export const hasFilter = (query: Pick<Query, "key" | "header" | "contains">) => !!(query.key || query.header || query.contains);
+export const hasFilter = (query: Pick<Query, "key" | "header" | "contains">) =>
+  !!(query.key || query.header || query.contains);
 
 export function consumeCommand(topic: string, query: Query) {
   const { partition, key, header, contains } = query;

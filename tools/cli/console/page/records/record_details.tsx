@@ -18,20 +18,42 @@ const MAX_HEADERS = 200;
 function Excerpt({ text, sought, limit }: { text: string; sought: string; limit: number }) {
   const lowerCase = (letters: string) => letters.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
   const at = sought ? lowerCase(text).indexOf(lowerCase(sought)) : -1;
-  if (at < 0) return <>{visibleText(text.slice(0, limit))}{text.length > limit && "…"}</>;
+  if (at < 0)
+    return (
+      <>
+        {visibleText(text.slice(0, limit))}
+        {text.length > limit && "…"}
+      </>
+    );
   const [begin, end] = [at > 40 ? at - 30 : 0, at + sought.length];
-  return <>{begin > 0 && "…"}{visibleText(text.slice(begin, at))}<mark>{visibleText(text.slice(at, end))}</mark>{visibleText(text.slice(end, end + limit))}</>;
+  return (
+    <>
+      {begin > 0 && "…"}
+      {visibleText(text.slice(begin, at))}
+      <mark>{visibleText(text.slice(at, end))}</mark>
+      {visibleText(text.slice(end, end + limit))}
+    </>
+  );
 }
 
 type BytesProps = { base64?: string; isShortened: boolean; limit?: number; sought?: string };
 
 /** Shows a key, a header or a part of a value in one line. */
 export function BytesText({ base64, isShortened, limit = 300, sought = "" }: BytesProps) {
-  if (base64 === undefined || base64 === "") return <span className="absent">{base64 === undefined ? "null" : "empty"}</span>;
+  if (base64 === undefined || base64 === "")
+    return <span className="absent">{base64 === undefined ? "null" : "empty"}</span>;
   const bytes = fromBase64(base64);
   const text = asText(bytes, isShortened);
   if (text !== undefined) return <Excerpt text={text} sought={sought} limit={limit} />;
-  return <><Badge tone="neutral">binary</Badge> <span className="muted">{hex(bytes.subarray(0, limit / 4))}{bytes.length > limit / 4 && " …"}</span></>;
+  return (
+    <>
+      <Badge tone="neutral">binary</Badge>{" "}
+      <span className="muted">
+        {hex(bytes.subarray(0, limit / 4))}
+        {bytes.length > limit / 4 && " …"}
+      </span>
+    </>
+  );
 }
 
 function Value({ row }: { row: Row }) {
@@ -46,21 +68,43 @@ function Value({ row }: { row: Row }) {
   const form = forms.includes(chosen) ? chosen : forms[0];
   const wholeText = form === "Text" ? visibleText(text!) : "";
   const shownText = wholeText.slice(0, MAX_LETTERS).split("\n", MAX_LINES).join("\n");
-  const isCut = form === "Hex" ? bytes.length > MAX_DUMP_BYTES : form === "JSON" ? json!.length === MAX_JSON_PIECES : shownText.length < wholeText.length;
-  if (!value) return <p className="muted">{value === undefined ? "The value is null. In a compacted topic, this deletes the key." : "The value is empty."}</p>;
+  const isCut =
+    form === "Hex"
+      ? bytes.length > MAX_DUMP_BYTES
+      : form === "JSON"
+        ? json!.length === MAX_JSON_PIECES
+        : shownText.length < wholeText.length;
+  if (!value)
+    return (
+      <p className="muted">
+        {value === undefined ? "The value is null. In a compacted topic, this deletes the key." : "The value is empty."}
+      </p>
+    );
   return (
     <div className="value">
       <div className="value-bar">
         <div className="segments" role="group" aria-label="Form of the value">
-          {forms.map((each) => <button key={each} type="button" aria-pressed={each === form} onClick={() => choose(each)}>{each}</button>)}
+          {forms.map((each) => (
+            <button key={each} type="button" aria-pressed={each === form} onClick={() => choose(each)}>
+              {each}
+            </button>
+          ))}
         </div>
-        <span className="muted">{isCut && "Only the beginning of "}{size(row.valueBytes)}</span>
+        <span className="muted">
+          {isCut && "Only the beginning of "}
+          {size(row.valueBytes)}
+        </span>
         <CopyButton text={text ?? value} label={text === undefined ? "Copy the value in Base64" : "Copy the value"} />
       </div>
       <pre tabIndex={0} className={form === "Hex" ? "dump" : ""}>
         {form === "Hex" && hexDump(bytes.subarray(0, MAX_DUMP_BYTES))}
         {form === "Text" && shownText}
-        {form === "JSON" && json!.map((piece, index) => <span key={index} className={`json-${piece.kind}`}>{piece.text}</span>)}
+        {form === "JSON" &&
+          json!.map((piece, index) => (
+            <span key={index} className={`json-${piece.kind}`}>
+              {piece.text}
+            </span>
+          ))}
       </pre>
     </div>
   );
@@ -71,7 +115,8 @@ export function RecordDetails({ topic, preview }: { topic: string; preview: Row 
   const [error, setError] = useState<ApiError>();
   useEffect(() => {
     const controller = new AbortController();
-    if (!whole) readWholeRecord(topic, preview, controller.signal).then(setWhole, (thrown) => setError(toApiError(thrown)));
+    if (!whole)
+      readWholeRecord(topic, preview, controller.signal).then(setWhole, (thrown) => setError(toApiError(thrown)));
     return () => controller.abort();
   }, []);
   if (!whole && !error) return <Loading />;
@@ -80,22 +125,37 @@ export function RecordDetails({ topic, preview }: { topic: string; preview: Row 
   return (
     <div className="record-details">
       {error && <ErrorNotice error={error} />}
-      {((whole && row.isShortened) || headers.length > MAX_HEADERS) && <Notice tone="warning">The record is too large to show completely. Use conclave consume to get all of it.</Notice>}
+      {((whole && row.isShortened) || headers.length > MAX_HEADERS) && (
+        <Notice tone="warning">
+          The record is too large to show completely. Use conclave consume to get all of it.
+        </Notice>
+      )}
       <Value row={row} />
       <dl>
         <dt>Key</dt>
-        <dd className="mono"><BytesText base64={key} isShortened={row.isShortened} limit={4096} /></dd>
+        <dd className="mono">
+          <BytesText base64={key} isShortened={row.isShortened} limit={4096} />
+        </dd>
         <dt>Headers</dt>
         <dd className="mono">
           {headers.length === 0 && <span className="absent">none</span>}
           {headers.slice(0, MAX_HEADERS).map((header, index) => (
-            <div key={index}><span className="json-name">{visible(header.key.slice(0, 1024))}</span>: <BytesText base64={header.value} isShortened={row.isShortened} limit={4096} /></div>
+            <div key={index}>
+              <span className="json-name">{visible(header.key.slice(0, 1024))}</span>:{" "}
+              <BytesText base64={header.value} isShortened={row.isShortened} limit={4096} />
+            </div>
           ))}
         </dd>
         <dt>Timestamp</dt>
-        <dd>{dateTime(timestampMs)} <span className="muted">({timestampMs})</span></dd>
+        <dd>
+          {dateTime(timestampMs)} <span className="muted">({timestampMs})</span>
+        </dd>
         <dt>Position</dt>
-        <dd><Link href={`${topicUrl(topic)}?start=offset&at=${offset}&partition=${row.partition}`}>Partition {row.partition}, offset {offset}</Link></dd>
+        <dd>
+          <Link href={`${topicUrl(topic)}?start=offset&at=${offset}&partition=${row.partition}`}>
+            Partition {row.partition}, offset {offset}
+          </Link>
+        </dd>
       </dl>
     </div>
   );

@@ -33,7 +33,12 @@ export class RecordSearch {
   private cursors: Cursor[];
 
   /** `isSelective` says that a filter rejects most records, so that large steps are worth their cost. */
-  constructor(ranges: OffsetRange[], private isBackward: boolean, private isSelective: boolean, private read: (step: Step) => Promise<ReadResponse>) {
+  constructor(
+    ranges: OffsetRange[],
+    private isBackward: boolean,
+    private isSelective: boolean,
+    private read: (step: Step) => Promise<ReadResponse>,
+  ) {
     this.cursors = ranges.map((range) => ({ range, rank: -Infinity }));
     this.total = this.remaining;
   }
@@ -74,11 +79,15 @@ export class RecordSearch {
 
   private openCursors(wanted: number) {
     const limit = this.rows[wanted - 1]?.rank ?? Infinity;
-    return this.cursors.filter((cursor) => lengthOf(cursor.range) > 0 && cursor.rank < limit).sort((a, b) => a.rank - b.rank || 0);
+    return this.cursors
+      .filter((cursor) => lengthOf(cursor.range) > 0 && cursor.rank < limit)
+      .sort((a, b) => a.rank - b.rank || 0);
   }
 
   private advance(cursor: Cursor, result: RangeResult): Row[] {
-    const ranks = [...result.records.map((found) => found.record.timestampMs), result.reachedTimestampMs ?? []].flat().map((ms) => (this.isBackward ? -ms : +ms));
+    const ranks = [...result.records.map((found) => found.record.timestampMs), result.reachedTimestampMs ?? []]
+      .flat()
+      .map((ms) => (this.isBackward ? -ms : +ms));
     // A late record takes the time of the records before it in its log. Otherwise it would hide them.
     for (let at = ranks.length - 2; at >= 0 && this.isBackward; at--) ranks[at] = Math.min(ranks[at], ranks[at + 1]);
     ranks.forEach((rank, at) => (ranks[at] = cursor.rank = Math.max(cursor.rank, rank)));

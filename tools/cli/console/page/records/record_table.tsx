@@ -7,7 +7,13 @@ import type { Row } from "./record_search";
 /** `sought` is the text of the search. */
 type CommonProps = { topic: string; sought: string; onOpen?: () => void };
 
-const RecordRow = memo(function RecordRow({ topic, sought, row, hasKeys, onOpen }: CommonProps & { row: Row; hasKeys: boolean }) {
+const RecordRow = memo(function RecordRow({
+  topic,
+  sought,
+  row,
+  hasKeys,
+  onOpen,
+}: CommonProps & { row: Row; hasKeys: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const { key, value, offset, timestampMs } = row.record;
   function toggle() {
@@ -18,15 +24,33 @@ const RecordRow = memo(function RecordRow({ topic, sought, row, hasKeys, onOpen 
     <>
       <tr className={`record ${isOpen ? "open" : ""}`} onClick={toggle}>
         <td className="time">
-          <button type="button" aria-expanded={isOpen} aria-label={`Details of offset ${offset} in partition ${row.partition}`}><Icon name="expand" /></button>
+          <button
+            type="button"
+            aria-expanded={isOpen}
+            aria-label={`Details of offset ${offset} in partition ${row.partition}`}
+          >
+            <Icon name="expand" />
+          </button>
           {dateTime(timestampMs)}
         </td>
         <td className="number minor">{row.partition}</td>
         <td className="number minor">{offset}</td>
-        {hasKeys && <td className="key mono"><BytesText base64={key} isShortened={row.isShortened} sought={sought} /></td>}
-        <td className="preview mono"><BytesText base64={value} isShortened={row.isShortened} sought={sought} /></td>
+        {hasKeys && (
+          <td className="key mono">
+            <BytesText base64={key} isShortened={row.isShortened} sought={sought} />
+          </td>
+        )}
+        <td className="preview mono">
+          <BytesText base64={value} isShortened={row.isShortened} sought={sought} />
+        </td>
       </tr>
-      {isOpen && <tr className="details"><td colSpan={hasKeys ? 5 : 4}><RecordDetails topic={topic} preview={row} /></td></tr>}
+      {isOpen && (
+        <tr className="details">
+          <td colSpan={hasKeys ? 5 : 4}>
+            <RecordDetails topic={topic} preview={row} />
+          </td>
+        </tr>
+      )}
     </>
   );
 });
@@ -38,14 +62,28 @@ export function RecordTable({ rows, ...common }: CommonProps & { rows: Row[] }) 
     <table className="table records">
       <thead>
         <tr>
-          <th scope="col" className="time">Local time</th>
-          <th scope="col" className="number minor partition">Partition</th>
-          <th scope="col" className="number minor offset">Offset</th>
-          {hasKeys && <th scope="col" className="key">Key</th>}
+          <th scope="col" className="time">
+            Local time
+          </th>
+          <th scope="col" className="number minor partition">
+            Partition
+          </th>
+          <th scope="col" className="number minor offset">
+            Offset
+          </th>
+          {hasKeys && (
+            <th scope="col" className="key">
+              Key
+            </th>
+          )}
           <th scope="col">Value</th>
         </tr>
       </thead>
-      <tbody>{rows.map((row) => <RecordRow key={`${row.partition}/${row.record.offset}`} row={row} hasKeys={hasKeys} {...common} />)}</tbody>
+      <tbody>
+        {rows.map((row) => (
+          <RecordRow key={`${row.partition}/${row.record.offset}`} row={row} hasKeys={hasKeys} {...common} />
+        ))}
+      </tbody>
     </table>
   );
 }

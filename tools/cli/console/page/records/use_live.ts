@@ -25,7 +25,10 @@ export function useLive(topic: string, partitions: number[], query: Query, isPau
   async function readRound(signal: AbortSignal) {
     const isFirst = ends.size === 0;
     const { ranges, failures } = await findRanges(topic, partitions, query, signal);
-    const news = ranges.map((range) => ({ ...range, begin: String(Math.max(Number(range.begin), Number(ends.get(range.partition) ?? 0))) }));
+    const news = ranges.map((range) => ({
+      ...range,
+      begin: String(Math.max(Number(range.begin), Number(ends.get(range.partition) ?? 0))),
+    }));
     const search = newSearch(topic, news, query, () => signal);
     const wanted = isFirst ? PAGE_RECORDS : MAX_ROWS;
     await runSearch(search, wanted, ROUND_LIMIT_MS, () => {});

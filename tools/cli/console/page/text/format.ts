@@ -3,7 +3,8 @@
 type Value = number | string | undefined | null;
 export const UNKNOWN = "–";
 
-const known = (format: (value: number) => string) => (value: Value) => value === undefined || value === null ? UNKNOWN : format(Number(value));
+const known = (format: (value: number) => string) => (value: Value) =>
+  value === undefined || value === null ? UNKNOWN : format(Number(value));
 const whole = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
 const compact = new Intl.NumberFormat("en-US", { notation: "compact", maximumFractionDigits: 1 });
 const short = (value: number) => (value < 100 ? String(Number(value.toFixed(1))) : whole.format(value));
@@ -54,7 +55,8 @@ export const enumWords = (value: string, prefix: string) => value.replace(prefix
 export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** The messages of the cluster are written for a terminal, without a capital and a full stop. */
-export const sentence = (text: string) => (/^[a-z]+[ ,]/.test(text) ? capitalized(text) : text) + (/[.!?]$/.test(text) ? "" : ".");
+export const sentence = (text: string) =>
+  (/^[a-z]+[ ,]/.test(text) ? capitalized(text) : text) + (/[.!?]$/.test(text) ? "" : ".");
 
 /** Returns ascending numbers with ranges, such as "0–3, 7". */
 export function ranges(numbers: number[]) {

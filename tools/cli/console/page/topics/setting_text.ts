@@ -9,8 +9,17 @@ export function settingText(key: string, value: string) {
 }
 
 const UNITS: Record<string, [string, number][]> = {
-  ms: [["d", 86_400_000], ["h", 3_600_000], ["m", 60_000], ["s", 1000]],
-  bytes: [["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10]],
+  ms: [
+    ["d", 86_400_000],
+    ["h", 3_600_000],
+    ["m", 60_000],
+    ["s", 1000],
+  ],
+  bytes: [
+    ["GiB", 2 ** 30],
+    ["MiB", 2 ** 20],
+    ["KiB", 2 ** 10],
+  ],
 };
 const unitsOf = (key: string) => UNITS[key.split(".").pop()!];
 
@@ -22,7 +31,13 @@ export function toSettingInput(key: string, value: string) {
 
 /** Also accepts the forms that the page shows, such as "5 min" and "unlimited". */
 export function fromSettingInput(key: string, input: string) {
-  return unitsOf(key) ? input.replace(/(\d)\s+(?=[a-z])/i, "$1").trim().replace(/min$/, "m").replace(/^unlimited$/, "-1") : input.trim();
+  return unitsOf(key)
+    ? input
+        .replace(/(\d)\s+(?=[a-z])/i, "$1")
+        .trim()
+        .replace(/min$/, "m")
+        .replace(/^unlimited$/, "-1")
+    : input.trim();
 }
 
 /** Marks a number of records that is not exact, as `conclave topic list` does. */

@@ -16,21 +16,55 @@ export function SettingsTab({ topic }: { topic: TopicSettings }) {
   const own = ownSettings(topic);
   const rank = (setting: Setting) => (own.includes(setting) ? 0 : isCommon(setting) ? 1 : 2);
   const columns: Column<Setting>[] = [
-    { title: "Setting", cell: (setting) => <div className="setting"><code>{setting.key}</code><small>{setting.documentation}</small></div> },
-    { title: "Value", cell: (setting) => <span className="setting-value" title={setting.value}>{settingText(setting.key, setting.value)}</span> },
-    { title: "Origin", cell: (setting) => (own.includes(setting) ? <Badge tone="accent">Changed from {settingText(setting.key, setting.defaultValue)}</Badge> : <span className="muted">Default</span>) },
+    {
+      title: "Setting",
+      cell: (setting) => (
+        <div className="setting">
+          <code>{setting.key}</code>
+          <small>{setting.documentation}</small>
+        </div>
+      ),
+    },
+    {
+      title: "Value",
+      cell: (setting) => (
+        <span className="setting-value" title={setting.value}>
+          {settingText(setting.key, setting.value)}
+        </span>
+      ),
+    },
+    {
+      title: "Origin",
+      cell: (setting) =>
+        own.includes(setting) ? (
+          <Badge tone="accent">Changed from {settingText(setting.key, setting.defaultValue)}</Badge>
+        ) : (
+          <span className="muted">Default</span>
+        ),
+    },
     {
       title: "",
       isNumber: true,
       cell: (setting) => (
-        <ChangeButton look="btn-plain btn-sm" label={`Change ${setting.key}`} dialog={(close) => <SettingDialog topic={topic.name} setting={setting} close={close} />}>Change</ChangeButton>
+        <ChangeButton
+          look="btn-plain btn-sm"
+          label={`Change ${setting.key}`}
+          dialog={(close) => <SettingDialog topic={topic.name} setting={setting} close={close} />}
+        >
+          Change
+        </ChangeButton>
       ),
     },
   ];
   const summary = own.length === 0 ? "The topic uses only defaults." : `${counted(own.length, "setting")} changed`;
   return (
     <Card title="Settings" actions={<span className="muted">{summary}</span>}>
-      <Table isStacked rows={[...topic.configs].sort((a, b) => rank(a) - rank(b) || compareNames(a.key, b.key))} columns={columns} keyOf={(setting) => setting.key} />
+      <Table
+        isStacked
+        rows={[...topic.configs].sort((a, b) => rank(a) - rank(b) || compareNames(a.key, b.key))}
+        columns={columns}
+        keyOf={(setting) => setting.key}
+      />
     </Card>
   );
 }

@@ -11,7 +11,11 @@ import { fromSettingInput, settingText, toSettingInput } from "./setting_text";
 type Close = { close: () => void };
 type TopicResults = { topics: { error?: ItemError }[] };
 
-export const linesOf = (text: string) => text.split("\n").map((line) => line.trim().replace(/\s*=\s*/, "=")).filter(Boolean);
+export const linesOf = (text: string) =>
+  text
+    .split("\n")
+    .map((line) => line.trim().replace(/\s*=\s*/, "="))
+    .filter(Boolean);
 
 /** Splits lines of the form name=value, and throws an error for any other line. */
 export function pairsOf(text: string): [string, string][] {
@@ -28,18 +32,42 @@ export function CreateTopicDialog({ close }: Close) {
   const [replicas, setReplicas] = useState("");
   const [settings, setSettings] = useState("");
   async function submit() {
-    const topic = { name, partitions: Number(partitions), replicationFactor: replicas ? Number(replicas) : undefined, configs: Object.fromEntries(pairsOf(settings)) };
+    const topic = {
+      name,
+      partitions: Number(partitions),
+      replicationFactor: replicas ? Number(replicas) : undefined,
+      configs: Object.fromEntries(pairsOf(settings)),
+    };
     checkItems((await call<TopicResults>("CreateTopics", { topics: [topic] })).topics.map((result) => result.error));
     return `The topic ${name} was created.`;
   }
   return (
-    <Dialog title="Create a topic" action="Create" close={close} submit={submit} command={command("topic create", [name || "NAME"], { partitions, replicas, config: linesOf(settings) })}>
-      <Field label="Name"><input className="form-control" required {...bind(name, setName)} /></Field>
+    <Dialog
+      title="Create a topic"
+      action="Create"
+      close={close}
+      submit={submit}
+      command={command("topic create", [name || "NAME"], { partitions, replicas, config: linesOf(settings) })}
+    >
+      <Field label="Name">
+        <input className="form-control" required {...bind(name, setName)} />
+      </Field>
       <div className="fields">
-        <Field label="Partitions" hint="You can add more later."><input type="number" min={1} className="form-control" required {...bind(partitions, setPartitions)} /></Field>
-        <Field label="Replicas" hint="Default: 3, if there are enough brokers."><input type="number" min={1} className="form-control" {...bind(replicas, setReplicas)} /></Field>
+        <Field label="Partitions" hint="You can add more later.">
+          <input type="number" min={1} className="form-control" required {...bind(partitions, setPartitions)} />
+        </Field>
+        <Field label="Replicas" hint="Default: 3, if there are enough brokers.">
+          <input type="number" min={1} className="form-control" {...bind(replicas, setReplicas)} />
+        </Field>
       </div>
-      <Field label="Settings" hint="Optional. One setting on each line."><textarea rows={2} className="form-control mono" placeholder="retention.ms=7d" {...bind(settings, setSettings)} /></Field>
+      <Field label="Settings" hint="Optional. One setting on each line.">
+        <textarea
+          rows={2}
+          className="form-control mono"
+          placeholder="retention.ms=7d"
+          {...bind(settings, setSettings)}
+        />
+      </Field>
     </Dialog>
   );
 }
@@ -47,14 +75,30 @@ export function CreateTopicDialog({ close }: Close) {
 export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
   const [typed, setTyped] = useState("");
   async function submit() {
-    checkItems((await call<TopicResults>("DeleteTopics", { names: [topic.name], topicIds: [topic.topicId] })).topics.map((result) => result.error));
+    checkItems(
+      (await call<TopicResults>("DeleteTopics", { names: [topic.name], topicIds: [topic.topicId] })).topics.map(
+        (result) => result.error,
+      ),
+    );
     navigate("/topics");
     return `The topic ${topic.name} was deleted.`;
   }
   return (
-    <Dialog title={`Delete the topic ${topic.name}`} action="Delete topic" isDangerous isDisabled={typed !== topic.name} close={close} submit={submit} command={command("topic delete", [topic.name])}>
-      <Notice tone="warning">This deletes all records in {counted(topic.partitions.length, "partition")}. You cannot undo it.</Notice>
-      <Field label="Type the name of the topic to confirm"><input className="form-control" {...bind(typed, setTyped)} /></Field>
+    <Dialog
+      title={`Delete the topic ${topic.name}`}
+      action="Delete topic"
+      isDangerous
+      isDisabled={typed !== topic.name}
+      close={close}
+      submit={submit}
+      command={command("topic delete", [topic.name])}
+    >
+      <Notice tone="warning">
+        This deletes all records in {counted(topic.partitions.length, "partition")}. You cannot undo it.
+      </Notice>
+      <Field label="Type the name of the topic to confirm">
+        <input className="form-control" {...bind(typed, setTyped)} />
+      </Field>
     </Dialog>
   );
 }
@@ -66,11 +110,25 @@ export function AddPartitionsDialog({ topic, close }: { topic: Topic } & Close) 
     return `The topic ${topic.name} has ${partitions} partitions now.`;
   }
   return (
-    <Dialog title="Add partitions" action="Add partitions" close={close} submit={submit} command={command("topic alter", [topic.name], { partitions })}>
+    <Dialog
+      title="Add partitions"
+      action="Add partitions"
+      close={close}
+      submit={submit}
+      command={command("topic alter", [topic.name], { partitions })}
+    >
       <Field label="New number of partitions" hint={`The topic has ${topic.partitions.length} now.`}>
-        <input type="number" min={topic.partitions.length + 1} className="form-control" required {...bind(partitions, setPartitions)} />
+        <input
+          type="number"
+          min={topic.partitions.length + 1}
+          className="form-control"
+          required
+          {...bind(partitions, setPartitions)}
+        />
       </Field>
-      <Notice tone="warning">Records with the same key may then go to another partition than before. You cannot remove partitions.</Notice>
+      <Notice tone="warning">
+        Records with the same key may then go to another partition than before. You cannot remove partitions.
+      </Notice>
     </Dialog>
   );
 }
@@ -88,7 +146,12 @@ export function SettingDialog({ topic, setting, close }: { topic: string; settin
   const allowDeletion = acceptedChange === change;
   async function submit() {
     try {
-      await call("AlterConfigs", { resource: "CONFIG_RESOURCE_TOPIC", name: topic, allowDeletion, ...(usesDefault ? { unset: [key] } : { set: { [key]: value } }) });
+      await call("AlterConfigs", {
+        resource: "CONFIG_RESOURCE_TOPIC",
+        name: topic,
+        allowDeletion,
+        ...(usesDefault ? { unset: [key] } : { set: { [key]: value } }),
+      });
       return `The setting ${key} of the topic ${topic} was changed.`;
     } catch (error) {
       const { code, message } = toApiError(error);
@@ -98,16 +161,34 @@ export function SettingDialog({ topic, setting, close }: { topic: string; settin
     }
   }
   const options = { ...(usesDefault ? { unset: key } : { set: `${key}=${value}` }), "allow-deletion": allowDeletion };
-  const hint = key.endsWith(".ms") ? "A number with the unit ms, s, m, h or d, such as 3d." : key.endsWith(".bytes") ? "A number of bytes, or a size such as 512MiB." : undefined;
+  const hint = key.endsWith(".ms")
+    ? "A number with the unit ms, s, m, h or d, such as 3d."
+    : key.endsWith(".bytes")
+      ? "A number of bytes, or a size such as 512MiB."
+      : undefined;
   return (
-    <Dialog title={`Change ${key}`} action="Save" isDangerous={needsConsent} isDisabled={needsConsent && !allowDeletion} close={close} submit={submit} command={command("topic alter", [topic], options)}>
+    <Dialog
+      title={`Change ${key}`}
+      action="Save"
+      isDangerous={needsConsent}
+      isDisabled={needsConsent && !allowDeletion}
+      close={close}
+      submit={submit}
+      command={command("topic alter", [topic], options)}
+    >
       <p className="muted">{setting.documentation}</p>
-      <Field label="Value" hint={hint}><input className="form-control mono" disabled={usesDefault} {...bind(input, setInput)} /></Field>
-      <Check checked={usesDefault} set={setUsesDefault}>Use the default: {settingText(key, setting.defaultValue) || "empty"}</Check>
+      <Field label="Value" hint={hint}>
+        <input className="form-control mono" disabled={usesDefault} {...bind(input, setInput)} />
+      </Field>
+      <Check checked={usesDefault} set={setUsesDefault}>
+        Use the default: {settingText(key, setting.defaultValue) || "empty"}
+      </Check>
       {needsConsent && (
         <Notice tone="warning" title="Please confirm this change.">
           <p className="mb-2">{refusal.text}</p>
-          <Check checked={allowDeletion} set={(checked) => setAcceptedChange(checked ? change : undefined)}>Allow this change to delete records</Check>
+          <Check checked={allowDeletion} set={(checked) => setAcceptedChange(checked ? change : undefined)}>
+            Allow this change to delete records
+          </Check>
         </Notice>
       )}
     </Dialog>

@@ -18,7 +18,12 @@ import { SettingsTab } from "./settings_tab";
 import { DeleteTopicDialog } from "./topic_dialogs";
 import { HealthBadge } from "./topic_health";
 
-const TABS = [["", "Records"], ["partitions", "Partitions"], ["groups", "Groups"], ["settings", "Settings"]];
+const TABS = [
+  ["", "Records"],
+  ["partitions", "Partitions"],
+  ["groups", "Groups"],
+  ["settings", "Settings"],
+];
 const PARENT = { title: "Topics", url: "/topics" };
 
 function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab: string }) {
@@ -29,13 +34,32 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
   const [sentRecords, setSentRecords] = useState(0);
   const actions = !isInternal(name) && (
     <>
-      <ChangeButton icon="delete" dialog={(close) => <DeleteTopicDialog topic={topic} close={close} />}>Delete topic</ChangeButton>
-      <ChangeButton look="btn-primary" icon="send" dialog={(close) => <SendDialog topic={topic} close={close} onSent={() => setSentRecords(sentRecords + 1)} />}>Send record</ChangeButton>
+      <ChangeButton icon="delete" dialog={(close) => <DeleteTopicDialog topic={topic} close={close} />}>
+        Delete topic
+      </ChangeButton>
+      <ChangeButton
+        look="btn-primary"
+        icon="send"
+        dialog={(close) => <SendDialog topic={topic} close={close} onSent={() => setSentRecords(sentRecords + 1)} />}
+      >
+        Send record
+      </ChangeButton>
     </>
   );
-  const commandOfTab = tab === "" ? consumeCommand(name, query) : tab === "groups" ? command("group list") : command("topic describe", [name]);
+  const commandOfTab =
+    tab === ""
+      ? consumeCommand(name, query)
+      : tab === "groups"
+        ? command("group list")
+        : command("topic describe", [name]);
   return (
-    <View title={name} parent={PARENT} badge={<HealthBadge partitions={topic.partitions} moves={moves} />} actions={actions} command={commandOfTab}>
+    <View
+      title={name}
+      parent={PARENT}
+      badge={<HealthBadge partitions={topic.partitions} moves={moves} />}
+      actions={actions}
+      command={commandOfTab}
+    >
       <Figures
         figures={[
           ["Records", recordCountText(usage, topic.partitions.length, isCompacted(settings.data?.get(name)))],
@@ -47,7 +71,11 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
         ]}
       />
       <nav className="tabs" aria-label="Views of the topic">
-        {TABS.map(([path, title]) => <Link key={path} href={topicUrl(name, path)} aria-current={path === tab ? "page" : undefined}>{title}</Link>)}
+        {TABS.map(([path, title]) => (
+          <Link key={path} href={topicUrl(name, path)} aria-current={path === tab ? "page" : undefined}>
+            {title}
+          </Link>
+        ))}
       </nav>
       {tab === "" && <RecordsTab key={sentRecords} topic={topic} query={query} />}
       {tab === "partitions" && <PartitionsTab topic={topic} moves={moves} usages={usage?.partitions} />}
@@ -61,10 +89,24 @@ export function TopicView({ name, tab }: { name: string; tab: string }) {
   const reading = useSource(placement);
   const topic = reading.data?.topics.find((each) => each.name === name);
   const knownTab = TABS.some(([path]) => path === tab) ? tab : "";
-  if (topic) return <ExistingTopic key={topic.topicId} topic={topic} tab={knownTab} moves={reading.data!.moves.filter((move) => move.topic === name)} />;
+  if (topic)
+    return (
+      <ExistingTopic
+        key={topic.topicId}
+        topic={topic}
+        tab={knownTab}
+        moves={reading.data!.moves.filter((move) => move.topic === name)}
+      />
+    );
   return (
     <View title={name} parent={PARENT} command={command("topic describe", [name])}>
-      <Loaded reading={reading}>{() => <Empty icon="search" title="This topic does not exist, or you may not describe it"><Link href="/topics">Show all topics</Link></Empty>}</Loaded>
+      <Loaded reading={reading}>
+        {() => (
+          <Empty icon="search" title="This topic does not exist, or you may not describe it">
+            <Link href="/topics">Show all topics</Link>
+          </Empty>
+        )}
+      </Loaded>
     </View>
   );
 }

@@ -22,10 +22,25 @@ function TopicTable({ topics, moves }: { topics: Topic[]; moves: Placement["move
     return -(offline * 1e6 + underReplicated);
   };
   const columns: Column<Topic>[] = [
-    { title: "Topic", order: (topic) => topic.name, cell: (topic) => <Link className="name" href={topicUrl(topic.name)}>{topic.name}</Link> },
-    { title: "Health", order: severity, cell: (topic) => <HealthBadge partitions={topic.partitions} moves={movesOf(topic)} /> },
+    {
+      title: "Topic",
+      order: (topic) => topic.name,
+      cell: (topic) => (
+        <Link className="name" href={topicUrl(topic.name)}>
+          {topic.name}
+        </Link>
+      ),
+    },
+    {
+      title: "Health",
+      order: severity,
+      cell: (topic) => <HealthBadge partitions={topic.partitions} moves={movesOf(topic)} />,
+    },
     numberColumn("Partitions", (topic) => topic.partitions.length, number, true),
-    { ...numberColumn("Records", (topic) => usage(topic)?.records), cell: (topic) => recordCountText(usage(topic), topic.partitions.length, isCompacted(settings?.get(topic.name))) },
+    {
+      ...numberColumn("Records", (topic) => usage(topic)?.records),
+      cell: (topic) => recordCountText(usage(topic), topic.partitions.length, isCompacted(settings?.get(topic.name))),
+    },
     numberColumn("Size", (topic) => usage(topic)?.sizeBytes, size, true),
     numberColumn("New records", (topic) => usage(topic)?.recordRate, perSecond, true),
     numberColumn("Produced", (topic) => usage(topic)?.receivedRate, byteRate, true),
@@ -33,7 +48,12 @@ function TopicTable({ topics, moves }: { topics: Topic[]; moves: Placement["move
     {
       title: "Changed settings",
       isMinor: true,
-      cell: (topic) => ownSettings(settings?.get(topic.name)).map(({ key, value }) => <span key={key} className="chip">{key} = {settingText(key, value)}</span>),
+      cell: (topic) =>
+        ownSettings(settings?.get(topic.name)).map(({ key, value }) => (
+          <span key={key} className="chip">
+            {key} = {settingText(key, value)}
+          </span>
+        )),
     },
   ];
   const pages = usePages(topics, columns);
@@ -47,16 +67,38 @@ export function TopicsView() {
   const reading = useSource(placement);
   const [filter, matches] = useFilter("Filter topics");
   const [internal, setInternal] = useParameter("internal");
-  const create = <ChangeButton look="btn-primary" icon="plus" dialog={(close) => <CreateTopicDialog close={close} />}>Create topic</ChangeButton>;
+  const create = (
+    <ChangeButton look="btn-primary" icon="plus" dialog={(close) => <CreateTopicDialog close={close} />}>
+      Create topic
+    </ChangeButton>
+  );
   return (
     <View title="Topics" actions={create} command={command("topic list")}>
-      <Card actions={<>{filter}<Check checked={!!internal} set={(checked) => setInternal(checked ? "1" : "")}>Show internal topics</Check></>}>
+      <Card
+        actions={
+          <>
+            {filter}
+            <Check checked={!!internal} set={(checked) => setInternal(checked ? "1" : "")}>
+              Show internal topics
+            </Check>
+          </>
+        }
+      >
         <Loaded reading={reading}>
           {({ topics, moves }) => {
             const all = topics.filter((topic) => internal || !isInternal(topic.name));
             const shown = all.filter((topic) => matches(topic.name));
-            if (all.length === 0) return <Empty icon="topics" title="No topics yet">Topics that you may describe appear here.</Empty>;
-            return shown.length > 0 ? <TopicTable topics={shown} moves={moves} /> : <Empty icon="search" title="No topic matches the filter" />;
+            if (all.length === 0)
+              return (
+                <Empty icon="topics" title="No topics yet">
+                  Topics that you may describe appear here.
+                </Empty>
+              );
+            return shown.length > 0 ? (
+              <TopicTable topics={shown} moves={moves} />
+            ) : (
+              <Empty icon="search" title="No topic matches the filter" />
+            );
           }}
         </Loaded>
       </Card>
