@@ -34,7 +34,7 @@ const std::string* ReplicaChoice::ChooseFollower(const MetadataCache& metadata,
     if (IsInRack(metadata, id, rack)) followers.push_back(id);
   }
   if (followers.empty()) return nullptr;
-  // The index of the partition spreads the partitions over the followers of the rack.
+  // Different partitions choose different followers, so that the rack shares the load.
   const size_t turn = static_cast<size_t>(name.partition.value()) + failures_;
   return &metadata.FindBroker(followers[turn % followers.size()])->endpoint;
 }

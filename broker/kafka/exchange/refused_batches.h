@@ -21,7 +21,7 @@ class RefusedBatches {
   // The name or the id of a topic, and the index of a partition.
   using Key = std::pair<std::string, int32_t>;
 
-  // Report each produce request when it starts, and when its refusals have been added.
+  // Call Begin() when a produce request starts, and End() after its refusals have been added.
   uint64_t Begin() { return *unanswered_.insert(unanswered_.end(), next_++); }
   void End(uint64_t request) { unanswered_.erase(request); }
   // Returns true if a request before this one may still be refused.

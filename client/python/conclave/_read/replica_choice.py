@@ -30,7 +30,7 @@ class ReplicaChoice:
         followers = [broker for broker in partition.isr if metadata.rack_of(broker) == rack]
         if not followers:
             return None
-        # The index of the partition spreads the partitions over the followers of the rack.
+        # Different partitions choose different followers, so that the rack shares the load.
         return metadata.endpoint_of(followers[(name.partition + self._failures) % len(followers)])
 
     def follower_failed(self, now: float) -> None:
