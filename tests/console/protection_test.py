@@ -8,6 +8,7 @@ import threading
 from console_harness import Api, BrowserTest, Console, encoded
 import test_main
 from conclave_cluster import CONCLAVE, Cluster, run
+from oidc_provider import Provider
 from waiting import wait_until
 
 ACL = {"resourceType": "RESOURCE_TYPE_TOPIC", "name": "*", "principal": "User:reader", "host": "*", "operation": "ACL_OPERATION_ALL"}
@@ -129,6 +130,24 @@ class ProtectionTest(BrowserTest):
         self.page.expect("Log out temporary")
         self.cluster.must("user", "remove", "temporary")
         self.page.expect("Log in to Conclave")
+
+    def test_a_login_with_a_token_works_unless_it_has_expired(self):
+        provider = Provider(os.path.join(self.cluster.dir, "provider.key"))
+        keys = os.path.join(self.cluster.dir, "keys.json")
+        with open(keys, "w", encoding="utf-8") as file:
+            file.write(provider.key_set())
+        self.cluster.kill("broker-1", signal="TERM")
+        self.cluster.configure("broker-1", "tls.dir", f'oidc.issuer = "https://id.example"\noidc.audience = "conclave"\n'
+                               f'oidc.keys.file = "{keys}"\ntls.dir')
+        self.cluster.restart("broker-1")
+        self.visit("/topics/open")
+        self.page.click("Use a token")
+        self.page.fill("OIDC token", provider.token(3600, user="reader"))
+        self.page.click("Log in")
+        self.page.expect("the open record")
+        self.page.click("Log out ")
+        self.page.expect("Log in to Conclave")
+        self.assertEqual(Api(self.console.url).call("LogIn", {"token": provider.token(-3600)})[0], 401)
 
     def test_a_read_only_console_changes_nothing(self):
         console = Console(self.cluster, "--read-only")
