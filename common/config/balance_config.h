@@ -15,6 +15,8 @@ struct BalanceConfig {
   Duration gone_time = Duration::Seconds(30 * 60);
   // The balancer fills no disk above this, and moves replicas away from fuller ones.
   int max_disk_percent = 80;
+  // A move that is not needed for safety stays this far below max_disk_percent.
+  static constexpr int kFillMarginPercent = 5;
 };
 
 }  // namespace conclave

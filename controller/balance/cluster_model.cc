@@ -9,7 +9,7 @@ namespace conclave::controller {
 namespace {
 
 // The part of a disk that Fill::kWithMargin leaves free below the limit.
-constexpr double kFillMargin = 0.05;
+constexpr double kFillMargin = BalanceConfig::kFillMarginPercent / 100.0;
 
 }  // namespace
 

@@ -78,7 +78,7 @@ TEST_F(HardGoalsTest, RelievesAFullDiskAndFillsNoOther) {
   AddPartitions(20, {1});
   ASSERT_TRUE(Settle());
   EXPECT_LE(BytesByDisk()[Disk(2)], 16 * kGiB);
-  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_FULL_DISK), HasSubstr("80 %"));
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_FULL_DISK), HasSubstr("75 %"));
 }
 
 TEST_F(HardGoalsTest, ADirectoryIsEmptiedAfterAnotherMoveOfItsPartition) {

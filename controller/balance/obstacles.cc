@@ -41,7 +41,17 @@ Texts TextsOfMissing(const Broker& broker, const BalanceConfig& config) {
           kSeeHealth};
 }
 
-Texts TextsOf(Obstacles::Cause cause, const Broker& subject, const BalanceConfig& config) {
+std::string DiskLimitText(v1::MoveReason reason, const BalanceConfig& config) {
+  const bool leaves_margin = reason == v1::MOVE_REASON_FULL_DISK ||
+                             reason == v1::MOVE_REASON_LEADERS || reason == v1::MOVE_REASON_LOAD;
+  if (!leaves_margin) return absl::StrCat(config.max_disk_percent, " %");
+  return absl::StrCat(config.max_disk_percent - BalanceConfig::kFillMarginPercent,
+                      " % (balance.disk.max.percent minus ", BalanceConfig::kFillMarginPercent,
+                      ")");
+}
+
+Texts TextsOf(v1::MoveReason reason, Obstacles::Cause cause, const Broker& subject,
+              const BalanceConfig& config) {
   using Cause = Obstacles::Cause;
   const int broker = subject.id.value();
   switch (cause) {
@@ -65,8 +75,9 @@ Texts TextsOf(Obstacles::Cause cause, const Broker& subject, const BalanceConfig
               "Start another broker, or lower the number of replicas with 'conclave topic reassign "
               "TOPIC --replicas N'"};
     case Cause::kNoRoom:
-      return {absl::StrCat("no suitable disk has room below the limit of ", config.max_disk_percent,
-                           " %, with four times log.dir.free.bytes.min left free"),
+      return {absl::StrCat("no suitable disk has room below the limit of ",
+                           DiskLimitText(reason, config),
+                           ", with four times log.dir.free.bytes.min left free"),
               "Add a broker or a disk, delete records, or raise balance.disk.max.percent"};
     case Cause::kBrokerMissing:
       break;
@@ -89,7 +100,7 @@ std::vector<v1::BlockedMoves> Obstacles::Describe(const MetadataContents& metada
     blocked.set_reason(reason);
     blocked.set_broker_id(broker.value());
     std::tie(*blocked.mutable_cause(), *blocked.mutable_next_step()) =
-        TextsOf(cause, metadata.brokers.at(broker), config);
+        TextsOf(reason, cause, metadata.brokers.at(broker), config);
     blocked.set_partitions(static_cast<int32_t>(partitions.size()));
     for (size_t i = 0; i < std::min(partitions.size(), kMaxExamples); ++i)
       blocked.add_examples(PartitionName(metadata, partitions[i]));
