@@ -12,6 +12,7 @@
 #include "common/error/status_macros.h"
 #include "common/metadata/acl.h"
 #include "common/security/access/audited_json.h"
+#include "common/security/access/console_client_id.h"
 #include "common/security/access/request_size.h"
 #include "common/security/scram/scram_keys.h"
 
@@ -32,6 +33,13 @@ constexpr int kMaxExplainedDenials = 100;
 
 std::string UserOf(const Login& login) {
   return login.principal.substr(login.principal.find(':') + 1);
+}
+
+// A console without logins must go on working while its cluster is being secured.
+Mode ModeFor(const RequestContext& client, Mode mode_of_node) {
+  const bool is_console_user =
+      client.client_id == kConsoleClientId && client.login.proof != Login::Proof::kNone;
+  return mode_of_node == Mode::kLogOnly && is_console_user ? Mode::kEnforced : mode_of_node;
 }
 
 v1::ErrorCode DenialCodeOf(v1::ResourceType type) {
@@ -68,6 +76,7 @@ RuleGuard::RuleGuard(SecurityContext& shared, const MethodRule& rule, const Requ
               .listener = client.listener,
               .peer = client.peer},
       host_(HostOfPeer(client.peer)),
+      mode_(ModeFor(client, shared.mode)),
       reported_version_(shared.policy.version()) {}
 
 void RuleGuard::Refresh() {
@@ -113,7 +122,7 @@ absl::Status RuleGuard::LoginState() {
 }
 
 absl::Status RuleGuard::Deny(absl::Status error, AuditEvent event) {
-  const bool is_enforced = shared_.mode == Mode::kEnforced;
+  const bool is_enforced = mode_ == Mode::kEnforced;
   ++shared_.denials;
   event.outcome = is_enforced ? "denied" : "would-deny";
   event.method = rule_.name();
@@ -130,7 +139,7 @@ AclSet::Request RuleGuard::RequestFor(v1::AclOperation operation, v1::ResourceTy
 
 absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   if (absl::Status outdated = shared_.policy.outdated(); !outdated.ok()) {
-    return shared_.mode == Mode::kEnforced ? outdated : absl::OkStatus();
+    return mode_ == Mode::kEnforced ? outdated : absl::OkStatus();
   }
   if (explained_denials_ == kMaxExplainedDenials) {
     return Deny(MakeError(DenialCodeOf(request.type), "the user lacks the permission"),
@@ -168,10 +177,10 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
 
 absl::Status RuleGuard::Check(v1::AclOperation operation, v1::ResourceType type,
                               std::string_view name) {
-  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  if (mode_ == Mode::kOpen) return absl::OkStatus();
   // CheckCall() writes this error to the audit log.
   if (absl::Status login = LoginState(); !login.ok())
-    return shared_.mode == Mode::kEnforced ? login : absl::OkStatus();
+    return mode_ == Mode::kEnforced ? login : absl::OkStatus();
   const AclSet::Request request = RequestFor(operation, type, name);
   if (client_.login.is_admin || security_->acls->Allows(request)) return absl::OkStatus();
   return DenyByAcls(request);
@@ -182,13 +191,13 @@ absl::Status RuleGuard::CheckItem(std::string_view name) {
 }
 
 bool RuleGuard::Allows(v1::AclOperation operation, v1::ResourceType type, std::string_view name) {
-  if (shared_.mode != Mode::kEnforced) return true;
+  if (mode_ != Mode::kEnforced) return true;
   return LoginState().ok() &&
          (client_.login.is_admin || security_->acls->Allows(RequestFor(operation, type, name)));
 }
 
 absl::Status RuleGuard::CheckProducer() {
-  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  if (mode_ == Mode::kOpen) return absl::OkStatus();
   Refresh();
   if (security_->acls->AllowsSome(RequestFor(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, "")))
     return absl::OkStatus();
@@ -214,12 +223,12 @@ absl::Status RuleGuard::CheckRole() {
 }
 
 absl::Status RuleGuard::CheckCall() {
-  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  if (mode_ == Mode::kOpen) return absl::OkStatus();
   absl::Status caller = LoginState();
   if (caller.ok()) caller = CheckRole();
   // In the mode kLogOnly, the stream stays open, and each message leads here. The log must not get
   // a line for each.
-  if (!caller.ok() && shared_.mode == Mode::kLogOnly && shared_.clock.Now() < next_log_)
+  if (!caller.ok() && mode_ == Mode::kLogOnly && shared_.clock.Now() < next_log_)
     return absl::OkStatus();
   if (!caller.ok()) {
     next_log_ = shared_.clock.Now() + AuditLog::kPeriod;
@@ -248,7 +257,7 @@ absl::Status RuleGuard::CheckSize(const google::protobuf::Message& message) {
 }
 
 absl::Status RuleGuard::CheckMessage(const google::protobuf::Message& message) {
-  if (shared_.mode == Mode::kOpen) return absl::OkStatus();
+  if (mode_ == Mode::kOpen) return absl::OkStatus();
   explained_denials_ = 0;
   RETURN_IF_ERROR(CheckCall());
   RETURN_IF_ERROR(CheckSize(message));

@@ -19,7 +19,8 @@
 namespace conclave::security {
 
 // The one place that decides whether a client may do something, for gRPC, Kafka's protocol and
-// HTTP. See CallGuard for the methods. In the mode kLogOnly it records denials but returns OK.
+// HTTP. See CallGuard for the methods. In the mode kLogOnly it records denials but returns OK,
+// unless the client is a user of the web console (see kConsoleClientId).
 class RuleGuard : public CallGuard {
  public:
   // `shared` and `rule` must outlive this object.
@@ -33,7 +34,7 @@ class RuleGuard : public CallGuard {
 
   absl::Status CheckCall() override;
   absl::Status CheckMessage(const google::protobuf::Message& message) override;
-  bool CanBeRevoked() const override { return shared_.mode != SecurityConfig::Mode::kOpen; }
+  bool CanBeRevoked() const override { return mode_ != SecurityConfig::Mode::kOpen; }
   bool HaveAclsChanged() override;
 
   std::optional<int64_t> Quota() override;
@@ -61,6 +62,8 @@ class RuleGuard : public CallGuard {
   const MethodRule& rule_;
   RequestContext client_;
   const std::string host_;
+  // The mode for this client.
+  const SecurityConfig::Mode mode_;
 
   // These belong to one version of the metadata.
   uint64_t version_ = 0;

@@ -10,6 +10,7 @@
 #include "common/rpc/raft_methods.h"
 #include "common/rpc/replication_methods.h"
 #include "common/rpc/security_methods.h"
+#include "common/security/access/console_client_id.h"
 #include "common/security/access/gate_testing.h"
 
 namespace conclave::security {
@@ -141,6 +142,19 @@ TEST_F(LogOnlyTest, AllowsEverythingAndRecordsWhatItWouldDeny) {
   EXPECT_THAT(audited_, HasSubstr(R"("outcome":"would-deny","principal":"User:ANONYMOUS")"));
   EXPECT_TRUE(Guard(fetch_)->CheckItem("t").ok());
   EXPECT_THAT(audited_, HasSubstr(R"("outcome":"would-deny","principal":"User:ada")"));
+}
+
+TEST_F(LogOnlyTest, StillChecksTheUsersOfTheConsole) {
+  EXPECT_TRUE(Guard(fetch_, {.client_id = kConsoleClientId})->CheckItem("t").ok());
+  PeerProof proof = WithPassword("ada:secret");
+  proof.client_id = kConsoleClientId;
+  const auto guard = Guard(fetch_, proof);
+  EXPECT_EQ(ErrorCodeOf(guard->CheckItem("t")), v1::TOPIC_AUTHORIZATION_FAILED);
+  EXPECT_FALSE(guard->Allows(v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, "t"));
+  SetAcl(read_);
+  EXPECT_TRUE(guard->CheckItem("t").ok());
+  SetPassword("new");
+  EXPECT_EQ(ErrorCodeOf(guard->CheckCall()), v1::LOGIN_EXPIRED);
 }
 
 }  // namespace

@@ -1,0 +1,13 @@
+#ifndef CONCLAVE_COMMON_SECURITY_ACCESS_CONSOLE_CLIENT_ID_H_
+#define CONCLAVE_COMMON_SECURITY_ACCESS_CONSOLE_CLIENT_ID_H_
+
+namespace conclave::security {
+
+// The client id of the web console. If such a client has logged in, a node enforces its permissions
+// even with security.insecure=true, because the console serves people who cannot reach the node
+// themselves. Any client may use this id, but gains nothing by it.
+inline constexpr char kConsoleClientId[] = "conclave-console";
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_SECURITY_ACCESS_CONSOLE_CLIENT_ID_H_
