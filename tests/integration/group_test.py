@@ -212,6 +212,10 @@ class GroupTest(unittest.TestCase):
         self.assertTrue(result["dry_run"])
         self.assertEqual({o["partition"]: o["committed"] for o in result["offsets"]}, ends)
         self.assertEqual(self.cluster.cli("group", "describe", self.group).returncode, 1)
+        # The group has read nothing of a partition without an offset.
+        self.set_offsets("--to", 3, "--partition", 0)
+        self.set_offsets("--to", "end", "--no-skip")
+        self.assertEqual(self.committed(), {0: 3, 1: 0})
         self.set_offsets("--to", "end")
         self.assertEqual(self.committed(), ends)
         self.assertEqual(self.consume("--from-beginning", "--exit-at-end"), "")

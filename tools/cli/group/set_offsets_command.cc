@@ -72,7 +72,9 @@ absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionI
 
 using Targets = std::map<PartitionIndex, Offset>;
 
-absl::StatusOr<Targets> FindTargets(DataSession& session, const SetOffsetsArguments& arguments) {
+// Also fills `log_starts` for the same partitions.
+absl::StatusOr<Targets> FindTargets(DataSession& session, const SetOffsetsArguments& arguments,
+                                    Targets& log_starts) {
   session.MakeConsumer(client::ResetPolicy::kNone);
   ASSIGN_OR_RETURN(const auto partitions, session.Chosen(arguments.topic, arguments.partitions));
   ASSIGN_OR_RETURN(const auto answers, session.ListOffsets(arguments.topic, partitions,
@@ -81,6 +83,7 @@ absl::StatusOr<Targets> FindTargets(DataSession& session, const SetOffsetsArgume
   for (size_t i = 0; i < answers.size(); ++i) {
     ASSIGN_OR_RETURN(const auto target, TargetIn(arguments, partitions[i], answers[i]));
     targets[partitions[i]] = target;
+    log_starts[partitions[i]] = answers[i].log_start;
   }
   return targets;
 }
@@ -104,10 +107,12 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
   return now;
 }
 
-void KeepLowerOffsets(const GroupNow& group, Targets& targets) {
+// In a partition without a committed offset, the group may not have read any record.
+void KeepLowerOffsets(const GroupNow& group, const Targets& log_starts, Targets& targets) {
   for (auto& [partition, target] : targets) {
     const auto committed = group.committed.find(partition);
-    if (committed != group.committed.end()) target = std::min(target, Offset(committed->second));
+    target = std::min(target, committed == group.committed.end() ? log_starts.at(partition)
+                                                                 : Offset(committed->second));
   }
 }
 
@@ -152,15 +157,16 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
 
 int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
   absl::StatusOr<Targets> targets;
+  Targets log_starts;
   const int looked_up = WithDataSession(globals, [&](DataSession& session) -> int {
-    targets = FindTargets(session, arguments);
+    targets = FindTargets(session, arguments, log_starts);
     return targets.ok() ? kDone : ReportTopicError(globals, arguments.topic, targets.status());
   });
   if (looked_up != kDone) return looked_up;
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto before = FindGroup(session, arguments);
     if (!before.ok()) return Report(before.status());
-    if (arguments.no_skip) KeepLowerOffsets(*before, *targets);
+    if (arguments.no_skip) KeepLowerOffsets(*before, log_starts, *targets);
     if (!arguments.dry_run) {
       const absl::Status committed = Commit(session, arguments, *targets);
       if (!committed.ok()) return Report(committed);
@@ -212,9 +218,9 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
                   "Change only this partition (repeatable; default: all partitions)")
       ->OneValuePerUse()
       ->Check(Range(0, INT32_MAX));
-  command->AddFlag(
-      "--no-skip", arguments->no_skip,
-      "Keep a committed offset that is lower than the new one, so that the group skips no record");
+  command->AddFlag("--no-skip", arguments->no_skip,
+                   "Keep a committed offset that is lower than the new one, so that the group "
+                   "skips no record. A partition without one starts at its beginning");
   command->AddFlag("--dry-run", arguments->dry_run, "Show the new offsets without setting them");
   command->OnParsed([&globals, &run, arguments, to, timestamp] {
     if (to->count() + timestamp->count() == 0) {

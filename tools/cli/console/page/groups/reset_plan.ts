@@ -23,12 +23,12 @@ export function newOffsetOf(result: OffsetResult, target: Target): NewOffset {
   return { topic, partition, offset, logStart };
 }
 
-/** Keeps each committed offset that is lower than the new one, like `conclave offsets set --no-skip`. A partition without one gets the new offset. */
+/** Keeps each committed offset that is lower than the new one, like `conclave offsets set --no-skip`. A partition without one starts at its beginning. */
 export function withoutSkips(plan: NewOffset[], partitions: PartitionLag[]) {
   const committed = new Map(partitions.map((row) => [`${row.topic}/${row.partition}`, row.committed]));
   return plan.map((row) => ({
     ...row,
-    offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? Infinity)),
+    offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? row.logStart)),
   }));
 }
 

@@ -17,8 +17,8 @@ test("an offset must be in the log", () => {
     assert.throws(() => newOffsetOf(answer("50"), { kind: "offset", offset }), /from 10 to 50/);
 });
 
-test("a partition that is further behind keeps its offset", () => {
-  const plan = [0, 1, 2].map((partition) => ({ topic: "t", partition, offset: 30, logStart: 0 }));
+test("a partition keeps a lower offset, and one without an offset starts at its beginning", () => {
+  const plan = [0, 1, 2].map((partition) => ({ topic: "t", partition, offset: 30, logStart: partition * 5 }));
   const partitions = [
     { topic: "t", partition: 0, committed: "0" },
     { topic: "t", partition: 1, committed: "40" },
@@ -26,6 +26,6 @@ test("a partition that is further behind keeps its offset", () => {
   ];
   assert.deepEqual(
     withoutSkips(plan, partitions).map((row) => row.offset),
-    [0, 30, 30],
+    [0, 30, 10],
   );
 });

@@ -16,7 +16,7 @@ export function ResetPreview({ plan, group }: { plan: NewOffset[]; group: GroupD
   const skipped = sum(rows.map((row) => Math.max(0, row.change)));
   const effect = ({ before, change }: (typeof rows)[0]) =>
     before === undefined && change === 0 ? (
-      "Starts here"
+      "Starts at the beginning"
     ) : change < 0 ? (
       `Reads ${number(-change)} again`
     ) : change > 0 ? (
