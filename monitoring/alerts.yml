@@ -173,7 +173,8 @@ groups:
           description: >-
             The node is down, or Prometheus cannot reach its http.listener. No other alert watches
             this node meanwhile. Run 'conclave cluster health' to see whether the node works.
-            If it does, check http.listener in its configuration, and the firewall.
+            If it does, check http.listener in its configuration, and the firewall. If this is a
+            web console, it also needs a broker that checks the login of Prometheus.
 
       # --- The balancer
       - alert: ConclaveMovesBlocked
@@ -409,7 +410,8 @@ groups:
           description: >-
             After that time, nobody can connect to the node. Run 'conclave cert renew' and copy the
             new files to the node; it needs no restart. If the file is ca.crt, the help of
-            'conclave cert trust' shows how to replace the authority.
+            'conclave cert trust' shows how to replace the authority. For a web console, create a
+            new certificate with 'conclave cert server'.
 
       - alert: ConclaveTlsReloadFails
         expr: conclave_tls_reload_failing == 1
@@ -419,7 +421,8 @@ groups:
           summary: "{{ $labels.instance }} cannot use its new TLS files"
           description: >-
             The node still works with its previous certificate, but it would not start again.
-            Run 'conclave cluster health' to see the file and the reason.
+            Run 'conclave cluster health' to see the file and the reason. For a web console, read
+            its log instead.
 
       - alert: ConclaveConnectionsRefused
         expr: >-
@@ -463,6 +466,29 @@ groups:
           description: >-
             Tokens with a new key are refused, and the node would not start again. Run
             'conclave cluster health' to see the file and the reason.
+
+      # --- The web console
+      - alert: ConclaveConsoleLoginsFail
+        # One address can try the password of one user 0.2 times a second.
+        expr: rate(conclave_console_failed_logins_total[5m]) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Logins to the console at {{ $labels.instance }} keep failing"
+          description: >-
+            Somebody probably guesses passwords. The log of the console names the addresses. Run
+            'conclave user list' to see the users.
+
+      - alert: ConclaveConsoleOverloaded
+        expr: rate(conclave_console_refused_requests_total[5m]) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The console at {{ $labels.instance }} refuses requests"
+          description: >-
+            Its users see old data, or cannot log in. Run 'conclave cluster health' to see whether
+            the cluster answers slowly. If it is healthy, somebody sends very many requests to the
+            console.
 
       # --- Processes
       - alert: ConclaveUpgradeNotFinished

@@ -459,6 +459,30 @@ tests:
         eval_time: 13m
         exp_samples: [{labels: '{alertname="ConclaveLoginsFail", instance="b1"}', value: 1}]
 
+  - name: Logins to a console fail for 10 minutes
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_console_failed_logins_total{job="conclave-console", instance="w1"}', values: 0+3x80}
+      - {series: 'conclave_console_failed_logins_total{job="conclave-console", instance="w2"}', values: 0+1x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 14m
+        exp_samples: [{labels: '{alertname="ConclaveConsoleLoginsFail", instance="w1"}', value: 1}]
+
+  - name: A console refuses requests for 10 minutes
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_console_refused_requests_total{job="conclave-console", instance="w1"}', values: 0+3x80}
+      - {series: 'conclave_console_refused_requests_total{job="conclave-console", instance="w2"}', values: 0+1x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 14m
+        exp_samples: [{labels: '{alertname="ConclaveConsoleOverloaded", instance="w1"}', value: 1}]
+
   - name: The audit log loses lines
     interval: 15s
     input_series:

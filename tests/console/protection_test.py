@@ -94,6 +94,40 @@ class ProtectionTest(BrowserTest):
         [result] = reader.call("ReadRecords", read_request("secret"))[1]["ranges"]
         self.assertEqual((result["error"]["code"], result["records"]), ("TOPIC_AUTHORIZATION_FAILED", []))
 
+    def test_a_session_gains_no_permission_if_the_nodes_become_insecure(self):
+        cluster = Cluster(controllers=1, brokers=1, secure=True)
+        self.addCleanup(cluster.close)
+        cluster.must("topic", "create", "open")
+        cluster.must("user", "add", "nobody", stdin="password")
+        console = Console(cluster)
+        self.addCleanup(console.close)
+        api = Api(console.url)
+        api.log_in("nobody", "password")
+        for node in ("controller-1", "broker-1"):
+            cluster.kill(node, signal="TERM")
+            cluster.configure(node, "tls.dir", "security.insecure = true\ntls.dir")
+            cluster.restart(node)
+        wait_until(lambda: api.call("GetHealth")[0] in (200, 403), "the console reaches the nodes again")
+        for method, request in {**CHANGES, "ReadRecords": read_request("open"), "DescribeUsers": {}}.items():
+            self.assertIn("AUTHORIZATION_FAILED", json.dumps(api.call(method, request)), method)
+
+    def test_the_metrics_need_the_permission_to_describe_the_cluster(self):
+        console = Console(self.cluster)
+        self.addCleanup(console.close)
+        self.api_of("reader", console).call("GetHealth")
+
+        def scrape(user, password):
+            # Prometheus may use an address that is none of the console's names.
+            headers = {"Host": "10.0.0.1:7500", "Authorization": "Basic " + encoded(f"{user}:{password}")}
+            return Api(console.url).request("GET", "/metrics", headers=headers)
+
+        refusals = [Api(console.url).request("GET", "/metrics"), scrape("admin", "wrong"), scrape("reader", self.passwords["reader"])]
+        self.assertEqual([(each.status, b"conclave_console" in each.body) for each in refusals], [(401, False), (401, False), (403, False)])
+        self.assertIn("Basic", refusals[0].headers["WWW-Authenticate"])
+        lines = scrape("admin", self.passwords["admin"]).body.decode().splitlines()
+        for line in ("sessions 1", "failed_logins_total 1", 'request_errors_total{method="GetHealth",code="CLUSTER_AUTHORIZATION_FAILED"} 1'):
+            self.assertIn("conclave_console_" + line, lines)
+
     def test_the_page_works_for_a_user_with_few_permissions(self):
         self.visit("/topics/open")
         self.page.log_in("reader", "wrong")
@@ -189,6 +223,7 @@ class ProtectionTest(BrowserTest):
             """, console.url + "/api/CreateTopics", json.dumps(CHANGES["CreateTopics"]))
         self.assertEqual(outcomes[0], "rejected")
         self.assertEqual(cluster.topics(), {})
+        self.assertEqual([Api(console.url).request("GET", "/metrics", headers=headers).status for headers in ({}, {"Host": "evil.example"})], [200, 403])
         self.page.errors()
 
     def test_with_tls_the_names_of_the_certificate_work(self):
@@ -202,6 +237,8 @@ class ProtectionTest(BrowserTest):
         self.assertIn("; Secure", api.log_in("admin", self.passwords["admin"]).headers["Set-Cookie"])
         statuses = [api.request("GET", "/", headers={"Host": host}).status for host in ("console.example", "alias.example:8443", "other.example")]
         self.assertEqual(statuses, [200, 200, 403])
+        metrics = api.request("GET", "/metrics", headers={"Authorization": "Basic " + encoded("admin:" + self.passwords["admin"])})
+        self.assertIn(f'conclave_tls_certificate_expiry_timestamp_seconds{{file="{directory}/tls.crt"}}', metrics.body.decode())
         self.assertEqual(Api(console.url).request("GET", "/").status, 400)
         self.page.open(console.url)
         self.page.log_in("admin", self.passwords["admin"])

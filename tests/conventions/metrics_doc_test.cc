@@ -17,8 +17,9 @@
 #include "common/metrics/process_metrics.h"
 #include "common/rpc/request_metrics.h"
 #include "common/security/node/security_runtime.h"
-#include "common/tls/node/node_tls.h"
+#include "common/tls/node/tls_metrics.h"
 #include "controller/server/controller_metrics.h"
+#include "tools/cli/console/server/console_metrics.h"
 
 namespace conclave {
 namespace {
@@ -44,7 +45,7 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::DirectoryMetrics(),
         broker::GroupMetrics(), broker::PartitionMetrics(), broker::TransactionMetrics(),
         kafka::KafkaMetrics(), controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
-        security::SecurityMetrics()}) {
+        security::SecurityMetrics(), tools::console::ConsoleMetrics::Definitions()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

@@ -14,27 +14,11 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/tls/node/node_checks.h"
+#include "common/tls/node/tls_metrics.h"
 #include "common/tls/tls_material.h"
-#include "common/transport/connection_counters.h"
 
 namespace conclave {
 namespace {
-
-constexpr Metric kCertificateExpiry{
-    "conclave_tls_certificate_expiry_timestamp_seconds", MetricType::kGauge,
-    "When the certificate in a file expires, in seconds since 1970, by file."};
-constexpr Metric kLifetimeOfCertificate{
-    "conclave_tls_certificate_lifetime_seconds", MetricType::kGauge,
-    "The whole time for which the certificate in a file is valid, in seconds, by file."};
-constexpr Metric kReloadFailing{
-    "conclave_tls_reload_failing", MetricType::kGauge,
-    "1 if the node cannot use its present TLS files and keeps the previous ones, otherwise 0."};
-constexpr Metric kFailedHandshakes{"conclave_tls_handshake_failures_total", MetricType::kCounter,
-                                   "The number of TLS handshakes that have failed."};
-constexpr Metric kClosedBeforeLogin{
-    "conclave_connections_refused_total", MetricType::kCounter,
-    "The number of connections that the node has refused before their login, by reason: rate (too "
-    "many from one address), timeout, evicted (to make room for others), or plain_text."};
 
 using FilesByListener = std::map<std::string, std::shared_ptr<TlsFiles>>;
 
@@ -89,13 +73,6 @@ void WarnOfExpiry(const FilesByListener& files) {
 }
 
 }  // namespace
-
-std::span<const Metric* const> TlsMetrics() {
-  static constexpr const Metric* kAll[] = {&kCertificateExpiry, &kLifetimeOfCertificate,
-                                           &kReloadFailing, &kFailedHandshakes,
-                                           &kClosedBeforeLogin};
-  return kAll;
-}
 
 absl::StatusOr<std::unique_ptr<NodeTls>> NodeTls::Create(
     const SecurityConfig& config, const NodeName& node,
@@ -197,25 +174,9 @@ void NodeTls::Describe(v1::NodeSecurity& security) const {
 
 void NodeTls::AddMetrics(MetricSamples& samples) const {
   if (files_.empty()) return;
-  for (const auto& [path, certificate] : CertificatesInUse(files_)) {
-    samples.Add(kCertificateExpiry,
-                static_cast<double>(SecondsBetween({}, certificate.not_after())), {{"file", path}});
-    samples.Add(
-        kLifetimeOfCertificate,
-        static_cast<double>(SecondsBetween(certificate.not_before(), certificate.not_after())),
-        {{"file", path}});
-  }
-  samples.Add(kReloadFailing, std::ranges::any_of(files_, [](const auto& each) {
-                return !each.second->problem().empty();
-              }));
-  const ConnectionCounters& counters = ProcessConnectionCounters();
-  samples.Add(kFailedHandshakes, static_cast<double>(counters.failed_handshakes));
-  for (const auto& [reason, count] : {std::pair{"rate", &counters.too_frequent},
-                                      {"timeout", &counters.timed_out},
-                                      {"evicted", &counters.evicted},
-                                      {"plain_text", &counters.plain_text}}) {
-    samples.Add(kClosedBeforeLogin, static_cast<double>(*count), {{"reason", reason}});
-  }
+  const bool is_reload_failing =
+      std::ranges::any_of(files_, [](const auto& each) { return !each.second->problem().empty(); });
+  AddTlsMetrics(CertificatesInUse(files_), is_reload_failing, samples);
 }
 
 }  // namespace conclave

@@ -3,7 +3,6 @@
 
 #include <map>
 #include <memory>
-#include <span>
 #include <string>
 #include <thread>
 #include <vector>
@@ -22,9 +21,6 @@
 #include "conclave/v1/health.pb.h"
 
 namespace conclave {
-
-// The metrics that NodeTls::AddMetrics() exports.
-std::span<const Metric* const> TlsMetrics();
 
 // The certificates of one node. If it has any, a thread reloads them every second. Thread-safe.
 class NodeTls {

@@ -21,9 +21,6 @@
 
 namespace conclave::tools::console {
 
-// Quotas and the audit log know the console by this name.
-inline constexpr char kClientId[] = "conclave-console";
-
 // The page asks again soon, so a read must not keep it waiting for long.
 inline constexpr Duration kReadTimeout = Duration::Seconds(4);
 inline constexpr Duration kReadAttemptTimeout = Duration::Seconds(2);

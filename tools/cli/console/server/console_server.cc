@@ -1,5 +1,6 @@
 #include "tools/cli/console/server/console_server.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -8,10 +9,14 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/feature/release.h"
+#include "common/metrics/process_metrics.h"
+#include "common/security/access/console_client_id.h"
+#include "common/tls/node/tls_metrics.h"
 #include "common/tls/tls_files.h"
 #include "common/tls/tls_material.h"
 #include "common/transport/listening_sockets.h"
 #include "conclave/console/console.pb.h"
+#include "glog/logging.h"
 #include "tools/cli/console/api/cluster_connection.h"
 #include "tools/cli/console/api/message_json.h"
 #include "tools/cli/console/api/methods.h"
@@ -61,15 +66,6 @@ void Send(const HttpServer::Respond& respond, HttpResponse response) {
   respond([response = std::move(response)]() mutable { return std::move(response); });
 }
 
-void AnswerOnThread(RequestThreads& threads, const std::string& client,
-                    const HttpServer::Respond& respond, std::function<HttpResponse()> answer) {
-  if (threads.Start(client, [respond, answer = std::move(answer)] { Send(respond, answer()); }))
-    return;
-  Send(respond,
-       ErrorResponse(MakeError(
-           v1::OVERLOADED, "the console has too many running requests; try again in a moment")));
-}
-
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<ConsoleServer>> ConsoleServer::Start(ConsoleOptions options) {
@@ -96,7 +92,7 @@ ConsoleServer::ConsoleServer(ConsoleOptions options, std::shared_ptr<TlsFiles> t
       check_(CheckFor(options_, tls_)) {
   if (options_.cluster.UsesTls()) return;
   const client::ClientConfig config = {.bootstrap = options_.cluster.bootstrap,
-                                       .client_id = kClientId};
+                                       .client_id = security::kConsoleClientId};
   shared_session_ =
       std::make_shared<const Session>(Session{"", std::make_shared<ClusterConnection>(config)});
 }
@@ -120,6 +116,10 @@ void ConsoleServer::Maintain() {
 void ConsoleServer::Handle(const HttpRequest& request, HttpServer::Respond respond) {
   // Probes use the address of the machine, which is none of the console's names.
   if (request.path == "/livez") return Send(respond, {200, "ok\n"});
+  if (request.path == "/metrics") {
+    return AnswerOnThread(logins_, HostOfPeer(request.peer), respond,
+                          [this, request] { return MetricsResponse(MetricsFor(request)); });
+  }
   if (const absl::Status host = check_.CheckHost(request); !host.ok())
     return Send(respond, ErrorResponse(host));
   if (request.path.starts_with(kApiPrefix) || request.method == "POST")
@@ -154,17 +154,63 @@ void ConsoleServer::HandleApi(const HttpRequest& request, HttpServer::Respond re
   });
 }
 
+void ConsoleServer::AnswerOnThread(RequestThreads& threads, const std::string& client,
+                                   const HttpServer::Respond& respond,
+                                   std::function<HttpResponse()> answer) {
+  if (threads.Start(client, [respond, answer = std::move(answer)] { Send(respond, answer()); }))
+    return;
+  metrics_.CountRefusedRequest();
+  Send(respond,
+       ErrorResponse(MakeError(
+           v1::OVERLOADED, "the console has too many running requests; try again in a moment")));
+}
+
+absl::StatusOr<std::shared_ptr<ClusterConnection>> ConsoleServer::LogInWithLimit(
+    const HttpRequest& request, const v1::console::LoginRequest& login, bool needs_proof) {
+  const std::string host = HostOfPeer(request.peer);
+  if (absl::Status allowed = login_limit_.BeginAttempt(host, login.user(), clock_.Now());
+      !allowed.ok()) {
+    metrics_.CountFailedLogin();
+    return allowed;
+  }
+  auto cluster = LogIn(options_.cluster, login, needs_proof);
+  if (ErrorCodeOf(cluster.status()) != v1::AUTHENTICATION_FAILED) {
+    login_limit_.Forgive(host, login.user(), clock_.Now());
+    return cluster;
+  }
+  metrics_.CountFailedLogin();
+  // The audit logs of the brokers have only the console's address.
+  LOG_EVERY_T(WARNING, 5) << "a login from " << host << " has failed";
+  return cluster;
+}
+
+absl::StatusOr<std::string> ConsoleServer::MetricsFor(const HttpRequest& request) {
+  if (shared_session_ == nullptr) {
+    ASSIGN_OR_RETURN(const auto login, LoginInHeader(request.proof.authorization));
+    // The proof would add a denial to the audit log of each broker for every scrape.
+    ASSIGN_OR_RETURN(const auto cluster, LogInWithLimit(request, login, false));
+    RETURN_IF_ERROR(CheckMayDescribeCluster(*cluster));
+  } else {
+    // Prometheus may use any address, so only a console without logins checks the host name.
+    RETURN_IF_ERROR(check_.CheckHost(request));
+  }
+  MetricSamples samples;
+  metrics_.AddTo(samples, sessions_.size());
+  AddProcessMetrics(samples);
+  if (tls_ != nullptr) {
+    const auto material = tls_->material();
+    AddTlsMetrics(
+        {{tls_->paths().cert_file, std::ranges::min(material->chain, {}, &Certificate::not_after)}},
+        !tls_->problem().empty(), samples);
+  }
+  return samples.ToText();
+}
+
 HttpResponse ConsoleServer::AnswerLogin(const HttpRequest& request) {
   v1::console::LoginRequest login;
   if (const absl::Status parsed = ParseJson(request.body, login); !parsed.ok())
     return ErrorResponse(parsed);
-  const std::string host = HostOfPeer(request.peer);
-  if (const absl::Status allowed = login_limit_.BeginAttempt(host, login.user(), clock_.Now());
-      !allowed.ok())
-    return ErrorResponse(allowed);
-  auto cluster = LogIn(options_.cluster, login, is_beyond_loopback_);
-  if (ErrorCodeOf(cluster.status()) != v1::AUTHENTICATION_FAILED)
-    login_limit_.Forgive(host, login.user(), clock_.Now());
+  auto cluster = LogInWithLimit(request, login, is_beyond_loopback_);
   if (!cluster.ok()) return ErrorResponse(cluster.status());
   const auto session = sessions_.Add(login.user(), *std::move(cluster));
   HttpResponse response = JsonResponse(StateJson(session.get(), true));
@@ -190,7 +236,9 @@ HttpResponse ConsoleServer::AnswerCall(const HttpRequest& request, const Session
                                    "this console is read-only, because it runs with --read-only; "
                                    "use the conclave command for changes"));
   }
+  const MonotonicTime start = clock_.Now();
   auto response = method->second.call(*session.cluster, request.body);
+  metrics_.CountCall(method->first, clock_.Now() - start, response.status());
   return response.ok() ? JsonResponse(*std::move(response)) : ErrorResponse(response.status());
 }
 

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_TOOLS_CLI_CONSOLE_SERVER_CONSOLE_SERVER_H_
 #define CONCLAVE_TOOLS_CLI_CONSOLE_SERVER_CONSOLE_SERVER_H_
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -10,6 +11,8 @@
 #include "common/clock/system_clock.h"
 #include "common/config/endpoint.h"
 #include "common/http/http_server.h"
+#include "conclave/console/console.pb.h"
+#include "tools/cli/console/server/console_metrics.h"
 #include "tools/cli/console/server/login_limit.h"
 #include "tools/cli/console/server/request_check.h"
 #include "tools/cli/console/server/request_threads.h"
@@ -46,10 +49,16 @@ class ConsoleServer {
  private:
   ConsoleServer(ConsoleOptions options, std::shared_ptr<TlsFiles> tls);
 
-  // Handle() and HandleApi() run on the thread of the HTTP server. The others run on a request's
-  // thread.
+  // These run on the thread of the HTTP server.
   void Handle(const HttpRequest& request, HttpServer::Respond respond);
   void HandleApi(const HttpRequest& request, HttpServer::Respond respond);
+  void AnswerOnThread(RequestThreads& threads, const std::string& client,
+                      const HttpServer::Respond& respond, std::function<HttpResponse()> answer);
+
+  // These run on a request's thread.
+  absl::StatusOr<std::shared_ptr<ClusterConnection>> LogInWithLimit(
+      const HttpRequest& request, const v1::console::LoginRequest& login, bool needs_proof);
+  absl::StatusOr<std::string> MetricsFor(const HttpRequest& request);
   HttpResponse AnswerLogin(const HttpRequest& request);
   HttpResponse AnswerCall(const HttpRequest& request, const Session& session);
   // `session` is nullptr before the login.
@@ -62,6 +71,7 @@ class ConsoleServer {
   const SystemClock clock_{};
   SessionTable sessions_{clock_};
   LoginLimit login_limit_;
+  ConsoleMetrics metrics_;
   // The session of everybody if the cluster has no logins. Otherwise it is nullptr.
   std::shared_ptr<const Session> shared_session_;
   // Logins have their own limits, so that strangers cannot use up the threads of users.

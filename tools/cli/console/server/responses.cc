@@ -58,6 +58,12 @@ HttpResponse ErrorResponse(const absl::Status& error) {
   return response;
 }
 
+HttpResponse MetricsResponse(const absl::StatusOr<std::string>& text) {
+  if (text.ok()) return ProtectedResponse(200, *text, "text/plain; version=0.0.4; charset=utf-8");
+  return ProtectedResponse(HttpStatusOf(text.status()), ToValidUtf8(Describe(text.status())) + "\n",
+                           "text/plain; charset=utf-8");
+}
+
 HttpResponse PageResponse(const std::string& path) {
   if (path == "/console.js") return ProtectedResponse(200, kPageScript, "text/javascript");
   if (path == "/console.css") return ProtectedResponse(200, kPageStyles, "text/css");

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "common/http/http_server.h"
 
 namespace conclave::tools::console {
@@ -14,6 +15,9 @@ HttpResponse JsonResponse(std::string json);
 
 // The body is a v1::Error in JSON. The HTTP status is the closest one for the error.
 HttpResponse ErrorResponse(const absl::Status& error);
+
+// Returns the text for Prometheus, or the error. An error asks for a user and a password.
+HttpResponse MetricsResponse(const absl::StatusOr<std::string>& text);
 
 // Returns a file of the page. Every other path is a view, and gets the page itself.
 HttpResponse PageResponse(const std::string& path);

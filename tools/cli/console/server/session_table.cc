@@ -49,6 +49,11 @@ void SessionTable::RemoveExpired() {
   }
 }
 
+size_t SessionTable::size() {
+  const MutexLock lock(mutex_);
+  return entries_.size();
+}
+
 bool SessionTable::HasExpired(const Entry& entry) const {
   const MonotonicTime now = clock_.Now();
   return now - entry.used_at >= kMaxIdleTime || now - entry.created_at >= kMaxAge;

@@ -42,6 +42,7 @@ class SessionTable {
   std::shared_ptr<const Session> Find(const std::string& id, const std::string& proof);
   void Remove(const std::string& id);
   void RemoveExpired();
+  size_t size();
 
  private:
   struct Entry {
