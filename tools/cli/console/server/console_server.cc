@@ -187,7 +187,8 @@ absl::StatusOr<std::shared_ptr<ClusterConnection>> ConsoleServer::LogInWithLimit
 absl::StatusOr<std::string> ConsoleServer::MetricsFor(const HttpRequest& request) {
   if (shared_session_ == nullptr) {
     ASSIGN_OR_RETURN(const auto login, LoginInHeader(request.proof.authorization));
-    // The proof would add a denial to the audit log of each broker for every scrape.
+    // A scrape skips the search for insecure brokers, because that search adds a denial to the
+    // audit log of each broker.
     ASSIGN_OR_RETURN(const auto cluster, LogInWithLimit(request, login, false));
     RETURN_IF_ERROR(CheckMayDescribeCluster(*cluster));
   } else {
