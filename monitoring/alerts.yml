@@ -61,6 +61,15 @@ groups:
             The broker has kept a copy. Run 'conclave cluster health' to see where, and see 'Records
             were set aside' in docs/emergencies.md.
 
+      - alert: ConclaveTooManyProducers
+        expr: increase(conclave_producer_entries_removed_total{reason="limit"}[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} forgets idempotent producers before they expire"
+          description: >-
+            A late retry of such a producer may be stored twice. Look for an application that creates
+            a new producer for each record, or raise producer.id.max.entries.
+
       # --- Consumer groups
       - alert: ConclaveGroupFallsBehind
         # The second part does not depend on the timestamps that producers have set.

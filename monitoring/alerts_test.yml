@@ -297,6 +297,17 @@ tests:
           - {labels: '{alertname="ConclaveWritesFail", instance="b1"}', value: 1}
           - {labels: '{alertname="ConclaveUnconfirmedLeaders", instance="b1"}', value: 1}
 
+  - name: Producers expire on one broker, and exceed the limit on another
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_producer_entries_removed_total{job="conclave", instance="b1", reason="expired"}', values: 0x3 9x16}
+      - {series: 'conclave_producer_entries_removed_total{job="conclave", instance="b2", reason="limit"}', values: 0x3 9x16}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="ConclaveTooManyProducers", instance="b2"}', value: 1}]
+
   - name: A controller with a full disk, and one that cannot write snapshots
     interval: 15s
     input_series:

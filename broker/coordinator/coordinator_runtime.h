@@ -33,8 +33,8 @@ struct RuntimeOptions {
 
 // The part that all coordinators have in common: loading, appends and their undoing, replies after
 // the commit, reads after a leadership check, timeouts, and the end of the leadership. A subclass
-// adds the rules. One object serves one partition during one leader epoch. It has no I/O, and is
-// not thread-safe.
+// adds the rules. One object serves one partition until it resigns; another may follow in the same
+// leader epoch. It has no I/O, and is not thread-safe.
 //
 // `Types` has these members:
 // - Image: the state. It can be copied, and has `void Apply(const Record&)`.
@@ -49,8 +49,8 @@ class CoordinatorRuntime : public Coordinator {
   using Reply = typename Types::Reply;
   using Action = typename Types::Action;
 
-  // Passes in the state after all records below `epoch_start`. The leader epoch begins at that
-  // offset. The coordinator starts to serve when the high watermark has reached it.
+  // Passes in the state after all records below `epoch_start`. Earlier coordinators wrote
+  // them. The coordinator starts to serve when the high watermark has reached that offset.
   void Load(Image image, Offset epoch_start, Now now) {
     CHECK(state_ != State::kResigned && !epoch_start_);
     state_ = State::kLoading;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -42,157 +43,130 @@ Assignment AssignRanges(const AssignmentProblem& problem) {
   return assignment;
 }
 
-// Returns the previous owner of each partition, if it still subscribes to the topic. If there are
-// several, the first one counts.
-std::map<PartitionId, const std::string*> PreviousOwners(const AssignmentProblem& problem) {
-  std::map<PartitionId, const std::string*> holders;
-  for (const auto& [id, member] : problem.members) {
-    for (const PartitionId& partition : member.before) {
-      const auto topic = problem.topics.find(partition.topic);
-      const bool exists = topic != problem.topics.end() && partition.index.value() < topic->second;
-      if (exists && member.topics.contains(partition.topic)) holders.emplace(partition, &id);
-    }
-  }
-  return holders;
-}
-
-// Assigns one topic. Each subscriber gets the same number of partitions, and some get one more.
-// These are the members with the fewest partitions so far; among equals, those that had more
-// partitions of the topic before.
-void SpreadTopic(TopicId topic, int32_t partitions, const Members& subscribers,
-                 const std::map<PartitionId, const std::string*>& before, Assignment& assignment) {
-  struct Share {
-    const std::string* member;
-    std::vector<PartitionId> had;
-    size_t quota = 0;
-  };
-  std::vector<Share> shares;
-  for (const std::string* member : subscribers) shares.push_back({member, {}, 0});
-  std::vector<PartitionId> open;
-  for (int32_t i = 0; i < partitions; ++i) {
-    const PartitionId id{topic, PartitionIndex(i)};
-    const auto holder = before.find(id);
-    if (holder == before.end()) {
-      open.push_back(id);
-      continue;
-    }
-    std::find_if(shares.begin(), shares.end(), [&](const Share& share) {
-      return share.member == holder->second;
-    })->had.push_back(id);
-  }
-  const size_t floor = static_cast<size_t>(partitions) / shares.size();
-  size_t extra = static_cast<size_t>(partitions) % shares.size();
-  std::vector<Share*> order;
-  for (Share& share : shares) order.push_back(&share);
-  std::stable_sort(order.begin(), order.end(), [&](const Share* a, const Share* b) {
-    const size_t total_a = assignment[*a->member].size();
-    const size_t total_b = assignment[*b->member].size();
-    if (total_a != total_b) return total_a < total_b;
-    return a->had.size() > b->had.size();
-  });
-  for (Share* share : order) {
-    share->quota = floor + (extra > 0 ? 1 : 0);
-    if (extra > 0) --extra;
-  }
-  for (Share& share : shares) {
-    PartitionSet& held = assignment[*share.member];
-    for (size_t i = 0; i < share.had.size(); ++i) {
-      if (i < share.quota) {
-        held.insert(share.had[i]);
-      } else {
-        open.push_back(share.had[i]);
-      }
-    }
-    share.quota -= std::min(share.quota, share.had.size());
-  }
-  auto next = open.begin();
-  for (Share& share : shares) {
-    for (; share.quota > 0; --share.quota) assignment[*share.member].insert(*next++);
-  }
-}
-
-Assignment AssignUniformly(const AssignmentProblem& problem) {
-  Assignment assignment = EmptyAssignment(problem);
-  const auto before = PreviousOwners(problem);
-  for (const auto& [topic, partitions] : problem.topics) {
-    const Members subscribers = SubscribersOf(problem, topic);
-    if (!subscribers.empty()) SpreadTopic(topic, partitions, subscribers, before, assignment);
-  }
-  return assignment;
-}
-
-// Keeps the previous assignment and gives free partitions to the members with the fewest
-// partitions. Then moves single partitions from members with many to members with few, as long as
-// that improves the balance.
-class StickyAssignment {
+// Keeps the previous assignment, and gives free partitions to the members with the fewest. Then
+// moves single partitions as long as that improves the balance. Among equal choices, it takes the
+// one that spreads a topic better. A member is named by its position in the order of the ids.
+class UniformAssignment {
  public:
-  explicit StickyAssignment(const AssignmentProblem& problem)
-      : assignment_(EmptyAssignment(problem)) {
-    const auto before = PreviousOwners(problem);
-    for (const auto& [partition, member] : before) assignment_[*member].insert(partition);
-    std::vector<std::pair<size_t, PartitionId>> open;
-    for (const auto& [topic, partitions] : problem.topics) {
-      subscribers_[topic] = SubscribersOf(problem, topic);
-      if (subscribers_[topic].empty()) continue;
-      for (int32_t i = 0; i < partitions; ++i) {
-        const PartitionId id{topic, PartitionIndex(i)};
-        if (!before.contains(id)) open.emplace_back(subscribers_[topic].size(), id);
-      }
-    }
-    // Assign the partitions with the fewest possible owners first.
-    std::sort(open.begin(), open.end());
-    for (const auto& [choices, partition] : open) {
-      assignment_[*LeastLoaded(subscribers_[partition.topic])].insert(partition);
+  explicit UniformAssignment(const AssignmentProblem& problem) : problem_(problem) {
+    AssignFree(KeepPrevious());
+    while (Balance()) {
     }
   }
 
-  Assignment Balanced() && {
-    while (MoveOne()) {
+  Assignment Result() const {
+    Assignment assignment = EmptyAssignment(problem_);
+    auto share = shares_.begin();
+    for (auto& [id, partitions] : assignment) {
+      for (const auto& [topic, indexes] : (share++)->topics) {
+        for (const PartitionIndex index : indexes) partitions.insert({topic, index});
+      }
     }
-    return std::move(assignment_);
+    return assignment;
   }
 
  private:
-  size_t Load(const std::string& member) const { return assignment_.at(member).size(); }
+  // A move compares only this many topics, so that groups with thousands of topics stay fast.
+  static constexpr int kComparedTopics = 16;
 
-  const std::string* LeastLoaded(const Members& members) const {
-    return *std::min_element(
-        members.begin(), members.end(),
-        [this](const std::string* a, const std::string* b) { return Load(*a) < Load(*b); });
+  struct Share {
+    size_t load = 0;
+    std::map<TopicId, std::vector<PartitionIndex>> topics;
+    // The next search for a move begins after this topic.
+    TopicId cursor;
+  };
+
+  void Give(size_t member, const PartitionId& partition) {
+    shares_[member].topics[partition.topic].push_back(partition.index);
+    ++shares_[member].load;
+  }
+  std::ptrdiff_t CountOf(size_t member, TopicId topic) const {
+    const auto found = shares_[member].topics.find(topic);
+    return found == shares_[member].topics.end() ? 0 : std::ssize(found->second);
+  }
+  size_t LeastLoaded(TopicId topic) const {
+    return std::ranges::min(subscribers_.at(topic), [&](size_t a, size_t b) {
+      if (shares_[a].load != shares_[b].load) return shares_[a].load < shares_[b].load;
+      return CountOf(a, topic) < CountOf(b, topic);
+    });
   }
 
-  // Moves one partition to a member that has at least two fewer than its owner. Tries the members
-  // with the most partitions first. Returns false if no such move is possible.
-  bool MoveOne() {
-    std::vector<const std::string*> fullest;
-    for (const auto& [member, partitions] : assignment_) fullest.push_back(&member);
-    std::stable_sort(
-        fullest.begin(), fullest.end(),
-        [this](const std::string* a, const std::string* b) { return Load(*a) > Load(*b); });
-    for (const std::string* giver : fullest) {
-      const PartitionSet& held = assignment_[*giver];
-      std::optional<PartitionId> gift;
-      const std::string* taker = nullptr;
-      for (auto it = held.rbegin(); it != held.rend();) {
-        const std::string* least = LeastLoaded(subscribers_[it->topic]);
-        if (Load(*least) + 2 <= Load(*giver) && (!taker || Load(*least) < Load(*taker))) {
-          gift = *it;
-          taker = least;
-        }
-        // All partitions of a topic are equally suitable for a move, so check only one of them.
-        const TopicId topic = it->topic;
-        while (it != held.rend() && it->topic == topic) ++it;
+  // Returns the partitions that keep their owner. If a partition had several, the first one counts.
+  PartitionSet KeepPrevious() {
+    PartitionSet kept;
+    for (const auto& [id, subscriber] : problem_.members) {
+      const size_t member = shares_.size();
+      shares_.emplace_back();
+      for (const TopicId topic : subscriber.topics) {
+        if (problem_.topics.contains(topic)) subscribers_[topic].push_back(member);
       }
-      if (!gift) continue;
-      assignment_[*giver].erase(*gift);
-      assignment_[*taker].insert(*gift);
-      return true;
+      for (const PartitionId& partition : subscriber.before) {
+        const auto topic = problem_.topics.find(partition.topic);
+        const bool exists =
+            topic != problem_.topics.end() && partition.index.value() < topic->second;
+        if (exists && subscriber.topics.contains(partition.topic) && kept.insert(partition).second)
+          Give(member, partition);
+      }
     }
-    return false;
+    return kept;
   }
 
-  std::map<TopicId, Members> subscribers_;
-  Assignment assignment_;
+  // The topics with the fewest subscribers come first, because they leave the least choice.
+  void AssignFree(const PartitionSet& kept) {
+    std::set<std::pair<size_t, TopicId>> order;
+    for (const auto& [topic, members] : subscribers_) order.emplace(members.size(), topic);
+    for (const auto& [choices, topic] : order) {
+      for (int32_t i = 0, count = problem_.topics.at(topic); i < count; ++i) {
+        const PartitionId partition{topic, PartitionIndex(i)};
+        if (!kept.contains(partition)) Give(LeastLoaded(topic), partition);
+      }
+    }
+  }
+
+  // Takes partitions from the members with the most, until each has none to give. Returns true if
+  // anything has moved.
+  bool Balance() {
+    std::set<std::pair<size_t, size_t>> givers;
+    for (size_t member = 0; member < shares_.size(); ++member)
+      givers.emplace(shares_[member].load, member);
+    const size_t least = givers.empty() ? 0 : givers.begin()->first;
+    bool has_moved = false;
+    while (!givers.empty() && givers.rbegin()->first >= least + 2) {
+      const size_t giver = givers.extract(std::prev(givers.end())).value().second;
+      if (!MoveOne(giver)) continue;
+      has_moved = true;
+      givers.emplace(shares_[giver].load, giver);
+    }
+    return has_moved;
+  }
+
+  // Moves a partition to a member that has at least two fewer. Returns false if there is none.
+  bool MoveOne(size_t giver) {
+    Share& share = shares_[giver];
+    // A move is the taker's load, the taker's lead in the topic, the taker, and the topic.
+    std::vector<std::tuple<size_t, std::ptrdiff_t, size_t, TopicId>> moves;
+    for (size_t i = 0; i < share.topics.size() && std::ssize(moves) < kComparedTopics; ++i) {
+      const auto next = share.topics.upper_bound(share.cursor);
+      const TopicId topic = share.cursor =
+          (next == share.topics.end() ? share.topics.begin() : next)->first;
+      const size_t taker = LeastLoaded(topic);
+      if (shares_[taker].load + 2 > share.load) continue;
+      moves.emplace_back(shares_[taker].load, CountOf(taker, topic) - CountOf(giver, topic), taker,
+                         topic);
+    }
+    if (moves.empty()) return false;
+    const auto [load, lead, taker, topic] = std::ranges::min(moves);
+    std::vector<PartitionIndex>& indexes = share.topics.at(topic);
+    Give(taker, {topic, indexes.back()});
+    indexes.pop_back();
+    if (indexes.empty()) share.topics.erase(topic);
+    --share.load;
+    return true;
+  }
+
+  const AssignmentProblem& problem_;
+  std::vector<Share> shares_;
+  std::map<TopicId, std::vector<size_t>> subscribers_;
 };
 
 }  // namespace
@@ -217,15 +191,7 @@ const char* AssignorName(Assignor assignor) {
 }
 
 Assignment Assign(Assignor assignor, const AssignmentProblem& problem) {
-  switch (assignor) {
-    case Assignor::kUniform:
-      return AssignUniformly(problem);
-    case Assignor::kRange:
-      return AssignRanges(problem);
-    case Assignor::kSticky:
-      return StickyAssignment(problem).Balanced();
-  }
-  return {};
+  return assignor == Assignor::kRange ? AssignRanges(problem) : UniformAssignment(problem).Result();
 }
 
 }  // namespace conclave::group

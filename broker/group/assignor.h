@@ -17,15 +17,14 @@
 namespace conclave::group {
 
 enum class Assignor {
-  // Spreads each topic evenly over its subscribers. Within this rule, tries to balance the total
-  // number of partitions and to move few of them.
+  // Keeps the previous assignment, and moves a partition only if that improves the balance of the
+  // members' totals (KIP-848). Within this rule, it spreads each topic over its subscribers.
   kUniform,
   // Gives each member a contiguous range of each topic, in the order of member ids. If the same
   // members subscribe to topics with the same number of partitions, partitions with the same number
   // go to the same member.
   kRange,
-  // Keeps the previous assignment. Moves a partition only if that improves the balance of the total
-  // number of partitions.
+  // Gives the same result as kUniform.
   kSticky,
 };
 

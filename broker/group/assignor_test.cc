@@ -189,7 +189,7 @@ TEST(AssignorTest, RandomChangesKeepAllRules) {
         if (alike && assignor != Assignor::kRange) {
           EXPECT_LE(most - least, 1u);
         }
-        if (assignor == Assignor::kSticky) {
+        if (assignor != Assignor::kRange) {
           // No move of a single partition may improve the balance.
           for (const auto& [giver, held] : after) {
             for (const auto& [taker, taken] : after) {
@@ -205,6 +205,30 @@ TEST(AssignorTest, RandomChangesKeepAllRules) {
       }
     }
   }
+}
+
+TEST(AssignorTest, UniformMovesOnlyWhatTheBalanceOfManySmallTopicsNeeds) {
+  AssignmentProblem problem = Alike(6, std::vector<int32_t>(66, 1));
+  AssignmentProblem fewer = problem;
+  for (uint64_t topic = 0; topic < 66; topic += 11) fewer.topics.erase(Topic(topic));
+  TakeOver(problem, Assign(Assignor::kUniform, fewer));
+  EXPECT_EQ(Moved(problem, Assign(Assignor::kUniform, problem)), 0u);
+  TakeOver(problem, Assign(Assignor::kUniform, problem));
+  problem.members["m0"].topics = problem.members["m1"].topics;
+  EXPECT_EQ(Moved(problem, Assign(Assignor::kUniform, problem)), 9u);
+}
+
+TEST(AssignorTest, UniformGivesANewMemberAPartOfEachTopic) {
+  AssignmentProblem problem = Alike(2, {2, 2});
+  TakeOver(problem, Assign(Assignor::kUniform, Alike(1, {2, 2})));
+  EXPECT_EQ(Assign(Assignor::kUniform, problem).at("m2"),
+            (PartitionSet{PartitionOf(0, 1), PartitionOf(1, 1)}));
+}
+
+TEST(AssignorTest, UniformGivesEqualSharesToDifferentSubscriptions) {
+  AssignmentProblem problem = Alike(2, {12, 12});
+  problem.members["m2"].topics.erase(Topic(1));
+  EXPECT_EQ(Assign(Assignor::kUniform, problem).at("m2").size(), 12u);
 }
 
 }  // namespace

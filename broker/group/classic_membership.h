@@ -28,6 +28,8 @@ class ClassicMembership {
   // This append and all later ones have failed, and the speculative image has been rebuilt.
   virtual void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) = 0;
   virtual void Tick(Now now) = 0;
+  // These topics were created or deleted, or have more partitions.
+  virtual void TopicsChanged(const std::set<std::string>& topics, Now now) = 0;
 
   // --- Questions. Those about a group need MemberCount() > 0. ---
 

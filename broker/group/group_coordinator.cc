@@ -73,6 +73,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) UpdateGroup(group, now);
+  ForgetDeletedTopics();
 }
 
 void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
@@ -80,11 +81,11 @@ void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
   StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<PartitionId> gone;
   for (const auto& [partition, offset] : speculative().Find(group)->offsets) {
-    if (deleted_topics_.Contains(partition.topic)) gone.push_back(partition);
+    if (deleted_topics_.contains(partition.topic)) gone.push_back(partition);
   }
   for (const PartitionId& partition : gone) writer.Put(OffsetTombstone(group, partition));
   DropPendingOffsets(writer, group,
-                     [this](const PartitionId& id) { return deleted_topics_.Contains(id.topic); });
+                     [this](const PartitionId& id) { return deleted_topics_.contains(id.topic); });
   if (!gone.empty()) {
     AddAction(LogLine{absl::StrCat("group ", group, ": dropped ", gone.size(),
                                    " committed offsets of deleted topics")});
@@ -226,7 +227,7 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
   std::set<std::string> changed;
   bool any_deleted = false;
   const auto note_deleted = [&](TopicId id) {
-    if (!deleted_topics_.Contains(id)) deleted_topics_.Add(id);
+    deleted_topics_.insert(id);
     any_deleted = true;
   };
   for (const TopicChange& change : changes) {
@@ -252,6 +253,22 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
     }
     if (any_deleted) UpdateGroup(group, now);
   }
+  if (classic_ != nullptr) classic_->TopicsChanged(changed, now);
+  if (any_deleted) ForgetDeletedTopics();
+}
+
+// A broker has up to 50 coordinators, so each keeps only the deleted topics that concern it.
+void GroupCoordinator::ForgetDeletedTopics() {
+  if (deleted_topics_.empty()) return;
+  std::set<TopicId> needed;
+  const auto keep = [&](TopicId id) { needed.insert(deleted_topics_.extract(id)); };
+  for (const GroupImage* image : {&committed(), &speculative()}) {
+    for (const auto& [name, group] : image->groups()) {
+      for (const auto& [partition, offset] : group.offsets) keep(partition.topic);
+      for (const auto& [key, pending] : group.pending) keep(key.first.topic);
+    }
+  }
+  deleted_topics_ = std::move(needed);
 }
 
 // --- Time ---

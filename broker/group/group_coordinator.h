@@ -24,7 +24,6 @@
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
-#include "common/metadata/deleted_topics.h"
 #include "common/random/random.h"
 #include "common/types/ids.h"
 #include "conclave/v1/errors.pb.h"
@@ -150,6 +149,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
 
   // --- group_coordinator.cc ---
   void UpdateAllGroups(Now now);
+  void ForgetDeletedTopics();
   void UpdateGroup(const std::string& group, Now now);
   void ExpireGroups(Now now);
   // Removes a group and returns the number of its committed offsets.
@@ -216,7 +216,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   Random random_;
   ClassicMembership* classic_ = nullptr;
   TopicView topics_;
-  DeletedTopics deleted_topics_;
+  // The deleted topics whose offsets may still have to be removed.
+  std::set<TopicId> deleted_topics_;
 
   std::map<MemberName, Session> sessions_;
   std::map<StreamId, MemberName> streams_;

@@ -135,6 +135,10 @@ class PartitionLog {
   const TransactionIndex& transactions() const { return files_.derived->transactions(); }
   // A restart rebuilds the producers and the transactions from the batches after this offset.
   Offset producers_stored_through() const { return files_.derived->stored_through(); }
+  // See ProducerState::Expire().
+  size_t ExpireProducers(const ProducerState::Expiry& expiry) {
+    return files_.derived->ExpireProducers(expiry);
+  }
   // See TransactionIndex::MarkCommitted().
   void MarkCommitted(Offset high_watermark) { files_.derived->MarkCommitted(high_watermark); }
   uint64_t size_bytes() const;

@@ -446,6 +446,7 @@ void ReplicaSet::EverySecond() {
   if (run_state_.IsRunning() && has_roles_) {
     RetryFailedCreations();
     journal_.Update();
+    producer_expiry_.Tick(environment_.executor.clock().Now());
     if (reporter_.HasDamage()) reporter_.Update();
     if (!logs_.IsMoving()) checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
   }

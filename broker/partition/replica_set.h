@@ -29,6 +29,7 @@
 #include "broker/partition/lifecycle/log_recovery.h"
 #include "broker/partition/lifecycle/log_remover.h"
 #include "broker/partition/lifecycle/partition_remover.h"
+#include "broker/partition/lifecycle/producer_expiry.h"
 #include "broker/partition/lifecycle/replica_opener.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
@@ -74,6 +75,7 @@ class ReplicaSet {
     // The total size of recently appended batches that stay in memory for all partitions.
     size_t tail_bytes = size_t{32} << 20;
     Compactor::Options compaction;
+    ProducerExpiry::Options producers = {};
   };
   struct Environment {
     Transport& transport;
@@ -139,6 +141,7 @@ class ReplicaSet {
   }
   const PartitionStates& partitions() const { return partitions_; }
   const Compactor& compactor() const { return compactor_; }
+  const ProducerExpiry& producer_expiry() const { return producer_expiry_; }
   const DamageRepair& damage_repair() const { return repair_; }
   const FreeSpace& space() const { return opener_.space(); }
   const WriteFailures& write_failures() const { return opener_.write_failures(); }
@@ -243,6 +246,7 @@ class ReplicaSet {
   ReplicaReporter reporter_;
   Compactor compactor_;
   LeadershipLease lease_;
+  ProducerExpiry producer_expiry_{options_.producers, partitions_};
   std::function<void(const MetadataDelta*)> observer_;
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.

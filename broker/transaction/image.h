@@ -3,8 +3,11 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "broker/coordinator/types.h"
@@ -24,14 +27,18 @@ class TransactionImage {
   static bool KnowsKey(std::string_view key) { return ParseKey(key).ok(); }
 
   const std::map<std::string, Transaction>& all() const { return all_; }
-  // The transactional ids of the unfinished transactions, by the producer id of their batches.
-  const std::map<ProducerId, std::string>& unfinished() const { return unfinished_; }
+  // The unfinished transactions: the producer id of their batches, and their transactional id.
+  using Unfinished = std::set<std::pair<ProducerId, std::string>>;
+  const Unfinished& unfinished() const { return unfinished_; }
+  // Returns the transactional ids whose unfinished transaction has this producer id. Only a legacy
+  // id can have more than one; see SharedProducerIds.
+  std::vector<std::string> UnfinishedOf(ProducerId producer) const;
   // Returns nullptr if there is no such id. The pointer is valid until the image changes.
   const Transaction* Find(const std::string& transactional_id) const;
 
  private:
   std::map<std::string, Transaction> all_;
-  std::map<ProducerId, std::string> unfinished_;
+  Unfinished unfinished_;
 };
 
 }  // namespace conclave::transaction

@@ -11,9 +11,11 @@ namespace conclave::transaction {
 
 struct TransactionConfig {
   BrokerId self = kNoBroker;
-  // The partition of __transaction_state, and the leader epoch. They make producer ids unique.
+  // The partition of __transaction_state. It is a part of each producer id.
   int32_t partition = 0;
-  LeaderEpoch leader_epoch;
+  // The coordinator counts its producer ids from here. Each coordinator needs a new random number.
+  // The leader epoch cannot replace it, because several coordinators may run in one epoch.
+  uint64_t first_producer_number = 0;
   Duration max_timeout = Duration::Seconds(15 * 60);
   // An id without an unfinished transaction is removed this long after its last change.
   Duration id_expiration = Duration::Seconds(7 * 24 * 3600);

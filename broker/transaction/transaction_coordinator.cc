@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "broker/transaction/description.h"
 #include "common/error/error.h"
 
@@ -13,6 +14,7 @@ namespace {
 constexpr Duration kRetryAfterUndo = Duration::Milliseconds(500);
 constexpr Duration kLongestExpiryInterval = Duration::Seconds(60);
 constexpr size_t kMaxTombstonesInBatch = 1'000;
+constexpr size_t kMaxTombstoneBytesInBatch = size_t{256} << 10;
 
 // Returns the response to a change that has led to the state `after`.
 Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const Transaction& after,
@@ -50,6 +52,33 @@ TransactionCoordinator::TransactionCoordinator(const TransactionConfig& config, 
       counters_(counters),
       rules_(config) {}
 
+// --- Producer ids that several transactional ids share
+
+void TransactionCoordinator::OnActivated(Now now) {
+  rules_.SetShared(SharedProducerIds(speculative()));
+  for (const auto& [producer, ids] : rules_.shared().owners()) {
+    AddAction(coordinator::LogLine{absl::StrCat(
+        "these transactional ids share the producer id ", producer.value(), ": ",
+        absl::StrJoin(ids, ", "),
+        ". Each gets a new one before its next transaction. If they wrote to the same partition "
+        "under Conclave 0.2.0, committed records may be missing; see docs/upgrading.md")});
+  }
+  OnTick(now);
+}
+
+void TransactionCoordinator::AbortUnsafe(Now now) {
+  // Version 0.2.0 could not read a record with a new cause.
+  for (const std::string& id : rules_.shared().MustAbort(speculative()))
+    Store(id, rules_.Abort(*speculative().Find(id), v1::EPOCH_CAUSE_OPERATOR), now);
+}
+
+bool TransactionCoordinator::EndangersCommit(const Transaction& ending) const {
+  return !*ending.Outcome() &&
+         std::ranges::any_of(
+             speculative().UnfinishedOf(ending.IdOfBatches()),
+             [this](const std::string& id) { return speculative().Find(id)->Outcome() == true; });
+}
+
 // --- Changes
 
 void TransactionCoordinator::Handle(RequestId request, Change change, Now now) {
@@ -60,19 +89,18 @@ void TransactionCoordinator::Handle(RequestId request, Change change, Now now) {
 void TransactionCoordinator::Handle(RequestId request,
                                     const v1::AbortProducerTransactionRequest& abort, Now now) {
   if (!AcceptRequest(request, now)) return;
-  const auto found = speculative().unfinished().find(ProducerId(abort.producer_id()));
-  const Transaction* open =
-      found == speculative().unfinished().end() ? nullptr : speculative().Find(found->second);
-  if (open == nullptr ||
-      (open->IsOngoing() && open->producer.epoch.value() != abort.producer_epoch())) {
-    return AnswerConfirmed({request, absl::OkStatus(), v1::AbortTransactionResponse()}, now);
+  for (const std::string& id : speculative().UnfinishedOf(ProducerId(abort.producer_id()))) {
+    const Transaction& open = *speculative().Find(id);
+    if (open.IsOngoing() && open.producer.epoch.value() != abort.producer_epoch()) continue;
+    v1::AbortTransactionRequest by_id;
+    by_id.set_transactional_id(id);
+    return Apply({request, std::move(by_id), now.mono}, now);
   }
-  v1::AbortTransactionRequest by_id;
-  by_id.set_transactional_id(found->second);
-  Apply({request, std::move(by_id), now.mono}, now);
+  AnswerConfirmed({request, absl::OkStatus(), v1::AbortTransactionResponse()}, now);
 }
 
 void TransactionCoordinator::Apply(Waiting call, Now now) {
+  AbortUnsafe(now);
   const std::string id =
       std::visit([](const auto& each) { return each.transactional_id(); }, call.change);
   auto step = std::visit(
@@ -118,8 +146,10 @@ void TransactionCoordinator::Execute(Deferred deferred, Now now) {
                                                 id, " after its timeout of ",
                                                 decided.timeout.milliseconds(), " ms")});
   } else if (decided.previous && decided.epoch_cause == v1::EPOCH_CAUSE_OPERATOR) {
-    AddAction(coordinator::LogLine{absl::StrCat("aborts the transaction of the transactional id ",
-                                                id, " at the request of an operator")});
+    AddAction(coordinator::LogLine{absl::StrCat(
+        "aborts the transaction of the transactional id ", id,
+        rules_.shared().Contains(decided.previous->id) ? ", whose producer id is not unique"
+                                                       : " at the request of an operator")});
   }
   Advance(id, now);
 }
@@ -178,6 +208,7 @@ void TransactionCoordinator::Advance(const std::string& id, Now now) {
   if (progress.markers == Progress::Markers::kStarted || stored == nullptr ||
       *stored != *transaction)
     return;
+  if (EndangersCommit(*stored)) return ScheduleTick(now.mono + kRetryAfterUndo);
   progress.markers = Progress::Markers::kStarted;
   AddAction(
       WriteMarkers{id,
@@ -192,16 +223,18 @@ void TransactionCoordinator::MarkersWritten(const std::string& transactional_id,
   const auto progress = progress_.find(transactional_id);
   if (progress == progress_.end() || progress->second.number != number) return;
   progress->second.markers = Progress::Markers::kWritten;
+  AbortUnsafe(now);
   Advance(transactional_id, now);
 }
 
 void TransactionCoordinator::OnTick(Now now) {
+  AbortUnsafe(now);
   std::erase_if(progress_, [this](const auto& entry) {
     const Transaction* transaction = speculative().Find(entry.first);
     return transaction == nullptr || !transaction->IsUnfinished();
   });
   EndWaits(now);
-  for (const auto& [producer, id] : std::map(speculative().unfinished())) Advance(id, now);
+  for (const auto& [producer, id] : std::set(speculative().unfinished())) Advance(id, now);
   if (next_expiry_ <= now.mono) ExpireIds(now);
   ScheduleTick(next_expiry_);
 }
@@ -222,13 +255,16 @@ void TransactionCoordinator::EndWaits(Now now) {
 
 void TransactionCoordinator::ExpireIds(Now now) {
   std::vector<coordinator::Record> tombstones;
+  size_t bytes = 0;
+  bool has_more = false;
   for (const auto& [id, transaction] : speculative().all()) {
     const int64_t idle_ms = now.wall.unix_millis() - transaction.changed_at.unix_millis();
     if (transaction.IsUnfinished() || idle_ms < config_.id_expiration.milliseconds()) continue;
     tombstones.push_back(TombstoneOf(id));
-    if (tombstones.size() == kMaxTombstonesInBatch) break;
+    bytes += id.size();
+    has_more = tombstones.size() == kMaxTombstonesInBatch || bytes >= kMaxTombstoneBytesInBatch;
+    if (has_more) break;
   }
-  const bool has_more = tombstones.size() == kMaxTombstonesInBatch;
   next_expiry_ = now.mono + (has_more ? kRetryAfterUndo
                                       : std::clamp(config_.id_expiration, kRetryAfterUndo,
                                                    kLongestExpiryInterval));
@@ -246,8 +282,14 @@ void TransactionCoordinator::Handle(RequestId request,
 void TransactionCoordinator::Handle(RequestId request, const v1::FindTransactionRequest& find,
                                     Now now) {
   if (!AcceptRequest(request, now)) return;
-  const auto found = speculative().unfinished().find(ProducerId(find.producer_id()));
-  Describe(request, found == speculative().unfinished().end() ? nullptr : &found->second, now);
+  const std::vector<std::string> ids = speculative().UnfinishedOf(ProducerId(find.producer_id()));
+  // The caller would abort the records in all partitions that the response does not name.
+  if (ids.size() > 1) {
+    return Refuse(request,
+                  MakeError(v1::CONCURRENT_TRANSACTIONS,
+                            "several unfinished transactions have this producer id; try again"));
+  }
+  Describe(request, ids.empty() ? nullptr : &ids.front(), now);
 }
 
 void TransactionCoordinator::Describe(RequestId request, const std::string* id, Now now) {

@@ -21,9 +21,9 @@ namespace conclave::transaction {
 using coordinator::Now;
 using coordinator::RequestId;
 
-// Coordinates the transactional ids of one partition of __transaction_state, during one leader
-// epoch. TransactionRules decides about each request; this class stores the result, has the markers
-// written, and keeps the time. It has no I/O, and is not thread-safe. See
+// Coordinates the transactional ids of one partition of __transaction_state, until it
+// resigns. TransactionRules decides about each request; this class stores the result, has the
+// markers written, and keeps the time. It has no I/O, and is not thread-safe. See
 // broker/coordinator/README.md for the duties of a driver.
 //
 // A request that arrives while markers are being written waits for them. An error that is final for
@@ -68,7 +68,7 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
     MonotonicTime deadline;
   };
 
-  void OnActivated(Now now) override { OnTick(now); }
+  void OnActivated(Now now) override;
   void Execute(Deferred deferred, Now now) override;
   void Fail(Deferred deferred, const absl::Status& why, Now now) override;
   void OnUndone(coordinator::AppendTicket ticket, std::vector<Deferred> undone,
@@ -87,6 +87,12 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   // Takes the next step for an unfinished transaction: its timeout, its markers, or its completion.
   void Advance(const std::string& id, Now now);
   Progress& ProgressOf(const std::string& id, const Transaction& transaction, Now now);
+  // Aborts the transactions that SharedProducerIds names. An append can fail, so this must precede
+  // every other change.
+  void AbortUnsafe(Now now);
+  // Returns true if the markers of an abort could reach the records of another transactional id
+  // that has the same producer id, and whose commit is decided.
+  bool EndangersCommit(const Transaction& ending) const;
   void EndWaits(Now now);
   void ExpireIds(Now now);
 

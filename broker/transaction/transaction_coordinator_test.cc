@@ -13,7 +13,9 @@ namespace {
 
 class TransactionCoordinatorTest : public testing::Test {
  protected:
-  TransactionCoordinatorTest() { coordinator_.Load({}, Offset(0), now_); }
+  explicit TransactionCoordinatorTest(bool is_empty = true) {
+    if (is_empty) coordinator_.Load({}, Offset(0), now_);
+  }
 
   // Executes the actions, and commits the appends, until nothing is left to do.
   void Drive() {
@@ -136,6 +138,77 @@ TEST_F(TransactionCoordinatorTest, IdsExpireInLimitedBatchesAlsoAfterAFailure) {
   Pass(Duration::Seconds(1));
   EXPECT_TRUE(coordinator_.committed().all().empty());
   EXPECT_EQ(largest_batch_, 1'000u);
+}
+
+// Version 0.2.0 has given one producer id to the transactional ids "id" and "twin".
+class SharedIdTest : public TransactionCoordinatorTest {
+ protected:
+  SharedIdTest() : TransactionCoordinatorTest(/*is_empty=*/false) {}
+
+  void Load(v1::TransactionState own, v1::TransactionState twin) {
+    TransactionImage image;
+    for (const auto& [id, state] : {std::pair("id", own), {"twin", twin}}) {
+      Transaction transaction;
+      transaction.producer = shared_;
+      transaction.timeout = Duration::Seconds(60);
+      transaction.state = state;
+      if (state == v1::TRANSACTION_STATE_PREPARE_COMMIT) transaction.marker = shared_;
+      image.Apply(RecordOf(id, transaction));
+    }
+    coordinator_.Load(image, Offset(0), now_);
+    Drive();
+  }
+  v1::ErrorCode CommitAsBefore(const std::string& id) {
+    v1::EndTransactionRequest request;
+    request.set_transactional_id(id);
+    request.set_producer_id(shared_.id.value());
+    request.set_commit(true);
+    request.set_keeps_epoch(true);
+    replies_.clear();
+    coordinator_.Handle(++last_request_, TransactionCoordinator::Change(request), now_);
+    Drive();
+    return replies_.at(0);
+  }
+  ProducerId IdOf(const std::string& id) { return coordinator_.committed().Find(id)->producer.id; }
+
+  const Producer shared_{ProducerId(kFirstTransactionalProducerId), ProducerEpoch(0)};
+};
+
+TEST_F(SharedIdTest, EachGetsANewIdBeforeItsNextTransaction) {
+  Load(v1::TRANSACTION_STATE_COMPLETE_COMMIT, v1::TRANSACTION_STATE_EMPTY);
+  Init("twin");
+  EXPECT_EQ(CommitAsBefore("id"), v1::NONE);
+  Add();
+  EXPECT_EQ(replies_, Codes{v1::INVALID_PRODUCER_ID_MAPPING});
+  Init();
+  Add();
+  EXPECT_EQ(replies_, Codes{v1::NONE});
+  EXPECT_EQ((std::set{IdOf("id"), IdOf("twin"), shared_.id}).size(), 3u);
+  EXPECT_EQ(CommitAsBefore("id"), v1::PRODUCER_FENCED);
+}
+
+TEST_F(SharedIdTest, BothDecidedCommitsGetTheirMarkers) {
+  Load(v1::TRANSACTION_STATE_PREPARE_COMMIT, v1::TRANSACTION_STATE_PREPARE_COMMIT);
+  EXPECT_EQ(markers_, std::vector(2, TransactionMarker{shared_.id, shared_.epoch, 0, true}));
+}
+
+TEST_F(SharedIdTest, AnOpenTransactionAbortsOnlyAfterTheMarkersOfADecidedCommit) {
+  Load(v1::TRANSACTION_STATE_ONGOING, v1::TRANSACTION_STATE_PREPARE_COMMIT);
+  Pass(Duration::Seconds(1));
+  ASSERT_EQ(markers_.size(), 1u);
+  EXPECT_TRUE(markers_[0].is_commit);
+  coordinator_.MarkersWritten("twin", 0, now_);
+  Pass(Duration::Seconds(1));
+  EXPECT_EQ(markers_.at(1), (TransactionMarker{shared_.id, ProducerEpoch(1), 0, false}));
+  EXPECT_EQ(CommitAsBefore("twin"), v1::NONE);
+  EXPECT_EQ(CommitAsBefore("id"), v1::TRANSACTION_ABORTED);
+}
+
+TEST_F(SharedIdTest, AFailedAbortDoesNotLetTheTransactionCommit) {
+  fails_ = true;
+  Load(v1::TRANSACTION_STATE_ONGOING, v1::TRANSACTION_STATE_COMPLETE_COMMIT);
+  fails_ = false;
+  EXPECT_EQ(CommitAsBefore("id"), v1::TRANSACTION_ABORTED);
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 namespace conclave::transaction {
 namespace {
 
-constexpr size_t kMaxIdBytes = 255;
+constexpr size_t kMaxIdBytes = 4'096;
 
 std::string Named(const std::string& id) { return absl::StrCat("transactional id \"", id, "\""); }
 
@@ -35,11 +35,22 @@ absl::Status Fenced(const std::string& id) {
                                 ". Stop this one, and give each running producer its own id"));
 }
 
+absl::Status NotUnique(const std::string& id) {
+  return MakeError(v1::INVALID_PRODUCER_ID_MAPPING,
+                   absl::StrCat("Conclave 0.2.0 has given the producer id of the ", Named(id),
+                                " to another transactional id, too. Abort the transaction or "
+                                "restart the producer; it then gets a new producer id"));
+}
+
 // Returns the error for a producer whose transaction the coordinator has aborted; otherwise OK.
 absl::Status CheckNotAborted(const Transaction& current, const std::string& id) {
   if (current.epoch_cause == v1::EPOCH_CAUSE_OPERATOR) {
-    return MakeError(v1::TRANSACTION_ABORTED,
-                     absl::StrCat("an operator has aborted the transaction of the ", Named(id)));
+    const bool was_legacy = current.previous && IsLegacyProducer(current.previous->id);
+    return MakeError(
+        v1::TRANSACTION_ABORTED,
+        absl::StrCat(
+            "an operator has aborted the transaction of the ", Named(id),
+            was_legacy ? ", or the coordinator has, because its producer id was not unique" : ""));
   }
   if (current.epoch_cause != v1::EPOCH_CAUSE_TIMEOUT) return absl::OkStatus();
   return MakeError(
@@ -57,7 +68,8 @@ absl::Status CheckProducer(const Transaction* current, const Request& request) {
   if (IsFrom(current->producer, request)) return absl::OkStatus();
   if (IsFrom(current->previous, request)) {
     RETURN_IF_ERROR(CheckNotAborted(*current, id));
-  } else if (current->producer.id.value() != request.producer_id()) {
+  } else if (current->producer.id.value() != request.producer_id() &&
+             !IsLegacyProducer(ProducerId(request.producer_id()))) {
     return MakeError(v1::INVALID_PRODUCER_ID_MAPPING,
                      absl::StrCat("the ", Named(id), " does not belong to producer ",
                                   request.producer_id(), " any more"));
@@ -96,12 +108,15 @@ absl::Status CheckTransactionalId(const std::string& id) {
                                                      kMaxIdBytes, " bytes of UTF-8"));
 }
 
-// Two coordinators never share a partition and a leader epoch.
+// The number fills the 55 bits that the partition and the mark of a unique id leave free.
 Producer TransactionRules::NewProducer() {
-  constexpr int64_t kEpochMask = (1 << 24) - 1;
+  constexpr uint64_t kMark = uint64_t{1} << kUniqueProducerIdBit;
+  constexpr uint64_t kNumbers = uint64_t{1} << (kCoordinatorPartitionShift - 1);
+  const uint64_t number = next_producer_number_++ % kNumbers;
+  const uint64_t bits = number / kMark * kMark * 2 + kMark + number % kMark;
   return {ProducerId(kFirstTransactionalProducerId +
                      (int64_t{config_.partition} << kCoordinatorPartitionShift) +
-                     ((config_.leader_epoch.value() & kEpochMask) << 32) + producers_++),
+                     static_cast<int64_t>(bits)),
           config_.first_epoch};
 }
 
@@ -109,7 +124,9 @@ void TransactionRules::RaiseEpoch(Transaction& transaction, v1::EpochCause cause
   const Producer old = transaction.producer;
   transaction.previous = old;
   transaction.epoch_cause = cause;
-  transaction.producer = old.epoch < kLastEpoch ? Producer{old.id, old.epoch + 1} : NewProducer();
+  // Partitions may remember another producer under a legacy id, even if that one has expired here.
+  const bool keeps_id = old.epoch < kLastEpoch && !IsLegacyProducer(old.id);
+  transaction.producer = keeps_id ? Producer{old.id, old.epoch + 1} : NewProducer();
 }
 
 Transaction TransactionRules::Decide(Transaction ongoing, bool commit,
@@ -147,8 +164,11 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
   }
   const bool is_known = current != nullptr && request.has_producer_id();
   // The instance has not used its present epoch yet, so that one serves as the new one.
-  if (is_known && IsFrom(current->previous, request)) return Step{.must_wait = current->IsEnding()};
-  if (is_known && !IsFrom(current->producer, request)) return Fenced(request.transactional_id());
+  const bool is_behind = is_known && IsFrom(current->previous, request);
+  if (is_behind && !shared_.Contains(current->producer.id))
+    return Step{.must_wait = current->IsEnding()};
+  if (is_known && !is_behind && !IsFrom(current->producer, request))
+    return Fenced(request.transactional_id());
   if (current != nullptr && current->IsEnding()) return Step{.must_wait = true};
   Transaction next = current == nullptr ? Transaction() : *current;
   if (next.IsOngoing()) {
@@ -161,6 +181,7 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
   }
   // An earlier instance must not learn the new epoch.
   if (!is_known) next.previous.reset();
+  if (is_behind) next.previous = current->previous;
   next.timeout = timeout;
   const bool must_wait = next.IsEnding();
   return Step{std::move(next), must_wait};
@@ -182,6 +203,7 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
   }
   RETURN_IF_ERROR(CheckLimits(next, request.transactional_id()));
   if (!next.IsOngoing()) {
+    if (shared_.Contains(next.producer.id)) return NotUnique(request.transactional_id());
     next.state = v1::TRANSACTION_STATE_ONGOING;
     next.number = (next.number + 1) % kTransactionNumbers;
     next.previous.reset();

@@ -4,9 +4,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/transaction/shared_producer_ids.h"
 #include "broker/transaction/transaction.h"
 #include "broker/transaction/transaction_config.h"
 #include "common/types/time.h"
@@ -17,7 +19,7 @@ namespace conclave::transaction {
 // Producers never get a greater epoch. The next one is kept for their last marker.
 inline constexpr ProducerEpoch kLastEpoch{32'766};
 
-// Returns INVALID_REQUEST unless the id has 1 to 255 bytes of UTF-8.
+// Returns INVALID_REQUEST unless the id has 1 to 4,096 bytes of UTF-8.
 absl::Status CheckTransactionalId(const std::string& id);
 
 // What a request does to its transactional id. Without any field, it succeeds without a change.
@@ -30,10 +32,15 @@ struct Step {
 // Decides what each request does to the state of its transactional id (KIP-98, KIP-360, KIP-890).
 // `current` is that state, or nullptr if the id is unknown. An error changes nothing.
 //
-// Not thread-safe. Use one object in each leader epoch, because it draws the producer ids.
+// Not thread-safe.
 class TransactionRules {
  public:
-  explicit TransactionRules(const TransactionConfig& config) : config_(config) {}
+  explicit TransactionRules(const TransactionConfig& config)
+      : config_(config), next_producer_number_(config.first_producer_number) {}
+
+  // No transaction may begin with one of these producer ids.
+  void SetShared(SharedProducerIds shared) { shared_ = std::move(shared); }
+  const SharedProducerIds& shared() const { return shared_; }
 
   absl::StatusOr<Step> Apply(const Transaction* current, const v1::InitTransactionsRequest& request,
                              WallTime now);
@@ -56,7 +63,8 @@ class TransactionRules {
   absl::Status CheckLimits(const Transaction& next, const std::string& id) const;
 
   const TransactionConfig config_;
-  uint32_t producers_ = 0;
+  uint64_t next_producer_number_;
+  SharedProducerIds shared_;
 };
 
 }  // namespace conclave::transaction

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "common/error/error.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::transaction {
 namespace {
@@ -122,6 +123,39 @@ TEST_F(TransactionRulesTest, TheStateSurvivesInItsRecord) {
   const coordinator::Record record = RecordOf("id", *state_);
   EXPECT_EQ(ParseValue(*record.value).value(), *state_);
   EXPECT_EQ(ErrorCodeOf(AdmitRecord(record, kFirstLevel)), v1::UNSUPPORTED_VERSION);
+}
+
+TEST_F(TransactionRulesTest, ALegacyIdIsReplacedAfterItsCommit) {
+  Open();
+  state_->producer.id = ProducerId(kFirstTransactionalProducerId);
+  const Producer old = state_->producer;
+  ASSERT_EQ(End(old, true), v1::NONE);
+  EXPECT_EQ(state_->marker->id, old.id);
+  EXPECT_FALSE(IsLegacyProducer(state_->producer.id));
+  EXPECT_EQ(End(old, true), v1::NONE);
+  EXPECT_TRUE(AdmitRecord(RecordOf("id", *state_), kTransactionLevel).ok());
+}
+
+TEST(ProducerIdTest, EveryNumberGivesANewIdThatNamesItsCoordinator) {
+  v1::InitTransactionsRequest request;
+  request.set_timeout_ms(1);
+  std::set<ProducerId> ids;
+  for (const uint64_t first : {uint64_t{INT32_MAX}, uint64_t{UINT32_MAX}, UINT64_MAX}) {
+    TransactionConfig config;
+    config.partition = 49;
+    config.first_producer_number = first;
+    TransactionRules rules(config);
+    for (int i = 0; i < 2; ++i) {
+      const ProducerId id = rules.Apply(nullptr, request, WallTime())->next->producer.id;
+      EXPECT_TRUE(ids.insert(id).second && !IsLegacyProducer(id));
+      EXPECT_EQ(CoordinatorPartitionOf(id), 49);
+    }
+  }
+}
+
+TEST(TransactionalIdTest, MayBeAsLongAsTheNamesOfFlinkTasks) {
+  EXPECT_TRUE(CheckTransactionalId(std::string(4096, 'f')).ok());
+  EXPECT_FALSE(CheckTransactionalId(std::string(4097, 'f')).ok());
 }
 
 }  // namespace

@@ -1,9 +1,20 @@
 #include "client/admin/security_requests.h"
 
+#include "common/bytes/utf8.h"
+#include "common/error/error.h"
 #include "common/metadata/acl.h"
 #include "common/security/scram/scram_keys.h"
 
 namespace conclave::client {
+
+absl::Status CheckNewPassword(std::string_view password) {
+  // SASL PLAIN separates its fields with zero bytes.
+  if (!IsValidUtf8(password) || password.find('\0') != std::string_view::npos)
+    return MakeError(v1::INVALID_REQUEST, "a password must be a text in UTF-8, without zero bytes");
+  if (password.size() >= 8) return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   "the password is too easy to guess; use at least 8 characters");
+}
 
 v1::UserChange PasswordChange(const std::string& user, std::string_view password) {
   v1::UserChange change;

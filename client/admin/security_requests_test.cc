@@ -17,6 +17,12 @@ TEST(SecurityRequestsTest, APasswordIsHashedForBothMechanisms) {
   EXPECT_EQ(change.SerializeAsString().find("hunter2"), std::string::npos);
 }
 
+TEST(NewPasswordTest, NeedsEightBytesOfText) {
+  EXPECT_FALSE(CheckNewPassword("1234567").ok());
+  EXPECT_FALSE(CheckNewPassword("12345678\xff").ok());
+  EXPECT_TRUE(CheckNewPassword("12345678").ok());
+}
+
 }  // namespace
 
 }  // namespace conclave::client

@@ -183,6 +183,16 @@ const SettingsSchema& BrokerSettings() {
             MillisecondsSetting(
                 "transactional.id.expiration.ms", 7 * 24 * 3600 * 1000, 1, INT64_MAX / 1'000'000,
                 "How long a coordinator remembers a transactional id after its last transaction."),
+            MillisecondsSetting(
+                "producer.id.expiration.ms", 24 * 3600 * 1000, 1000, INT32_MAX,
+                "How long a partition remembers an idempotent producer after its last batch. A "
+                "batch that the producer repeats after this time is stored twice, so keep the "
+                "value above the producers' delivery timeout."),
+            IntegerSetting(
+                "producer.id.max.entries", 1'000'000, 1000, INT32_MAX,
+                "How many producers the broker remembers. A producer counts once for each replica "
+                "to which it has written, and takes up to 400 bytes there. Above the limit, the "
+                "replicas with the most producers forget those that have been idle longest."),
             IntegerSetting(
                 "kafka.transaction.version", 2, 1, 2,
                 "The transaction protocol that the broker offers to Kafka clients. Version 2 "
@@ -245,6 +255,9 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
   config.transaction_max_timeout =
       Duration::Milliseconds(settings.Integer("transaction.max.timeout.ms"));
+  config.producer_id_expiration =
+      Duration::Milliseconds(settings.Integer("producer.id.expiration.ms"));
+  config.producer_entries_max = settings.Integer("producer.id.max.entries");
   config.transactional_id_expiration =
       Duration::Milliseconds(settings.Integer("transactional.id.expiration.ms"));
   config.kafka_transaction_version =

@@ -77,6 +77,9 @@ struct BrokerConfig {
   Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
   Duration transaction_max_timeout = Duration::Seconds(15 * 60);
   Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
+  // How long the replicas remember an idle producer, and how many they remember together.
+  Duration producer_id_expiration = Duration::Seconds(24 * 3600);
+  int64_t producer_entries_max = 1'000'000;
   int kafka_transaction_version = 2;
   // No setting changes this. The simulation begins near the last epoch of transactional producers.
   ProducerEpoch first_producer_epoch;

@@ -4,6 +4,7 @@
 
 #include "common/config/ip_address.h"
 #include "common/metadata/acl.h"
+#include "common/metadata/certificate_subject.h"
 
 namespace conclave {
 namespace {
@@ -110,13 +111,16 @@ bool AclSet::Applies(const Entry& entry, const Request& request) {
 
 AclSet::Found AclSet::Find(const Request& request, bool literal_name) const {
   Found best;
-  for (const std::string_view principal : {request.principal, kAllUsers}) {
+  for (const std::string_view principal : {request.principal, request.subject, kAllUsers}) {
     const Patterns* patterns = FindPatterns(principal, request.type);
     if (patterns == nullptr) continue;
+    // A user whose name only looks like a subject must not get the permissions of that certificate.
+    const bool may_allow =
+        principal == request.subject || !IsSubject(principal.substr(principal.find(':') + 1));
     const auto consider = [&](const ByName::value_type& named, bool prefixed) {
       for (const Entry& entry : named.second) {
         const bool would_win = best.entry == nullptr || (entry.deny && !best.entry->deny);
-        if (would_win && Applies(entry, request))
+        if (would_win && (may_allow || entry.deny) && Applies(entry, request))
           best = {principal, &named.first, prefixed, &entry, request.type};
       }
     };
@@ -136,7 +140,7 @@ AclSet::Found AclSet::FindDeciding(const Request& request) const {
       request.operation == v1::ACL_OPERATION_CREATE && request.type == v1::RESOURCE_TYPE_TOPIC;
   if (found.entry != nullptr || !creates_topic) return found;
   return Find({request.principal, request.host, request.operation, v1::RESOURCE_TYPE_CLUSTER,
-               kClusterResource},
+               kClusterResource, request.subject},
               /*literal_name=*/true);
 }
 
@@ -152,7 +156,7 @@ std::optional<v1::Acl> AclSet::Decide(const Request& request) const {
 }
 
 bool AclSet::AllowsSome(const Request& request) const {
-  for (const std::string_view principal : {request.principal, kAllUsers}) {
+  for (const std::string_view principal : {request.principal, request.subject, kAllUsers}) {
     const Patterns* patterns = FindPatterns(principal, request.type);
     if (patterns == nullptr) continue;
     for (const bool prefixed : {false, true}) {

@@ -28,6 +28,8 @@ class AclSet {
     v1::AclOperation operation;
     v1::ResourceType type;
     std::string_view name;
+    // The second principal of a login with a certificate, such as "User:CN=app,O=shop".
+    std::string_view subject = {};
   };
 
   // Return false if nothing has changed. The ACL must have passed CheckAcl().

@@ -55,18 +55,21 @@ std::vector<v1::Quota> QuotaSet::ToList() const {
 }
 
 std::optional<QuotaSet::Limit> QuotaSet::Find(const std::string& user, const std::string& client_id,
-                                              v1::QuotaKind kind) const {
+                                              v1::QuotaKind kind,
+                                              const std::string& subject) const {
   if (limits_.empty() || kind == v1::QUOTA_KIND_NONE) return std::nullopt;
   using Name = std::optional<std::string>;
-  for (const Name& user_part : {Name(user), Name(""), Name()}) {
+  for (const Name& user_part :
+       {Name(subject.empty() ? user : subject), Name(user), Name(""), Name()}) {
     for (const Name& client_part : {Name(client_id), Name(""), Name()}) {
       const auto found = limits_.find({user_part, client_part});
       if (found == limits_.end()) continue;
       const int64_t limit =
           kind == v1::QUOTA_KIND_PRODUCE ? found->second.first : found->second.second;
       if (limit > 0)
-        return Limit{limit,
-                     {user_part ? Name(user) : Name(), client_part ? Name(client_id) : Name()}};
+        return Limit{
+            limit,
+            {user_part == "" ? Name(user) : user_part, client_part ? Name(client_id) : Name()}};
     }
   }
   return std::nullopt;

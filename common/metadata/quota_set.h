@@ -40,9 +40,10 @@ class QuotaSet {
 
   // Returns the limit that applies to a client. A quota for the user has the highest priority, then
   // the default for users, then a quota without a user. Within each of these, the client id has the
-  // same order of priority.
+  // same order of priority. A quota for the `subject` of the user's certificate precedes all of
+  // them.
   std::optional<Limit> Find(const std::string& user, const std::string& client_id,
-                            v1::QuotaKind kind) const;
+                            v1::QuotaKind kind, const std::string& subject = "") const;
 
   friend bool operator==(const QuotaSet&, const QuotaSet&) = default;
 

@@ -7,13 +7,13 @@
 #include "common/buffer/buffer.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
+#include "common/types/producer_id_ranges.h"
 #include "common/types/time.h"
 
 namespace conclave {
 
-// Producers with a transactional id get ids from this one on. Such an id names the partition of
-// __transaction_state that knows the producer, because batches lack the transactional id.
-inline constexpr int64_t kFirstTransactionalProducerId = int64_t{1} << 62;
+// The id of a transactional producer names the partition of __transaction_state that knows the
+// producer, because batches lack the transactional id.
 inline constexpr int kCoordinatorPartitionShift = 56;
 
 inline bool IsTransactionalProducer(ProducerId id) {
@@ -22,6 +22,14 @@ inline bool IsTransactionalProducer(ProducerId id) {
 inline int32_t CoordinatorPartitionOf(ProducerId id) {
   return static_cast<int32_t>((id.value() - kFirstTransactionalProducerId) >>
                               kCoordinatorPartitionShift);
+}
+
+// Version 0.2.0 could give one producer id to several transactional ids (docs/decisions/0059). Its
+// ids are called *legacy* ids. They lack this bit, which the ids of all later versions have.
+inline constexpr int kUniqueProducerIdBit = 31;
+
+inline bool IsLegacyProducer(ProducerId id) {
+  return IsTransactionalProducer(id) && ((id.value() >> kUniqueProducerIdBit) & 1) == 0;
 }
 
 // The coordinator numbers the transactions of each producer, modulo this value. The numbers tell a

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_RPC_LOGIN_H_
 #define CONCLAVE_COMMON_RPC_LOGIN_H_
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,12 +34,17 @@ struct Login {
   // Set if the client is a node of this cluster. A node needs no ACLs either.
   std::optional<NodeName> node = std::nullopt;
 
+  // The second principal of a user with a certificate, such as "User:CN=app,O=shop".
+  std::string subject = {};
+
   // The login ends when its certificate, password or token is no longer valid. Only the field that
   // matches `proof` is set.
   std::shared_ptr<const PeerCertificate> certificate = nullptr;
   // The stored key of the password.
   std::string password_key = {};
   WallTime token_expiry = {};
+  // Becomes false when the key that has signed the token leaves the node's key set.
+  std::shared_ptr<const std::atomic<bool>> is_token_key_trusted = nullptr;
 };
 
 }  // namespace conclave

@@ -10,6 +10,7 @@ std::string SerializeCaller(const RequestContext& context) {
   v1::Caller caller;
   caller.set_principal(context.login.principal);
   caller.set_is_admin(context.login.is_admin);
+  caller.set_subject(context.login.subject);
   caller.set_client_id(context.client_id);
   caller.set_listener(context.listener);
   caller.set_peer(context.peer);
@@ -23,7 +24,8 @@ void ParseCaller(const std::string& bytes, RequestContext& context) {
     const bool is_anonymous = caller.principal() == kAnonymousPrincipal;
     context.login = {.principal = std::move(*caller.mutable_principal()),
                      .proof = is_anonymous ? Login::Proof::kNone : Login::Proof::kForwarded,
-                     .is_admin = caller.is_admin()};
+                     .is_admin = caller.is_admin(),
+                     .subject = std::move(*caller.mutable_subject())};
   }
   if (!caller.client_id().empty()) context.client_id = std::move(*caller.mutable_client_id());
   if (!caller.listener().empty()) context.listener = std::move(*caller.mutable_listener());

@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "common/tls/kafka_subject.h"
+
 namespace conclave {
 namespace {
 
@@ -80,6 +82,7 @@ std::shared_ptr<const PeerCertificate> PeerVerifier::Verify(const std::string& c
   const CertificateNames names = chain->front().names();
   auto certificate = std::make_shared<PeerCertificate>();
   certificate->common_name = names.common_name;
+  certificate->subject = KafkaSubjectOf(chain->front());
   auto validity = std::make_shared<Validity>(authorities_, *chain, &TlsMaterial::cluster_trust);
   if ((names.node || names.admin_of) && validity->IsValid()) {
     certificate->node = names.node;

@@ -16,6 +16,8 @@ namespace conclave {
 struct PeerCertificate {
   // Empty if the subject has no common name, or several.
   std::string common_name = {};
+  // The whole subject, as Kafka writes it.
+  std::string subject = {};
   // Only an authority of the cluster can certify these two (docs/decisions/0050). They may still
   // name another cluster than the one of this node.
   std::optional<NodeName> node = std::nullopt;

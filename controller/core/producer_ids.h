@@ -14,6 +14,11 @@ namespace conclave::controller {
 // The number of producer ids in a block.
 inline constexpr int32_t kProducerIdBlock = 1000;
 
+// Returns the next producer id of a recovered quorum, whose source has `next` as its next id. Lost
+// changes and other recoveries from the same source may have used further ids. The result therefore
+// lies a large random distance ahead. `random` must differ in each recovery.
+ProducerId SkipProducerIds(ProducerId next, Random& random);
+
 // Reserves a block of producer ids for a broker. No id is ever allocated twice. Ids that the broker
 // does not use are lost. The first id of a cluster is random and at least 2^61. So its producers
 // never get an id that is in batches copied from Kafka, which counts from 0, or from another

@@ -8,11 +8,11 @@
 #include "absl/strings/str_join.h"
 #include "common/error/error.h"
 #include "common/metadata/history_mark.h"
+#include "common/random/random.h"
+#include "controller/core/producer_ids.h"
 
 namespace conclave::controller {
 namespace {
-
-constexpr int64_t kSkippedProducerIds = 1'000'000'000;
 
 // Returns a multiple of kRecoveryEpochStep that is at least half a step greater than `epoch`.
 int32_t Skip(int32_t epoch) {
@@ -39,9 +39,9 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
   contents.recovered_from.push_back(source.history());
   contents.history = {quorum, position};
   contents.RecordChange(source.history(), now.unix_millis());
-  // The time keeps two recoveries from the same source apart.
-  contents.next_producer_id = ProducerId(
-      std::max(source.next_producer_id().value() + kSkippedProducerIds, now.unix_millis() * 1000));
+  // Each recovery has a new random quorum id.
+  Random random = Random(0).Fork(quorum.ToBytes());
+  contents.next_producer_id = SkipProducerIds(source.next_producer_id(), random);
   for (auto& [id, broker] : contents.brokers) broker.fenced = true;
   for (auto& [id, topic] : contents.topics.Edit()) {
     for (Partition& partition : topic.Edit().partitions) {

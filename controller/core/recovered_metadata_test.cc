@@ -132,5 +132,16 @@ TEST_F(RecoveryTest, NobodyIsElectedIfTheLogsHaveTwoHistories) {
   EXPECT_NE(P(topic_).note.find("earlier recovery of the quorum: 1."), std::string::npos);
 }
 
+TEST_F(RecoveryTest, TwoRecoveriesFromOneSourceUseDifferentProducerIds) {
+  Recover();
+  const MetadataImage& source = core.committed();
+  const auto next_id = [&](uint64_t quorum) {
+    return RecoverMetadata(source, QuorumId::FromRandom(6, quorum), source.position(), now.wall)
+        ->next_producer_id.value();
+  };
+  EXPECT_GT(std::min(next_id(1), next_id(2)), source.next_producer_id().value() + 1'000'000'000);
+  EXPECT_GT(std::abs(next_id(1) - next_id(2)), 1'000'000'000);
+}
+
 }  // namespace
 }  // namespace conclave::controller

@@ -11,6 +11,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/metadata/acl.h"
+#include "common/metadata/certificate_subject.h"
 #include "controller/core/batch_builder.h"
 
 namespace conclave::controller {
@@ -47,7 +48,8 @@ absl::StatusOr<Change<v1::CreateAclsResponse>> CreateAcls(const AclSet& acls,
   Change<v1::CreateAclsResponse> change;
   AclSet added;
   for (const v1::Acl& acl : request.acls()) {
-    const absl::Status valid = CheckAcl(acl);
+    absl::Status valid = CheckAcl(acl);
+    if (valid.ok()) valid = CheckSubject(acl.principal().substr(kUserPrefix.size()));
     *change.response.add_errors() = ErrorFromStatus(valid);
     if (valid.ok() && !acls.Contains(acl)) added.Add(acl);
   }
@@ -102,8 +104,13 @@ absl::StatusOr<v1::ExplainAccessResponse> ExplainAccess(const AclSet& acls,
   asked.set_operation(request.operation());
   RETURN_IF_ERROR(CheckAcl(asked));
   const std::string host = CanonicalIpAddress(asked.host()).value_or("");
-  const AclSet::Request question{asked.principal(), host, asked.operation(), asked.resource_type(),
-                                 asked.name()};
+  // The owner of a certificate also has the ACLs of its common name.
+  const std::string name = asked.principal().substr(kUserPrefix.size());
+  RETURN_IF_ERROR(CheckSubject(name));
+  const std::string subject = IsSubject(name) ? asked.principal() : "";
+  const std::string user = std::string(kUserPrefix) + (IsSubject(name) ? CommonNameIn(name) : name);
+  const AclSet::Request question{user,         host,   asked.operation(), asked.resource_type(),
+                                 asked.name(), subject};
   const std::optional<v1::Acl> acl = acls.Decide(question);
   v1::ExplainAccessResponse response;
   response.set_allowed(acl && !acl->deny());

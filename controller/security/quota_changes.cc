@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/metadata/certificate_subject.h"
 #include "controller/core/batch_builder.h"
 
 namespace conclave::controller {
@@ -35,6 +36,7 @@ absl::StatusOr<Change<v1::AlterQuotasResponse>> AlterQuotas(const QuotaSet& quot
     if (asked.has_fetch_bytes_per_second())
       quota.set_fetch_bytes_per_second(asked.fetch_bytes_per_second());
     absl::Status valid = CheckQuota(quota);
+    if (valid.ok() && is_new) valid = CheckSubject(quota.entity().user());
     if (!named.insert(QuotaSet::KeyOf(asked.entity())).second) {
       valid = MakeError(v1::INVALID_REQUEST,
                         "an earlier change of the request is for the same clients");

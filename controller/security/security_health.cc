@@ -8,6 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/metadata/acl.h"
+#include "common/metadata/certificate_subject.h"
 
 namespace conclave::controller {
 namespace {
@@ -90,6 +92,41 @@ void AddAuthorityFindings(const std::vector<SecuredNode>& nodes,
   }
 }
 
+std::string FirstAcls(std::vector<std::string> acls) {
+  constexpr size_t kNamedAcls = 20;
+  const size_t count = acls.size();
+  acls.resize(std::min(count, kNamedAcls));
+  if (count > kNamedAcls) acls.push_back(absl::StrCat("and ", count - kNamedAcls, " more"));
+  return absl::StrJoin(acls, "; ");
+}
+
+void AddSubjectFindings(const AclSet& acls, std::vector<v1::HealthFinding>& findings) {
+  std::vector<std::string> allowing;
+  std::vector<std::string> malformed;
+  for (const v1::Acl& acl : acls.ToList()) {
+    const std::string name = acl.principal().substr(kUserPrefix.size());
+    if (!CheckSubject(name).ok()) {
+      malformed.push_back(ToText(acl));
+    } else if (IsSubject(name) && !acl.deny()) {
+      allowing.push_back(ToText(acl));
+    }
+  }
+  if (!allowing.empty()) {
+    findings.push_back(
+        SecurityWarning(v1::HEALTH_PROBLEM_SUBJECT_ACLS,
+                        "ACLs for subjects give permissions to certificates, which they did not do "
+                        "before version 0.2.1",
+                        FirstAcls(allowing),
+                        "Check them with 'conclave acl list', and remove those that you do not "
+                        "want. If all are right, nothing needs to be done"));
+  }
+  if (malformed.empty()) return;
+  findings.push_back(SecurityWarning(
+      v1::HEALTH_PROBLEM_SUBJECT_ACLS, "ACLs name subjects in a form that matches no certificate",
+      FirstAcls(malformed),
+      "Remove them, and add them again in the form CN=app,O=shop; see docs/security.md"));
+}
+
 void AddInsecureFinding(const std::vector<SecuredNode>& nodes,
                         std::vector<v1::HealthFinding>& findings) {
   std::vector<std::string> insecure;
@@ -137,6 +174,7 @@ std::vector<v1::HealthFinding> FindSecurityProblems(const SecurityMetadata& secu
   for (const SecuredNode& node : nodes) AddFileFindings(node, findings);
   AddInsecureFinding(nodes, findings);
   AddAuthorityFindings(nodes, findings);
+  AddSubjectFindings(*security.acls, findings);
   const bool is_open = std::ranges::none_of(nodes, [](const SecuredNode& node) {
     return node.security->has_tls() || node.security->is_insecure();
   });

@@ -5,6 +5,8 @@
 
 #include <vector>
 
+#include "common/metadata/testing.h"
+
 namespace conclave::controller {
 namespace {
 
@@ -49,6 +51,16 @@ TEST(SecurityHealthTest, WarnsOfExpiryInProportionToTheLifetime) {
   EXPECT_EQ(FindingsOf(security).at(0).what(), "a certificate of broker 1 expires in 8 hours");
   certificate.set_remaining_seconds(-1);
   EXPECT_FALSE(FindingsOf(security).at(0).is_warning());
+}
+
+TEST(SecurityHealthTest, NamesAclsForSubjectsThatAllowSomethingOrCannotMatch) {
+  SecurityMetadata security;
+  for (const char* name : {"app", "CN=app", "CN=app, O=shop"})
+    security.acls.Edit().Add(
+        metadata_testing::AclFor(name, v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, "t"));
+  const auto findings = FindSecurityProblems(security, {}, {});
+  EXPECT_EQ(findings.at(0).cause(), R"(allow User:CN=app: read on topic "t")");
+  EXPECT_EQ(findings.at(1).cause(), R"(allow User:CN=app, O=shop: read on topic "t")");
 }
 
 }  // namespace

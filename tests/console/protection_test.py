@@ -148,19 +148,19 @@ class ProtectionTest(BrowserTest):
         self.page.expect("Log in to Conclave")
 
     def test_a_new_password_ends_the_sessions_of_the_user(self):
-        self.cluster.must("user", "add", "temporary", stdin="first")
+        self.cluster.must("user", "add", "temporary", stdin="the first one")
         api = Api(self.console.url)
-        api.log_in("temporary", "first")
+        api.log_in("temporary", "the first one")
         self.visit("/users")
         self.page.log_in("admin", self.passwords["admin"])
         self.page.click("Change the password of temporary")
         for label in ("Password", "Repeat the password"):
-            self.page.fill(label, "second")
+            self.page.fill(label, "the second one")
         self.page.confirm("Change password")
         self.page.screenshot("users-full")
         wait_until(lambda: api.call("GetPlacement")[0] == 401, "the session has ended")
         self.page.click("Log out admin")
-        self.page.log_in("temporary", "second")
+        self.page.log_in("temporary", "the second one")
         self.page.expect("Log out temporary")
         self.cluster.must("user", "remove", "temporary")
         self.page.expect("Log in to Conclave")

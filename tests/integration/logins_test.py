@@ -33,6 +33,7 @@ class LoginsTest(unittest.TestCase):
                      "ssl.ca.location": os.path.join(cluster.authority, "ca.crt")}
         cluster.must("topic", "create", "t")
         cluster.must("acl", "add", "--user", "ada", "--producer", "--consumer", "--topic", "t", "--group", "g")
+        cluster.must("acl", "add", "--user", r"1.2.840.113549.1.9.1=#1603614062,CN=app,O=Zürich\, Inc.", "--operation", "describe", "--cluster")
         cluster.must("user", "add", "ada", "--password-file", cls.write("password", PASSWORD))
         wait_until(lambda: cls.status_of("/metrics", f"ada:{PASSWORD}") == 403, "the broker knows the user")
 
@@ -76,10 +77,29 @@ class LoginsTest(unittest.TestCase):
             (event.get("method"), event["outcome"]) for event in self.cluster.audited(self.broker)}, "the audit log")
         changes = [event for event in self.cluster.audited(self.cluster.controller) if event["event"] == "change"]
         self.assertEqual([(event["principal"], event["method"]) for event in changes],
-                         [("User:root", method) for method in ("CreateTopics", "CreateAcls", "AlterUsers")])
+                         [("User:root", method) for method in ("CreateTopics", "CreateAcls", "CreateAcls", "AlterUsers")])
         self.assertNotIn("salt", json.dumps(changes))
         for node in self.cluster.nodes:
             self.assertNotIn(PASSWORD.encode(), b"".join(files_of(node.dir).values()) + node.log().encode())
+
+    def test_an_acl_can_name_a_subject_as_kafka_writes_it(self):
+        base = os.path.join(self.cluster.dir, "subject")
+        authority = os.path.join(self.cluster.authority, "ca")
+        made = run("openssl", "req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-utf8",
+                   "-subj", "/O=Zürich, Inc./CN=app/emailAddress=a@b", "-addext", "extendedKeyUsage=clientAuth",
+                   "-addext", "basicConstraints=CA:FALSE", "-CA", authority + ".crt", "-CAkey", authority + ".key",
+                   "-keyout", base + ".key", "-out", base + ".crt")
+        self.assertEqual(made.returncode, 0, made.stderr)
+        config = self.write("subject.toml", 'ca.file = "ca/ca.crt"\ncert.file = "subject.crt"\nkey.file = "subject.key"\n')
+        # The broker forwards this request, so the controller must learn the subject.
+        described = run(CONCLAVE, "--bootstrap", self.broker.address, "--client-config", config, "acl", "list")
+        self.assertEqual(described.returncode, 0, described.stderr)
+        self.assertIn("give permissions to certificates", self.cluster.must("cluster", "health"))
+
+    def test_a_reset_of_offsets_is_audited(self):
+        self.cluster.must("offsets", "set", "billing", "t", "--to", "end")
+        wait_until(lambda: ("change", "User:root", "group:billing") in {
+            (event["event"], event.get("principal"), event.get("resource")) for event in self.cluster.audited(self.broker)}, "the audit log")
 
     def test_a_kafka_client_outlives_its_tokens(self):
         tokens = []

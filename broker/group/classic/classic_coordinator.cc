@@ -1,5 +1,6 @@
 #include "broker/group/classic/classic_coordinator.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -183,6 +184,28 @@ void ClassicCoordinator::Activate(Now now) {
   for (const auto& [name, stored] : runtime_.speculative().groups()) {
     if (stored.classic && !stored.classic->members.empty())
       runtime_.ScheduleTick(Load(name, now).NextDeadline());
+  }
+  AssignNewPartitions(nullptr, now);
+}
+
+void ClassicCoordinator::TopicsChanged(const std::set<std::string>& topics, Now now) {
+  AssignNewPartitions(&topics, now);
+}
+
+// The leader of a group normally watches the topics. After a restart, a static leader without
+// KIP-814 does not know that it leads (KAFKA-13435).
+void ClassicCoordinator::AssignNewPartitions(const std::set<std::string>* only, Now now) {
+  for (const std::string& name : GroupsWithMembers()) {
+    ClassicGroup& group = groups_.at(name);
+    if (!group.IsStableWithStaticLeader()) continue;
+    const auto is_checked = [only](const std::string& topic) {
+      return only == nullptr || only->contains(topic);
+    };
+    if (std::ranges::none_of(TopicsWithNewPartitions(group.generation(), runtime_.topics()),
+                             is_checked))
+      continue;
+    group.Rebalance("its topics have partitions that no member reads", now.mono);
+    ApplyEffects(name, now);
   }
 }
 

@@ -40,6 +40,7 @@ class ClassicCoordinator final : public ClassicMembership {
   void Committed(AppendTicket ticket, Now now) override;
   void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) override;
   void Tick(Now now) override;
+  void TopicsChanged(const std::set<std::string>& topics, Now now) override;
   size_t MemberCount(const std::string& group) const override;
   std::vector<std::string> GroupsWithMembers() const override;
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) override;
@@ -57,6 +58,9 @@ class ClassicCoordinator final : public ClassicMembership {
   // Carries out the effects of a group. Removes the group from memory if it is idle.
   void ApplyEffects(const std::string& name, Now now);
   bool IsStoring(const std::string& name) const;
+  // Starts a rebalance in each group whose leader may not notice new partitions. It checks only
+  // the topics in `only`, or all topics if that is nullptr.
+  void AssignNewPartitions(const std::set<std::string>* only, Now now);
   bool HasConsumerMembers(const std::string& name) const;
 
   GroupRuntime& runtime_;

@@ -158,6 +158,38 @@ TEST_F(ClassicGroupTest, AStaticMemberRestartsWithoutARebalanceAndFencesItsOldId
   EXPECT_EQ(Heartbeat(b, 1, "two"), v1::NONE);
 }
 
+// The only member is static, and reads both partitions of the topic "t".
+class StaticConsumerTest : public ClassicGroupTest {
+ protected:
+  StaticConsumerTest() {
+    const RequestId join = Join(JoinRequest("", "one", SubscriptionTo("t")));
+    Wait(Duration::Seconds(5));
+    a = Get<Joined>(join).member_id();
+    kafka::ConsumerProtocolAssignment assignment;
+    assignment.assigned_partitions.push_back({"t", {0, 1}});
+    Sync(a, 1, {{a, kafka::WriteEmbedded(1, assignment)}});
+  }
+  Joined Restart(const std::string& topic) {
+    return Get<Joined>(Join(JoinRequest("", "one", SubscriptionTo(topic))));
+  }
+};
+
+TEST_F(StaticConsumerTest, OtherTopicsStartARebalance) {
+  EXPECT_EQ(Restart("t").generation(), 1);
+  EXPECT_EQ(Restart("u").generation(), 2);
+}
+
+TEST_F(StaticConsumerTest, NewPartitionsStartARebalance) {
+  a = Restart("t").member_id();
+  FailOver();
+  SetTopic("unrelated", 1);
+  EXPECT_EQ(Heartbeat(a, 1, "one"), v1::NONE);
+  SetTopic("t", 3);
+  EXPECT_EQ(Heartbeat(a, 1, "one"), v1::REBALANCE_IN_PROGRESS);
+  FailOver();
+  EXPECT_EQ(Heartbeat(a, 1, "one"), v1::REBALANCE_IN_PROGRESS);
+}
+
 TEST_F(ClassicGroupTest, LeaveAnswersForEachMember) {
   JoinTwo("one", "two");
   const auto left =

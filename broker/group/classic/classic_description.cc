@@ -1,5 +1,7 @@
 #include "broker/group/classic/classic_description.h"
 
+#include <algorithm>
+
 #include "common/bytes/utf8.h"
 #include "common/kafka/frame.h"
 #include "common/kafka/messages/consumer_protocol.h"
@@ -32,14 +34,41 @@ std::optional<std::set<std::string>> TopicsOfConsumers(const ClassicGeneration& 
   if (group.protocol_type != kConsumerProtocolType) return std::nullopt;
   std::set<std::string> topics;
   for (const auto& [id, member] : group.members) {
-    // In a rebalance, any protocol of a member may be selected next.
-    for (const MemberProtocol& protocol : member.protocols) {
-      kafka::ConsumerProtocolSubscription subscription;
-      if (!kafka::ReadEmbedded(protocol.metadata, subscription).ok()) return std::nullopt;
-      topics.insert(subscription.topics.begin(), subscription.topics.end());
-    }
+    auto own = TopicsOfConsumer(group, member);
+    if (!own) return std::nullopt;
+    topics.merge(*own);
   }
   return topics;
+}
+
+std::optional<std::set<std::string>> TopicsOfConsumer(const ClassicGeneration& group,
+                                                      const ClassicMember& member) {
+  if (group.protocol_type != kConsumerProtocolType) return std::nullopt;
+  std::set<std::string> topics;
+  // In a rebalance, any protocol of a member may be selected next.
+  for (const MemberProtocol& protocol : member.protocols) {
+    kafka::ConsumerProtocolSubscription subscription;
+    if (!kafka::ReadEmbedded(protocol.metadata, subscription).ok()) return std::nullopt;
+    topics.insert(subscription.topics.begin(), subscription.topics.end());
+  }
+  return topics;
+}
+
+std::set<std::string> TopicsWithNewPartitions(const ClassicGeneration& group,
+                                              const TopicView& topics) {
+  std::set<std::string> open = TopicsOfConsumers(group).value_or(std::set<std::string>());
+  std::erase_if(open, [&](const std::string& name) { return topics.Find(name) == nullptr; });
+  for (const auto& [id, member] : group.members) {
+    if (open.empty() || member.assignment.empty()) continue;
+    kafka::ConsumerProtocolAssignment assignment;
+    if (!kafka::ReadEmbedded(member.assignment, assignment).ok()) return {};
+    for (const auto& assigned : assignment.assigned_partitions) {
+      const TopicInfo* topic = topics.Find(assigned.topic);
+      if (topic != nullptr && std::ranges::count(assigned.partitions, topic->partitions - 1) > 0)
+        open.erase(assigned.topic);
+    }
+  }
+  return open;
 }
 
 void DescribeClassicMembers(const ClassicGeneration& group, bool is_stable, const TopicView& topics,

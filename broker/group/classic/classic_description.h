@@ -12,12 +12,20 @@
 namespace conclave::group {
 
 // The coordinator does not need to understand the metadata and the assignments of a classic group.
-// For the protocol type "consumer" it reads them anyway, for operators and for the expiry of
-// offsets.
+// For the protocol type "consumer" it reads them anyway, for operators, for static members, and for
+// the expiry of offsets.
 
 // Returns the topics to which the members subscribe. Returns nullopt for another protocol type, and
 // if the metadata of a member cannot be read.
 std::optional<std::set<std::string>> TopicsOfConsumers(const ClassicGeneration& group);
+
+// Does the same for one member, which need not be in the group yet.
+std::optional<std::set<std::string>> TopicsOfConsumer(const ClassicGeneration& group,
+                                                      const ClassicMember& member);
+// Returns the subscribed topics whose last partition is assigned to no member. The result is empty
+// if a subscription or an assignment cannot be read.
+std::set<std::string> TopicsWithNewPartitions(const ClassicGeneration& group,
+                                              const TopicView& topics);
 
 // Adds the members to `out`. As in Kafka, metadata and assignments appear only if `is_stable`.
 void DescribeClassicMembers(const ClassicGeneration& group, bool is_stable, const TopicView& topics,

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/classic/classic_description.h"
 #include "broker/group/classic/join_check.h"
 #include "broker/group/classic/protocol_selection.h"
 #include "broker/group/names.h"
@@ -31,6 +32,12 @@ ClassicGroup::ClassicGroup(std::string name, ClassicGeneration stored,
 }
 
 // --- Checks ---
+
+bool ClassicGroup::IsStableWithStaticLeader() const {
+  const auto leader = current_.members.find(current_.leader);
+  return state_ == State::kStable && leader != current_.members.end() &&
+         !leader->second.instance_id.empty();
+}
 
 std::string ClassicGroup::IdOfInstance(const std::string& instance_id) const {
   if (instance_id.empty()) return "";
@@ -148,6 +155,9 @@ void ClassicGroup::Rejoin(RequestId request, const v1::JoinGroupRequest& join, C
 void ClassicGroup::Replace(RequestId request, const v1::JoinGroupRequest& join,
                            const std::string& old_id, const std::string& id, ClassicMember member,
                            MonotonicTime now) {
+  // The old assignment does not fit other topics (KAFKA-12759).
+  const bool has_other_topics =
+      TopicsOfConsumer(current_, member) != TopicsOfConsumer(current_, current_.members.at(old_id));
   member.assignment = std::move(current_.members.at(old_id).assignment);
   current_.members.erase(old_id);
   current_.members[id] = std::move(member);
@@ -158,7 +168,8 @@ void ClassicGroup::Replace(RequestId request, const v1::JoinGroupRequest& join,
   const bool is_leader = current_.leader == old_id;
   if (is_leader) current_.leader = id;
   // In kAssigning, the leader may have computed an assignment for the old id.
-  if (state_ != State::kStable || SelectProtocol(current_) != current_.protocol) {
+  if (state_ != State::kStable || has_other_topics ||
+      SelectProtocol(current_) != current_.protocol) {
     return AwaitGeneration(request, id, absl::StrCat("replaced member ", old_id), now);
   }
   sessions_[id] = Session();

@@ -47,6 +47,9 @@ class ClassicGroup {
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, MonotonicTime now);
   void Leave(RequestId request, const v1::LeaveGroupRequest& leave, MonotonicTime now);
 
+  // Starts a rebalance unless one is running, and ends its first phase if it can.
+  void Rebalance(const std::string& reason, MonotonicTime now);
+
   void Tick(MonotonicTime now);
   MonotonicTime NextDeadline() const;
   // Starts all timeouts again. Call this when replies have been delayed by their commit.
@@ -57,6 +60,7 @@ class ClassicGroup {
   Effects TakeEffects() { return std::exchange(effects_, {}); }
 
   State state() const { return state_; }
+  bool IsStableWithStaticLeader() const;
   // The present members, with the number of the last generation.
   const ClassicGeneration& generation() const { return current_; }
   // Returns true if the stored generation contains everything that this object knows.
@@ -92,8 +96,6 @@ class ClassicGroup {
   void Remove(const std::string& id, const std::string& reason);
   absl::Status RemoveLeaver(const v1::LeaveGroupRequest::Member& leaver);
 
-  // Starts a rebalance unless one is running, and ends its first phase if it can.
-  void Rebalance(const std::string& reason, MonotonicTime now);
   void MaybeStartGeneration(MonotonicTime now);
   void EndJoinPhase(MonotonicTime now);
   void StartGeneration(MonotonicTime now);

@@ -1,34 +1,51 @@
 #ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_FIRST_BATCHES_H_
 #define CONCLAVE_BROKER_KAFKA_EXCHANGE_FIRST_BATCHES_H_
 
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+
+#include "common/types/ids.h"
 #include "common/types/time.h"
 
 namespace conclave::kafka {
 
-// Protects the order of an idempotent producer's first batches on one connection.
+// Protects the order of an idempotent producer's batches on one connection.
 //
-// Like Kafka, a partition accepts any sequence number from a producer that it does not know. If it
-// refuses the first batch, for example because its log is still being created, it must not store
-// the second one, which the client may have sent already. So the rule is suspended while a first
-// batch is unanswered or has recently been refused. Not thread-safe.
+// Like Kafka, a partition accepts any sequence number from a producer that is new or has expired.
+// If it refuses the first batch, it must not store the second one, which the client may have sent
+// already. The first one could never be stored afterwards. So the rule is suspended for the batches
+// behind one that is unanswered or has recently been refused. Not thread-safe.
 class FirstBatches {
  public:
-  // Returns the value for v1::ProduceRequest::strict_first_sequence.
-  bool IsStrict(MonotonicTime now) const { return unanswered_ > 0 || now < strict_until_; }
+  // The batches of one producer for one partition.
+  struct Key {
+    size_t topic_hash = 0;
+    int32_t partition = 0;
+    ProducerId producer;
+    ProducerEpoch epoch;
 
-  // Report a batch whose sequence number is 0.
-  void Sent() { ++unanswered_; }
-  void Answered(bool is_stored, MonotonicTime now) {
-    --unanswered_;
-    if (!is_stored) strict_until_ = now + kCaution;
-  }
+    friend auto operator<=>(const Key&, const Key&) = default;
+  };
+  struct Batch {
+    Key key;
+    int32_t sequence = 0;
+  };
+
+  // Reports a batch, and returns the value for v1::ProducePartition::strict_first_sequence.
+  bool Sent(const Batch& batch, MonotonicTime now);
+  void Answered(const Batch& batch, bool is_stored, MonotonicTime now);
 
  private:
-  // The batches that the client has sent before it saw the refusal arrive within this time.
-  static constexpr Duration kCaution = Duration::Seconds(10);
+  struct First {
+    int32_t sequence = 0;
+    MonotonicTime ends_at = MonotonicTime::Never();
+  };
 
-  int unanswered_ = 0;
-  MonotonicTime strict_until_ = MonotonicTime::FromNanoseconds(INT64_MIN);
+  // The earliest batch of each key that is not known to be stored.
+  std::map<Key, First> firsts_;
+  MonotonicTime next_cleanup_;
 };
 
 }  // namespace conclave::kafka

@@ -1,5 +1,6 @@
 #include "broker/kafka/groups/find_coordinator.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "broker/kafka/groups/call_each.h"
 #include "broker/kafka/groups/group_errors.h"
 #include "broker/kafka/groups/group_strings.h"
+#include "common/bytes/printable.h"
 #include "common/config/endpoint.h"
 #include "common/error/error.h"
 #include "common/rpc/group_methods.h"
@@ -76,6 +78,15 @@ Future<FindCoordinatorResponse> HandleFindCoordinator(FindCoordinatorRequest req
   }
   for (size_t i = 0; i < keys.size(); ++i)
     response.coordinators.push_back(CoordinatorOf(keys[i], results[i]));
+  // librdkafka retries this error in silence until its timeout.
+  const auto invalid = std::ranges::find_if(results, [](const auto& result) {
+    return ErrorCodeOf(result.status()) == v1::INVALID_REQUEST ||
+           ErrorCodeOf(result.status()) == v1::INVALID_GROUP_ID;
+  });
+  if (invalid != results.end()) {
+    exchange.environment().warn("the client at " + exchange.context().peer +
+                                " gets no coordinator: " + Printable(Describe(invalid->status())));
+  }
   for (const Coordinator& coordinator : response.coordinators)
     exchange.Report(coordinator.error_code);
   if (exchange.version() >= 4) co_return response;

@@ -62,14 +62,24 @@ produce_methods::ProduceRequest ToNativeProduce(ProduceRequest& request, const E
   return native;
 }
 
-// Returns the indexes of the batches that begin the sequence of an idempotent producer.
-std::vector<int> FirstBatchesOf(const std::vector<Buffer>& batches) {
-  std::vector<int> indexes;
-  for (size_t i = 0; i < batches.size(); ++i) {
-    const auto header = ParseBatchHeader(batches[i], 0);
-    if (header && header->base_sequence == 0) indexes.push_back(static_cast<int>(i));
+// Reports the batches of idempotent producers, and marks those that must not overtake an earlier
+// one. Returns the reported batches with their indexes.
+std::vector<std::pair<int, FirstBatches::Batch>> ProtectOrder(
+    produce_methods::ProduceRequest& request, FirstBatches& firsts, MonotonicTime now) {
+  std::vector<std::pair<int, FirstBatches::Batch>> batches;
+  for (int i = 0; i < request.message.partitions_size(); ++i) {
+    const auto header = ParseBatchHeader(request.payloads[static_cast<size_t>(i)], 0);
+    if (!header || !header->has_producer()) continue;
+    v1::ProducePartition& partition = *request.message.mutable_partitions(i);
+    const size_t topic = std::hash<std::string>()(partition.topic().empty() ? partition.topic_id()
+                                                                            : partition.topic());
+    const FirstBatches::Batch batch{
+        {topic, partition.partition(), header->producer_id, header->producer_epoch},
+        header->base_sequence};
+    partition.set_strict_first_sequence(firsts.Sent(batch, now));
+    batches.emplace_back(i, batch);
   }
-  return indexes;
+  return batches;
 }
 
 ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version) {
@@ -205,15 +215,14 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
   co_await AwaitNewPartitions(native.message, exchange);
   const Clock& clock = exchange.environment().executor.clock();
   FirstBatches& first_batches = exchange.connection().first_batches;
-  native.message.set_strict_first_sequence(first_batches.IsStrict(clock.Now()));
-  const std::vector<int> first = FirstBatchesOf(native.payloads);
-  for (size_t i = 0; i < first.size(); ++i) first_batches.Sent();
+  const auto batches = ProtectOrder(native, first_batches, clock.Now());
   const uint64_t number = exchange.connection().refused_batches.Begin();
 
   const auto result =
       co_await exchange.Call(produce_methods::kProduceWithPayloads, std::move(native));
-  for (const int index : first) {
-    first_batches.Answered(result.ok() && !result->partitions(index).has_error(), clock.Now());
+  for (const auto& [index, batch] : batches) {
+    first_batches.Answered(batch, result.ok() && !result->partitions(index).has_error(),
+                           clock.Now());
   }
   ProduceResponse response = ToProduceResponse(request, result, exchange);
   co_await HideFalseGaps(number, response, exchange);

@@ -78,12 +78,12 @@ TEST_F(KafkaProduceTest, TheFirstBatchesOfANewPartitionWaitForItsLogInTheirOrder
 TEST_F(KafkaProduceTest, ASecondBatchCannotOvertakeARefusedFirstOne) {
   Result(9, BatchWithSequence(0));
   Result(9, BatchWithSequence(1));
-  EXPECT_FALSE(received_->back().message.strict_first_sequence());
+  EXPECT_FALSE(received_->back().message.partitions(0).strict_first_sequence());
   result_.mutable_error()->set_code(v1::LEADER_NOT_AVAILABLE);
   EXPECT_EQ(Result(9, BatchWithSequence(0)).error_code, ErrorCode::kNotLeaderOrFollower);
   result_.mutable_error()->set_code(v1::UNKNOWN_PRODUCER_ID);
   EXPECT_EQ(Result(9, BatchWithSequence(1)).error_code, ErrorCode::kNotLeaderOrFollower);
-  EXPECT_TRUE(received_->back().message.strict_first_sequence());
+  EXPECT_TRUE(received_->back().message.partitions(0).strict_first_sequence());
 }
 
 TEST_F(KafkaProduceTest, AGapIsReportedUnlessAPassingRefusalOfThePartitionExplainsIt) {

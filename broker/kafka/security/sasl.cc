@@ -64,13 +64,25 @@ LoginResult LogInBearer(const std::string& message, Exchange& exchange) {
   return MalformedSasl(kBearer, exchange);
 }
 
-// Returns nullopt if the client must send another message.
-std::optional<LoginResult> LogInScram(const std::string& message, Exchange& exchange,
+// Checks the client's proof, which is its second message.
+Future<LoginResult> FinishScram(const std::string& message, Exchange& exchange,
+                                std::string& reply) {
+  // The copy keeps another request on this connection from changing the attempt during its delay.
+  const SaslState sasl = exchange.connection().sasl;
+  Authenticator& authenticator = *exchange.environment().authenticator;
+  const absl::StatusOr<Duration> delay =
+      authenticator.BeginScram(sasl.user, *sasl.scram, exchange.context());
+  if (!delay.ok()) co_return delay.status();
+  if (*delay > Duration()) co_await exchange.Pause(*delay);
+  co_return authenticator.FromScram(sasl.user, *sasl.scram, message, exchange.context(), reply);
+}
+
+// Answers the client's first message. Returns nullopt unless the login has failed already.
+std::optional<LoginResult> StartScram(const std::string& message, Exchange& exchange,
                                       std::string& reply) {
   SaslState& sasl = exchange.connection().sasl;
   Authenticator& authenticator = *exchange.environment().authenticator;
-  if (sasl.scram != nullptr)
-    return authenticator.FromScram(sasl.user, *sasl.scram, message, exchange.context(), reply);
+
   const v1::ScramMechanism mechanism =
       sasl.mechanism.ends_with("512") ? v1::SCRAM_MECHANISM_SHA_512 : v1::SCRAM_MECHANISM_SHA_256;
   sasl.scram = std::make_shared<security::ScramExchange>(
@@ -168,8 +180,11 @@ Future<SaslAuthenticateResponse> HandleSaslAuthenticate(SaslAuthenticateRequest 
     login = co_await checking;
   } else if (mechanism == kBearer) {
     login = LogInBearer(request.auth_bytes, exchange);
+  } else if (exchange.connection().sasl.scram != nullptr) {
+    auto checking = FinishScram(request.auth_bytes, exchange, response.auth_bytes);
+    login = co_await checking;
   } else {
-    login = LogInScram(request.auth_bytes, exchange, response.auth_bytes);
+    login = StartScram(request.auth_bytes, exchange, response.auth_bytes);
   }
   if (login) FinishLogin(*std::move(login), exchange, response);
   co_return response;

@@ -108,8 +108,16 @@ absl::Status DerivedState::StoreProducers(Offset through) {
   producers_limit_ = std::max(producers_limit_, through);
   absl::Status status = WriteSealedJson(fs_, JoinPath(directory_, kProducersFile),
                                         kDerivedStateVersion, ProducersJson(*this, through));
-  if (status.ok()) producers_through_ = producers_limit_ = through;
+  if (!status.ok()) return status;
+  producers_through_ = producers_limit_ = through;
+  expired_when_stored_ = expired_;
   return status;
+}
+
+size_t DerivedState::ExpireProducers(const ProducerState::Expiry& expiry) {
+  const size_t count = producers_.Expire(expiry, transactions_);
+  expired_ += count;
+  return count;
 }
 
 bool DerivedState::TruncateProducers(Offset end) {
@@ -217,6 +225,7 @@ void DerivedState::CopyWasStored(const DerivedState& copy) {
   producers_through_ = copy.producers_through_;
   epochs_limit_ = copy.epochs_limit_;
   producers_limit_ = copy.producers_limit_;
+  expired_when_stored_ = copy.expired_when_stored_;
   epochs_changed_ = copy.epochs_changed_ || epochs_.starts() != copy.epochs_.starts();
 }
 
@@ -239,6 +248,7 @@ absl::Status DerivedState::FinishStore() {
   if (!AreProducersStored()) {
     RETURN_IF_ERROR(UseTemporaryFile(fs_, JoinPath(directory_, kProducersFile)));
     producers_through_ = producers_noted_;
+    expired_when_stored_ = expired_;
   }
   return absl::OkStatus();
 }

@@ -59,7 +59,7 @@ class DerivedState {
   // Writes the files that are not up to date. All batches that were added must be durable.
   absl::Status StoreAll();
   // Reports that StoreAll() has run on a copy of this object, with or without success. Since the
-  // copy was made, this object may only have got more batches or been trimmed.
+  // copy was made, this object may only have got more batches, been trimmed, or lost producers.
   void CopyWasStored(const DerivedState& copy);
   // The same as StoreAll(), in two steps that do not sync, so that many logs can share their syncs.
   // BeginStore() writes temporary files and adds them to `files`. After File::WriteBack() for each
@@ -73,6 +73,8 @@ class DerivedState {
   const EpochCache& epochs() const { return epochs_; }
   const ProducerState& producers() const { return producers_; }
   const TransactionIndex& transactions() const { return transactions_; }
+  // See ProducerState::Expire().
+  size_t ExpireProducers(const ProducerState::Expiry& expiry);
   // See TransactionIndex.
   void ForgetAborted(Offset offset) { transactions_.ForgetAborted(offset); }
   void MarkCommitted(Offset offset) { transactions_.MarkCommitted(offset); }
@@ -85,7 +87,9 @@ class DerivedState {
   // Returns true if the producers and the transactions must be rebuilt.
   bool TruncateProducers(Offset end);
   bool AreEpochsStored() const { return !epochs_changed_ && epochs_through_ >= epochs_noted_; }
-  bool AreProducersStored() const { return producers_through_ == producers_noted_; }
+  bool AreProducersStored() const {
+    return producers_through_ == producers_noted_ && expired_when_stored_ == expired_;
+  }
 
   FileSystem& fs_;
   const std::string directory_;
@@ -104,6 +108,9 @@ class DerivedState {
   Offset epochs_noted_;
   Offset producers_noted_;
   bool epochs_changed_ = false;
+  // The number of producers that have expired, now and at the last write of their file.
+  size_t expired_ = 0;
+  size_t expired_when_stored_ = 0;
 };
 
 }  // namespace conclave::log

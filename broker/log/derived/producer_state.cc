@@ -21,6 +21,23 @@ Classification Refuse(Classification::Kind kind, v1::ErrorCode code, const Batch
   return result;
 }
 
+// Returns the stored batch that `header` repeats, or nullptr.
+const RememberedBatch* FindOriginal(const ProducerState::Producer& producer,
+                                    const BatchHeader& header) {
+  for (auto batch = producer.batches.rbegin(); batch != producer.batches.rend(); ++batch) {
+    if (batch->epoch != header.producer_epoch) break;
+    if (batch->first_sequence == header.base_sequence &&
+        batch->last_sequence == header.last_sequence())
+      return &*batch;
+    // A producer may have begun again at 0 after it had expired on another replica.
+    const auto older = std::next(batch);
+    const bool began_again = batch->first_sequence == 0 && older != producer.batches.rend() &&
+                             SequenceAfter(older->last_sequence, 1) != 0;
+    if (began_again) break;
+  }
+  return nullptr;
+}
+
 // Removes the batches and the marker at `end` and later. Returns true if nothing is left.
 bool CutProducer(ProducerState::Producer& producer, Offset end) {
   std::erase_if(producer.batches,
@@ -81,15 +98,16 @@ Classification ProducerState::Classify(const BatchHeader& header) const {
     return Refuse(Kind::kOutOfOrder, v1::OUT_OF_ORDER_SEQUENCE_NUMBER, header,
                   "the sequence numbers of a new epoch start at 0");
   }
-  for (const RememberedBatch& batch : found->second.batches) {
-    if (batch.epoch == header.producer_epoch && batch.first_sequence == header.base_sequence &&
-        batch.last_sequence == header.last_sequence()) {
-      Classification result;
-      result.kind = Kind::kDuplicate;
-      result.duplicate_of = batch.first_offset;
-      result.duplicate_last = batch.last_offset;
-      return result;
+  if (const RememberedBatch* original = FindOriginal(found->second, header)) {
+    // A producer repeats a batch only before the end of its transaction.
+    const std::optional<RememberedMarker>& marker = found->second.marker;
+    if (IsLegacyProducer(header.producer_id) && marker && marker->offset > original->last_offset) {
+      return Refuse(
+          Kind::kOutOfOrder, v1::OUT_OF_ORDER_SEQUENCE_NUMBER, header,
+          "an earlier transaction has used them. Conclave 0.2.0 may have assigned this producer id "
+          "twice. Abort the transaction or restart the producer; it then gets a new producer id");
     }
+    return {Kind::kDuplicate, original->first_offset, original->last_offset, absl::OkStatus()};
   }
   const int32_t expected = SequenceAfter(last->last_sequence, 1);
   if (header.base_sequence == expected) return {};
@@ -116,16 +134,28 @@ void ProducerState::AddBatch(const BatchHeader& header) {
   if (producers_.size() > max_producers_) RemoveOldest();
 }
 
-// Removes a tenth of the producers at once, so that the search for the oldest ones is rarely
-// needed.
-void ProducerState::RemoveOldest() {
+Offset ProducerState::OffsetThatKeeps(size_t count) const {
+  if (count >= producers_.size()) return Offset(0);
   std::vector<Offset> ends;
   ends.reserve(producers_.size());
   for (const auto& [id, producer] : producers_) ends.push_back(producer.last_offset());
-  const auto cut = ends.begin() + static_cast<std::ptrdiff_t>(std::min(
-                                      ends.size() - 1, ends.size() - max_producers_ * 9 / 10));
-  std::nth_element(ends.begin(), cut, ends.end());
-  const Offset oldest_kept = *cut;
+  const auto newest_removed = ends.end() - 1 - static_cast<std::ptrdiff_t>(count);
+  std::nth_element(ends.begin(), newest_removed, ends.end());
+  return *newest_removed + 1;
+}
+
+size_t ProducerState::Expire(const Expiry& expiry, const TransactionIndex& transactions) {
+  return std::erase_if(producers_, [&](const auto& entry) {
+    const auto& [id, producer] = entry;
+    const Offset below = IsTransactionalProducer(id) ? expiry.transactional_below : expiry.below;
+    return producer.last_offset() < below && transactions.FindOpen(id) == nullptr;
+  });
+}
+
+// Removes a tenth of the producers at once, so that the search for the oldest ones is rarely
+// needed.
+void ProducerState::RemoveOldest() {
+  const Offset oldest_kept = OffsetThatKeeps(max_producers_ * 9 / 10);
   std::erase_if(producers_, [&](const auto& entry) {
     const auto& [id, producer] = entry;
     const bool has_ended = producer.marker && producer.marker->offset == producer.last_offset();

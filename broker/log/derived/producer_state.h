@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/log/derived/transaction_index.h"
 #include "common/record/batch_header.h"
 #include "common/types/ids.h"
 
@@ -48,7 +49,7 @@ struct Classification {
 
 // Detects duplicate batches in one partition (KIP-98). Keeps the last five batches of each
 // producer. The data comes from the batches in the log, and is kept after retention has deleted
-// them. Not thread-safe.
+// them, until the producer expires. Not thread-safe.
 class ProducerState {
  public:
   static constexpr size_t kRememberedBatches = 5;
@@ -81,6 +82,16 @@ class ProducerState {
   void EndReplay();
 
   void Clear() { producers_.clear(); }
+
+  // A producer expires if its last batch or marker is below the offset for its kind.
+  struct Expiry {
+    Offset below;
+    Offset transactional_below;
+  };
+  // Removes the expired producers, except those with an open transaction. Returns their number.
+  size_t Expire(const Expiry& expiry, const TransactionIndex& transactions);
+  // Returns the offset for Expire() that keeps the `count` producers that have written last.
+  Offset OffsetThatKeeps(size_t count) const;
 
   struct Producer {
     // The last batches of the producer, the oldest first. Empty only if it has a marker.

@@ -23,6 +23,8 @@ struct TopicTraffic {
 class TrafficByTopic {
  public:
   std::shared_ptr<TopicTraffic> Of(const std::string& topic) {
+    // A broker whose metrics nobody reads must forget deleted topics, too.
+    if (topics_.size() >= cleanup_at_) cleanup_at_ = 2 * All().size() + 16;
     std::shared_ptr<TopicTraffic>& traffic = topics_[topic];
     if (traffic == nullptr) traffic = std::make_shared<TopicTraffic>();
     return traffic;
@@ -36,6 +38,7 @@ class TrafficByTopic {
 
  private:
   std::map<std::string, std::shared_ptr<TopicTraffic>> topics_;
+  size_t cleanup_at_ = 0;
 };
 
 }  // namespace conclave::broker

@@ -22,9 +22,9 @@
 
 namespace conclave::broker {
 
-// Runs a coordinator for one partition of its topic, while this broker is the leader in one leader
-// epoch. The coordinator has no I/O. The host loads its state, appends its records, reports their
-// commit, checks the leadership for its reads, and keeps its timer. A subclass owns the
+// Runs a coordinator for one partition of its topic, until the leader epoch or the lease of this
+// broker ends. The coordinator has no I/O. The host loads its state, appends its records, reports
+// their commit, checks the leadership for its reads, and keeps its timer. A subclass owns the
 // coordinator, and executes the actions that only this kind of coordinator has.
 //
 // Not thread-safe; use it on the shard's executor, and own it with a std::shared_ptr. All
@@ -52,7 +52,7 @@ class CoordinatorHost : private ReplicaWatcher,
 
   ~CoordinatorHost() override;
 
-  // Loads the coordinator if `replayer` has applied all records of earlier leader epochs. Call this
+  // Loads the coordinator if `replayer` has applied all records of earlier hosts. Call this
   // after each step of the replayer. `Host` is the subclass; it needs a method Coordinator().
   template <class Host, class Image>
   static void LoadFrom(Host& host, const ImageReplayer<Image>& replayer) {
@@ -128,7 +128,7 @@ class CoordinatorHost : private ReplicaWatcher,
   ReplicaSet& replicas_;
   Executor& executor_;
   LeaderEpoch epoch_;
-  // The log end offset at the start of this leader epoch. Earlier leaders wrote the records below
+  // The log end offset at the creation of this host. Earlier hosts wrote the records below
   // it, so they must be replayed.
   Offset epoch_start_;
   bool loaded_ = false;

@@ -79,6 +79,18 @@ constexpr Metric kCompactionFailsFor{
     "most 100 replicas of each shard have a series."};
 constexpr size_t kMaxFailureSeries = 100;
 
+constexpr Metric kProducerEntries{
+    "conclave_producer_entries", MetricType::kGauge,
+    "The number of idempotent producers that the broker remembers, counted once for each replica. "
+    "The limit is producer.id.max.entries."};
+constexpr Metric kForgottenProducers{
+    "conclave_producer_entries_removed_total", MetricType::kCounter,
+    "The number of these entries that the broker has removed, by reason: expired, or limit."};
+constexpr Metric kAbortedEntries{
+    "conclave_aborted_transaction_entries", MetricType::kGauge,
+    "The number of aborted transactions in the broker's replicas. Each takes 32 bytes of memory "
+    "until retention or compaction removes its records."};
+
 constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
 
@@ -89,6 +101,9 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
                                             &kLed,
                                             &kDamaged,
                                             &kRepairs,
+                                            &kProducerEntries,
+                                            &kForgottenProducers,
+                                            &kAbortedEntries,
                                             &kUnreachable,
                                             &kLogBytes,
                                             &kReceivedBytes,
@@ -147,10 +162,12 @@ struct PartitionSums {
   double led = 0;
   double uncommitted = 0;
   double replication_lag = 0;
+  double aborted = 0;
 };
 
 void AddToSums(const Replica& replica, const MetadataImage& image, PartitionSums& sums) {
   ++sums.replicas;
+  sums.aborted += static_cast<double>(replica.log().transactions().contents().aborted.size());
   sums.topics[replica.identity().topic].log_bytes +=
       static_cast<double>(replica.log().size_bytes());
   if (replica.leader() == nullptr) return;
@@ -191,11 +208,16 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
   samples.Add(kWaitingReads, static_cast<double>(replicas.reads().waiting()));
   samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
   AddCompaction(replicas, executor.clock().Now(), samples);
+  const auto& producers = replicas.producer_expiry().counters();
+  samples.Add(kProducerEntries, static_cast<double>(producers.entries));
+  samples.Add(kForgottenProducers, static_cast<double>(producers.expired), {{"reason", "expired"}});
+  samples.Add(kForgottenProducers, static_cast<double>(producers.evicted), {{"reason", "limit"}});
   const auto sums = std::make_shared<PartitionSums>();
   AddPartitions(replicas, executor, PartitionId(), sums,
                 [&replicas, &result, &samples, sums, done = std::move(done)] {
                   samples.Add(kReplicas, sums->replicas);
                   samples.Add(kLed, sums->led);
+                  samples.Add(kAbortedEntries, sums->aborted);
                   samples.Add(kUncommitted, sums->uncommitted);
                   samples.Add(kReplicationLag, sums->replication_lag);
                   result.topics = std::move(sums->topics);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "broker/partition/replica/replica.h"
+#include "broker/server/metrics/group_ranking.h"
 #include "broker/server/metrics/topic_lag.h"
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
@@ -25,6 +26,9 @@ constexpr size_t kTimestampReads = 1000;
 constexpr size_t kCommitsPerTask = 200;
 constexpr char kOther[] = "(other)";
 
+constexpr Metric kGroupCount{"conclave_groups", MetricType::kGauge,
+                             "The number of consumer groups that the broker coordinates. One "
+                             "without members ends after offsets.retention.minutes."};
 constexpr Metric kMembers{"conclave_group_members", MetricType::kGauge,
                           "The number of members of a consumer group, by group."};
 constexpr Metric kLag{"conclave_group_lag_records", MetricType::kGauge,
@@ -41,7 +45,8 @@ constexpr Metric kLastCommit{
     "conclave_group_last_commit_timestamp_seconds", MetricType::kGauge,
     "The time of the last commit of a consumer group, in seconds since 1970, by group."};
 
-constexpr const Metric* kGroupMetrics[] = {&kMembers, &kLag, &kLagSeconds, &kDeleted, &kLastCommit};
+constexpr const Metric* kGroupMetrics[] = {&kGroupCount, &kMembers, &kLag,
+                                           &kLagSeconds, &kDeleted, &kLastCommit};
 
 // Collects the high watermarks of all partitions with committed offsets, then the timestamps of the
 // first unread batches, and adds the metrics.
@@ -86,17 +91,13 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
 
   // Adds the metrics that need no leader, and copies the committed offsets.
   void AddGroups(const std::vector<const group::GroupImage*>& images) {
-    std::map<std::string, const group::Group*> sorted;
-    for (const group::GroupImage* image : images) {
-      for (const auto& [name, group] : image->groups()) sorted[name] = &group;
-    }
+    const std::vector<RankedGroup> sorted = RankGroups(images);
+    samples_.Add(kGroupCount, static_cast<double>(sorted.size()));
     double other_members = 0;
-    for (const auto& [name, group] : sorted) {
-      WallTime last_commit;
-      for (const auto& [id, offset] : group->offsets) {
+    for (const auto& [group_name, group, last_commit] : sorted) {
+      const std::string& name = *group_name;
+      for (const auto& [id, offset] : group->offsets)
         commits_.push_back({groups_.size(), id, offset.offset});
-        last_commit = std::max(last_commit, offset.committed_at);
-      }
       groups_.push_back(name);
       const auto members = static_cast<double>(group->MemberCount());
       if (groups_.size() > max_series_) {
@@ -237,7 +238,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   Executor& executor_;
   MetricSamples& samples_;
   const std::function<void()> done_;
-  // The names of the groups, sorted.
+  // The names of the groups, in the order of RankGroups().
   std::vector<std::string> groups_;
   std::vector<Commit> commits_;
   Requests range_queries_;

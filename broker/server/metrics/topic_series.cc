@@ -1,20 +1,39 @@
 #include "broker/server/metrics/topic_series.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace conclave::broker {
 namespace {
+
+constexpr int kUpdatesAfterTraffic = 100;
 
 // A counter starts at 0 again if its topic was deleted and created again.
 double Increase(double before, double now) { return now >= before ? now - before : now; }
 
 }  // namespace
 
+void TopicSeries::NoteTraffic(const ByTopic& topics) {
+  for (auto& [topic, updates] : active_) --updates;
+  std::erase_if(active_, [&](const auto& entry) {
+    return entry.second == 0 || !topics.contains(entry.first);
+  });
+  for (const auto& [topic, now] : topics) {
+    const Values& before = previous_[topic];
+    if (now.received_bytes != before.received_bytes || now.sent_bytes != before.sent_bytes)
+      active_[topic] = kUpdatesAfterTraffic;
+  }
+}
+
 TopicSeries::ByTopic TopicSeries::Update(ByTopic topics) {
+  NoteTraffic(topics);
+  size_t room_for_idle = max_topics_ - std::min(max_topics_, active_.size());
   ByTopic series;
   if (other_) other_->log_bytes = 0;
   for (const auto& [topic, now] : topics) {
-    if (series.size() < max_topics_) {
+    const bool is_idle = !active_.contains(topic);
+    if (series.size() < max_topics_ && (!is_idle || room_for_idle > 0)) {
+      if (is_idle) --room_for_idle;
       series.emplace_hint(series.end(), topic, now);
       continue;
     }

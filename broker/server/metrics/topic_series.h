@@ -24,12 +24,16 @@ class TopicSeries {
 
   explicit TopicSeries(size_t max_topics) : max_topics_(max_topics) {}
 
-  // Takes the current values of all topics. Returns the first `max_topics` by name, and "(other)"
-  // if there have ever been more.
+  // Takes the current values of all topics. Returns `max_topics` of them, and "(other)" if there
+  // have ever been more. Topics with recent traffic come first; otherwise the name decides.
   ByTopic Update(ByTopic topics);
 
  private:
+  void NoteTraffic(const ByTopic& topics);
+
   const size_t max_topics_;
+  // The topics with recent traffic, and the number of updates for which they still count as such.
+  std::map<std::string, int> active_;
   ByTopic previous_;
   std::optional<Values> other_;
 };

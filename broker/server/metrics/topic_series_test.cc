@@ -27,8 +27,14 @@ TEST(TopicSeriesTest, TheCountersOfOtherTopicsDoNotDecreaseWhenATopicLeaves) {
 TEST(TopicSeriesTest, OnlyNewTrafficOfADisplacedOrRecreatedTopicCounts) {
   TopicSeries series(1);
   series.Update({{"b", All(100)}});
-  EXPECT_EQ(series.Update({{"a", All(0)}, {"b", All(105)}}).at("(other)").sent_bytes, 5);
-  EXPECT_EQ(series.Update({{"a", All(0)}, {"b", All(2)}}).at("(other)").sent_bytes, 7);
+  EXPECT_EQ(series.Update({{"a", All(1)}, {"b", All(105)}}).at("(other)").sent_bytes, 5);
+  EXPECT_EQ(series.Update({{"a", All(1)}, {"b", All(2)}}).at("(other)").sent_bytes, 7);
+}
+
+TEST(TopicSeriesTest, AnIdleTopicDoesNotDisplaceABusyOne) {
+  TopicSeries series(1);
+  for (int i = 0; i < 100; ++i) series.Update({{"a", All(1)}, {"b", All(i)}});
+  EXPECT_TRUE(series.Update({{"a", All(1)}, {"b", All(99)}}).contains("b"));
 }
 
 }  // namespace

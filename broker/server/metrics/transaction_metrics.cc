@@ -19,12 +19,16 @@ constexpr Metric kDelayedTransactions{
 constexpr Metric kEndedTransactions{"conclave_transactions_total", MetricType::kCounter,
                                     "The number of transactions that the broker has decided, by "
                                     "outcome: committed, aborted or timed_out."};
+constexpr Metric kTransactionalIds{"conclave_transactional_ids", MetricType::kGauge,
+                                   "The number of transactional ids that the broker coordinates. "
+                                   "An idle one ends after transactional.id.expiration.ms."};
 constexpr Metric kOrphans{"conclave_orphaned_transactions_total", MetricType::kCounter,
                           "The number of transactions that the broker has aborted in one "
                           "partition, because the partition had lost their marker."};
 
-constexpr const Metric* kTransactionMetrics[] = {
-    &kOpenTransactions, &kOldestTransaction, &kDelayedTransactions, &kEndedTransactions, &kOrphans};
+constexpr const Metric* kTransactionMetrics[] = {&kOpenTransactions,    &kOldestTransaction,
+                                                 &kDelayedTransactions, &kEndedTransactions,
+                                                 &kTransactionalIds,    &kOrphans};
 
 }  // namespace
 
@@ -42,6 +46,7 @@ void AddTransactionMetrics(const Shard& shard, MetricSamples& samples) {
   samples.Add(kEndedTransactions, static_cast<double>(counters.aborted), {{"outcome", "aborted"}});
   samples.Add(kEndedTransactions, static_cast<double>(counters.timed_out),
               {{"outcome", "timed_out"}});
+  samples.Add(kTransactionalIds, static_cast<double>(shard.transactions().CountIds()));
   samples.Add(kOrphans, static_cast<double>(shard.orphans().found()));
 }
 

@@ -91,6 +91,8 @@ void ProduceCall::Run(Permissions& permissions) {
     result->set_partition(partition.partition());
     result->set_base_offset(-1);
     const int index = response_.partitions_size() - 1;
+    waits_[static_cast<size_t>(index)].is_strict =
+        request_.strict_first_sequence() || partition.strict_first_sequence();
     if (absl::Status status = ProduceOne(partition, index, permissions); !status.ok()) {
       *response_.mutable_partitions(index)->mutable_error() = ErrorFromStatus(status);
     }
@@ -165,7 +167,10 @@ absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBat
   if (request_.acks() != v1::ACKS_ALL)
     return MakeError(v1::INVALID_REQUIRED_ACKS, "a transaction needs acks=all");
   // A batch that is refused or is a duplicate is not appended, so it needs no verification.
-  const bool is_new = replica.log().Classify(batch.header).kind == log::Classification::Kind::kNew;
+  using Kind = log::Classification::Kind;
+  const Kind kind = replica.log().Classify(batch.header).kind;
+  const bool is_new =
+      kind == Kind::kNew || (kind == Kind::kUnknownProducer && request_.partitions_are_added());
   VerificationQueue& queue = *context_.verifications;
   if ((!is_new || ContinuesTransaction(replica, batch.header, id, queue)) &&
       !queue.Has(id, batch.header.producer_id, replica.id())) {
@@ -253,7 +258,7 @@ absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch,
   const log::Classification known = replica.log().Classify(batch.header);
   if (!known.status.ok()) return known.status;
   if (known.kind == log::Classification::Kind::kUnknownProducer &&
-      request_.strict_first_sequence()) {
+      waits_[static_cast<size_t>(index)].is_strict) {
     return UnknownProducer(replica, batch.header);
   }
   if (known.kind == log::Classification::Kind::kDuplicate) {
@@ -262,7 +267,9 @@ absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch,
     return absl::OkStatus();
   }
   if (batch.header.is_transactional()) {
-    if (known.kind == log::Classification::Kind::kUnknownProducer)
+    // A producer of Kafka's first protocol continues its sequence, even after it has expired here.
+    if (known.kind == log::Classification::Kind::kUnknownProducer &&
+        !request_.partitions_are_added())
       return MissingFirstBatch(replica, batch.header);
     RETURN_IF_ERROR(CheckTransaction(replica, batch.header, index));
   }

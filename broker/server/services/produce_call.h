@@ -57,6 +57,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     std::vector<ProducedBatch> unappended;
     // The transaction that the coordinator has verified for this partition.
     std::optional<int32_t> transaction_number;
+    // See ProduceRequest.strict_first_sequence.
+    bool is_strict = false;
   };
 
   void Run(Permissions& permissions);

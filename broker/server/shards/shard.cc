@@ -25,7 +25,11 @@ ReplicaSet::Options ReplicaOptionsOf(const Shard::Context& context, int number,
               config.tail_bytes.value_or(std::max<size_t>(shards, 2) * kTailBytesOfShard) / shards,
           .compaction = {.check_interval = config.compaction_check_interval,
                          .key_bytes = std::max<size_t>(config.compaction_key_bytes / shards, 1024),
-                         .bytes_per_second = (rate + shards - 1) / shards}};
+                         .bytes_per_second = (rate + shards - 1) / shards},
+          .producers = {.expiration = config.producer_id_expiration,
+                        .max_entries = config.producer_entries_max,
+                        .shards = context.shards,
+                        .all_entries = context.producer_entries}};
 }
 
 ReplicaSet::Environment ReplicaEnvironmentOf(const Shard::Context& context, int number,
@@ -76,7 +80,9 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
       groups_(context.config.offsets_retention,
               context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_,
               peers_),
-      transactions_(TransactionConfigOf(context.config), replicas_, *controllers_, peers_),
+      transactions_(TransactionConfigOf(context.config),
+                    context.random.Fork(absl::StrCat("transactions ", number)), replicas_,
+                    *controllers_, peers_),
       markers_(replicas_, peers_),
       orphans_(replicas_, groups_, peers_) {
   replicas_.SetObserver([this](const MetadataDelta* delta) {

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_SERVER_SHARDS_SHARD_H_
 #define CONCLAVE_BROKER_SERVER_SHARDS_SHARD_H_
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -43,6 +44,9 @@ class Shard {
     ControllerCallers controllers;
     // The number of shards. Each gets this part of the broker's budgets.
     int shards = 0;
+    // See ProducerExpiry::Options::all_entries.
+    std::shared_ptr<std::atomic<int64_t>> producer_entries =
+        std::make_shared<std::atomic<int64_t>>();
   };
   // The state of the shard that must be polled, because no event reports its changes.
   struct Condition {

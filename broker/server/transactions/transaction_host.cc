@@ -4,24 +4,14 @@
 #include <variant>
 
 namespace conclave::broker {
-namespace {
 
-transaction::TransactionConfig ForLeader(transaction::TransactionConfig config,
-                                         const PartitionId& id, LeaderEpoch epoch) {
-  config.partition = id.index.value();
-  config.leader_epoch = epoch;
-  return config;
-}
-
-}  // namespace
-
-TransactionHost::TransactionHost(PartitionId id, transaction::TransactionConfig config,
+TransactionHost::TransactionHost(PartitionId id, const transaction::TransactionConfig& config,
                                  transaction::TransactionCoordinator::Counters& counters,
                                  OnReply on_reply, ReplicaSet& replicas, PeerCaller& peers)
     : CoordinatorHost(transaction::kTransactions, id, replicas, peers.executor()),
       on_reply_(std::move(on_reply)),
       peers_(peers),
-      coordinator_(ForLeader(config, id, epoch()), counters) {}
+      coordinator_(config, counters) {}
 
 const MarkerSender* TransactionHost::FindSender(const std::string& transactional_id) const {
   const auto found = senders_.find(transactional_id);

@@ -19,8 +19,8 @@ class TransactionHost final : public CoordinatorHost {
  public:
   using OnReply = std::function<void(transaction::Reply)>;
 
-  // This broker must be the leader of `id`. The host sets the partition and the epoch of `config`.
-  TransactionHost(PartitionId id, transaction::TransactionConfig config,
+  // This broker must be the leader of `id`.
+  TransactionHost(PartitionId id, const transaction::TransactionConfig& config,
                   transaction::TransactionCoordinator::Counters& counters, OnReply on_reply,
                   ReplicaSet& replicas, PeerCaller& peers);
 

@@ -34,20 +34,33 @@ std::string DelayOf(const v1::TransactionDescription& summary, const MarkerSende
 
 }  // namespace
 
-TransactionService::TransactionService(const transaction::TransactionConfig& config,
+TransactionService::TransactionService(const transaction::TransactionConfig& config, Random random,
                                        ReplicaSet& replicas, FailoverCaller& controllers,
                                        PeerCaller& peers)
-    : replicas_(replicas),
+    : config_(config),
+      random_(random),
+      replicas_(replicas),
       peers_(peers),
       offsets_topic_(group::kGroups, replicas, controllers, peers.executor()),
-      coordinators_(
-          transaction::kTransactions,
-          [this, config](const PartitionId& id) {
-            return std::make_shared<TransactionHost>(
-                id, config, counters_, std::bind_front(&TransactionService::OnReply, this),
-                replicas_, peers_);
-          },
-          replicas, controllers, peers.executor()) {}
+      coordinators_(transaction::kTransactions,
+                    std::bind_front(&TransactionService::MakeHost, this), replicas, controllers,
+                    peers.executor()) {}
+
+std::shared_ptr<TransactionHost> TransactionService::MakeHost(const PartitionId& id) {
+  transaction::TransactionConfig config = config_;
+  config.partition = id.index.value();
+  config.first_producer_number = random_.Next();
+  return std::make_shared<TransactionHost>(id, config, counters_,
+                                           std::bind_front(&TransactionService::OnReply, this),
+                                           replicas_, peers_);
+}
+
+size_t TransactionService::CountIds() const {
+  size_t count = 0;
+  for (const auto& [partition, host] : coordinators_.hosts())
+    count += host->transactions().all().size();
+  return count;
+}
 
 std::vector<v1::OpenTransaction> TransactionService::OpenTransactions() const {
   const Clock& clock = peers_.executor().clock();

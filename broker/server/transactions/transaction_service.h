@@ -13,6 +13,7 @@
 #include "broker/server/coordinators/coordinator_set.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/transactions/transaction_host.h"
+#include "common/random/random.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/server.h"
 #include "conclave/v1/health.pb.h"
@@ -27,15 +28,17 @@ namespace conclave::broker {
 // references must outlive it.
 class TransactionService {
  public:
-  // `controllers` must call back on the executor of `peers`.
-  TransactionService(const transaction::TransactionConfig& config, ReplicaSet& replicas,
-                     FailoverCaller& controllers, PeerCaller& peers);
+  // `controllers` must call back on the executor of `peers`. `random` must differ in each process.
+  TransactionService(const transaction::TransactionConfig& config, Random random,
+                     ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers);
 
   void AddMethods(MethodTable& table);
   // Must be called after the replicas or their roles have changed.
   void OnMetadata() { coordinators_.Update(); }
 
   const transaction::TransactionCoordinator::Counters& counters() const { return counters_; }
+  // Returns the number of transactional ids that this shard coordinates.
+  size_t CountIds() const;
   // Returns all unfinished transactions, the oldest first.
   std::vector<v1::OpenTransaction> OpenTransactions() const;
 
@@ -43,6 +46,7 @@ class TransactionService {
   template <class Response>
   using Done = std::function<void(absl::StatusOr<Response>)>;
 
+  std::shared_ptr<TransactionHost> MakeHost(const PartitionId& id);
   absl::Status CheckId(const std::string& transactional_id) const;
   absl::StatusOr<TransactionHost*> HostOf(const std::string& transactional_id);
   absl::StatusOr<TransactionHost*> HostOf(ProducerId producer) const;
@@ -66,6 +70,8 @@ class TransactionService {
   void List(const v1::ListTransactionsRequest& request, const RequestContext& caller,
             Responder<v1::ListTransactionsResponse> respond);
 
+  const transaction::TransactionConfig config_;
+  Random random_;
   ReplicaSet& replicas_;
   PeerCaller& peers_;
   CoordinatorTopic offsets_topic_;

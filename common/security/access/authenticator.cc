@@ -81,6 +81,7 @@ absl::StatusOr<Login> Authenticator::LoginOf(const PeerCertificate& certificate)
   }
   ASSIGN_OR_RETURN(Login login, UserLogin(certificate.common_name, Login::Proof::kCertificate));
   login.is_admin = certificate.admin_of.has_value();
+  if (!certificate.subject.empty()) login.subject = std::string(kUserPrefix) + certificate.subject;
   return login;
 }
 
@@ -100,6 +101,7 @@ absl::StatusOr<Login> Authenticator::FromToken(const std::string& token, const c
     ASSIGN_OR_RETURN(const VerifiedToken verified, tokens_->Verify(token, shared_.clock.WallNow()));
     ASSIGN_OR_RETURN(Login login, UserLogin(verified.user, Login::Proof::kToken));
     login.token_expiry = verified.expiry;
+    login.is_token_key_trusted = verified.is_key_trusted;
     return login;
   };
   return Conclude(verify(), "", mechanism, client);
@@ -122,13 +124,24 @@ void Authenticator::FromPassword(const std::string& user, const std::string& pas
                    });
 }
 
+absl::StatusOr<Duration> Authenticator::BeginScram(const std::string& user,
+                                                   const ScramExchange& exchange,
+                                                   const RequestContext& client) {
+  // FromScram() refuses such a name, and it must not become a key of the limits.
+  if (!CheckUserName(user).ok()) return Duration();
+  const absl::StatusOr<Duration> delay = passwords_.BeginAttempt(user, client.peer);
+  if (delay.ok()) return delay;
+  return Conclude(delay.status(), user, MechanismName(exchange.credential().mechanism()), client)
+      .status();
+}
+
 absl::StatusOr<Login> Authenticator::FromScram(const std::string& user,
                                                const ScramExchange& exchange,
                                                const std::string& message,
                                                const RequestContext& client, std::string& reply) {
   const auto verify = [&]() -> absl::StatusOr<std::string> {
     if (!CheckUserName(user).ok()) return PasswordChecker::WrongPassword();
-    RETURN_IF_ERROR(passwords_.BeginAttempt(user, client.peer));
+
     const std::optional<std::string> signature = exchange.Verify(message);
     if (!signature) return PasswordChecker::WrongPassword();
     passwords_.EndGoodAttempt(user, client.peer);
@@ -150,6 +163,7 @@ absl::StatusOr<Login> Authenticator::Conclude(absl::StatusOr<Login> login, const
     shared_.Audit({.kind = AuditEvent::Kind::kLogin,
                    .outcome = "ok",
                    .principal = login->principal,
+                   .subject = login->subject,
                    .method = mechanism},
                   client);
     return login;

@@ -42,11 +42,14 @@ class Authenticator {
   void FromPassword(const std::string& user, const std::string& password, const char* mechanism,
                     const RequestContext& client, Executor& executor, Done done);
 
-  // The two steps of SCRAM. The second one sets `reply` to the server's final message.
+  // The three steps of SCRAM. When the client's proof has arrived, call BeginScram(), and wait for
+  // the time that it returns. FromScram() then sets `reply` to the server's final message.
   v1::ScramCredential ScramCredentialOf(const std::string& user,
                                         v1::ScramMechanism mechanism) const {
     return passwords_.CredentialFor(user, mechanism);
   }
+  absl::StatusOr<Duration> BeginScram(const std::string& user, const ScramExchange& exchange,
+                                      const RequestContext& client);
   absl::StatusOr<Login> FromScram(const std::string& user, const ScramExchange& exchange,
                                   const std::string& message, const RequestContext& client,
                                   std::string& reply);

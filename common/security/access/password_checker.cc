@@ -12,19 +12,38 @@ constexpr size_t kMaxRememberedPasswords = 100'000;
 constexpr size_t kMaxWaitersOfCheck = 1000;
 constexpr v1::ScramMechanism kDigestHash = v1::SCRAM_MECHANISM_SHA_256;
 
+// Returns the user's credential for a mechanism, or the newest one if that is unspecified.
+const v1::ScramCredential* FindCredential(const v1::User* user, v1::ScramMechanism mechanism) {
+  for (int i = user == nullptr ? 0 : user->credentials_size(); i-- > 0;) {
+    if (mechanism == v1::SCRAM_MECHANISM_UNSPECIFIED ||
+        user->credentials(i).mechanism() == mechanism)
+      return &user->credentials(i);
+  }
+  return nullptr;
+}
+
 // Returns a false credential for an unknown user, so that clients cannot find out which users
-// exist. It resembles the credential of the first user. That user's secret key makes the salt
+// exist. It resembles the credential of a user that the name selects, so every number of iterations
+// occurs among unknown users, too. The secret key of the first user makes that choice and the salt
 // unpredictable, and the same on all nodes.
 v1::ScramCredential DecoyFor(const UserSet& users, const std::string& user,
                              v1::ScramMechanism mechanism) {
   v1::ScramCredential model;
   model.set_iterations(8192);
   model.set_salt(std::string(24, 's'));
-  if (!users.users().empty()) model = *users.users().begin()->second.credentials().rbegin();
+  std::string secret;
+  if (const auto& all = users.users(); !all.empty()) {
+    secret = all.begin()->second.credentials().rbegin()->server_key();
+    const size_t choice = std::hash<std::string>()(ScramHmac(kDigestHash, secret, "model " + user));
+    const v1::User& chosen =
+        std::next(all.begin(), static_cast<std::ptrdiff_t>(choice % all.size()))->second;
+    const v1::ScramCredential* similar = FindCredential(&chosen, mechanism);
+    model = similar != nullptr ? *similar : *chosen.credentials().rbegin();
+  }
   v1::ScramCredential decoy;
   decoy.set_mechanism(mechanism == v1::SCRAM_MECHANISM_UNSPECIFIED ? model.mechanism() : mechanism);
   decoy.set_iterations(model.iterations());
-  decoy.set_salt(ScramHmac(v1::SCRAM_MECHANISM_SHA_512, model.server_key(),
+  decoy.set_salt(ScramHmac(v1::SCRAM_MECHANISM_SHA_512, secret,
                            absl::StrCat("decoy ", static_cast<int>(mechanism), " ", user))
                      .substr(0, model.salt().size()));
   return decoy;
@@ -42,21 +61,19 @@ absl::Status PasswordChecker::WrongPassword() {
 v1::ScramCredential PasswordChecker::CredentialFor(const std::string& user,
                                                    v1::ScramMechanism mechanism) const {
   const SecurityMetadata security = policy_.Get();
-  v1::ScramCredential result = DecoyFor(*security.users, user, mechanism);
-  const v1::User* found = security.users->Find(user);
-  for (int i = 0; found != nullptr && i < found->credentials_size(); ++i) {
-    if (mechanism == v1::SCRAM_MECHANISM_UNSPECIFIED ||
-        found->credentials(i).mechanism() == mechanism) {
-      result = found->credentials(i);
-    }
-  }
-  return result;
+  const v1::ScramCredential* found = FindCredential(security.users->Find(user), mechanism);
+  // The first reply of SCRAM must take equally long for all names. Other logins hash the password,
+  // which takes much longer than a decoy.
+  if (found != nullptr && mechanism == v1::SCRAM_MECHANISM_UNSPECIFIED) return *found;
+  const v1::ScramCredential decoy = DecoyFor(*security.users, user, mechanism);
+  return found != nullptr ? *found : decoy;
 }
 
-absl::Status PasswordChecker::BeginAttempt(const std::string& user, const std::string& peer) {
+absl::StatusOr<Duration> PasswordChecker::BeginAttempt(const std::string& user,
+                                                       const std::string& peer) {
   const Duration debt = failures_.Take(
       {HostOfPeer(peer), user}, {kFailuresPerSecond, kFailureBurst}, 1, hashing_.clock().Now());
-  if (debt <= Duration()) return absl::OkStatus();
+  if (debt <= kLongestDelay) return debt;
   EndGoodAttempt(user, peer);
   return MakeError(v1::OVERLOADED,
                    "too many logins of this user from this address have failed. Find the client "
@@ -84,7 +101,8 @@ void PasswordChecker::Check(const std::string& user, const std::string& password
 
 std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
                                                    const std::string& password, Waiter& waiter) {
-  if (accepted_.contains(attempt.digest + attempt.peer)) return absl::OkStatus();
+  if (!attempt.has_waited && accepted_.contains(attempt.digest + attempt.peer))
+    return absl::OkStatus();
   const auto running = waiting_.find(attempt.digest);
   if (running != waiting_.end() && running->second.size() < kMaxWaitersOfCheck) {
     running->second.push_back(std::move(waiter));
@@ -97,8 +115,13 @@ std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
       waiting_hosts_.count(host) >= kMaxChecksOfHost) {
     return MakeError(v1::OVERLOADED, "the node is checking too many passwords; try again");
   }
-  if (absl::Status allowed = BeginAttempt(attempt.user, attempt.peer); !allowed.ok())
-    return allowed;
+  const absl::StatusOr<Duration> delay =
+      attempt.has_waited ? Duration() : BeginAttempt(attempt.user, attempt.peer);
+  if (!delay.ok()) return delay.status();
+  if (*delay > Duration()) {
+    StartAfter(*delay, attempt, password, std::move(waiter));
+    return std::nullopt;
+  }
   if (accepted_.contains(attempt.digest)) {
     Remember(attempt);
     return absl::OkStatus();
@@ -108,6 +131,20 @@ std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
   hashing_.Post(
       [this, attempt, password] { Finish(attempt, IsPasswordOf(attempt.credential, password)); });
   return std::nullopt;
+}
+
+void PasswordChecker::StartAfter(Duration delay, Attempt attempt, std::string password,
+                                 Waiter waiter) {
+  attempt.has_waited = true;
+  hashing_.PostAfter(delay, [this, attempt, password, waiter = std::move(waiter)]() mutable {
+    MutexLock lock(mutex_);
+    const std::optional<absl::Status> known = Start(attempt, password, waiter);
+    lock.Unlock();
+    if (!known) return;
+    const auto result =
+        known->ok() ? absl::StatusOr<std::string>(attempt.credential.stored_key()) : *known;
+    waiter.executor->Post([done = std::move(waiter.done), result]() mutable { done(result); });
+  });
 }
 
 void PasswordChecker::Remember(const Attempt& attempt) {

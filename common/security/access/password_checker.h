@@ -31,6 +31,9 @@ class PasswordChecker {
   // logged in.
   static constexpr double kFailureBurst = 20;
   static constexpr double kFailuresPerSecond = 2;
+  // An attempt above that rate waits for its turn, but at most this long. A right password waits,
+  // too; otherwise a client could take every delay for a wrong guess and go on at once.
+  static constexpr Duration kLongestDelay = Duration::Seconds(5);
   // The limits for different passwords that wait to be hashed.
   static constexpr size_t kMaxChecksOfHost = 32;
   static constexpr size_t kMaxChecks = 512;
@@ -48,9 +51,9 @@ class PasswordChecker {
   // Returns the user's credential for a mechanism, or the newest one if that is unspecified. If
   // there is none, returns one that no password matches, and that looks the same on every broker.
   v1::ScramCredential CredentialFor(const std::string& user, v1::ScramMechanism mechanism) const;
-  // Counts an attempt as a failure, or returns OVERLOADED if there were too many. Call
-  // EndGoodAttempt() if the attempt then succeeds.
-  absl::Status BeginAttempt(const std::string& user, const std::string& peer);
+  // Counts an attempt as a failure, and returns how long the caller must wait before it checks the
+  // password. Returns OVERLOADED if too many wait. Call EndGoodAttempt() if the attempt succeeds.
+  absl::StatusOr<Duration> BeginAttempt(const std::string& user, const std::string& peer);
   void EndGoodAttempt(const std::string& user, const std::string& peer);
 
   static absl::Status WrongPassword();
@@ -66,12 +69,15 @@ class PasswordChecker {
     v1::ScramCredential credential;
     // A hash of the credential and the password. It does not reveal the password.
     std::string digest;
+    // True if the attempt has been counted, and has waited for its turn.
+    bool has_waited = false;
   };
 
   // Returns the result if it is known at once. Otherwise stores `waiter`, which gets the result
   // later.
   std::optional<absl::Status> Start(const Attempt& attempt, const std::string& password,
                                     Waiter& waiter) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void StartAfter(Duration delay, Attempt attempt, std::string password, Waiter waiter);
   void Finish(const Attempt& attempt, bool is_right);
   void Remember(const Attempt& attempt) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 

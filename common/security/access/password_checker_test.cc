@@ -28,13 +28,40 @@ TEST_F(PasswordCheckerTest, GuessesAreLimitedWithoutLockingTheUserOut) {
     ASSERT_EQ(ErrorCodeOf(Admit(WithPassword("ada:" + std::to_string(i)), "10.0.0.1:2").status()),
               v1::AUTHENTICATION_FAILED);
   }
-  // At the limit, a right guess must look like a wrong one.
+  std::vector<v1::ErrorCode> codes;
+  const auto begin = [&](const std::string& pair, const char* peer) {
+    gate_->Admit(WithPassword(pair), "", {.peer = peer}, executor_,
+                 [&](const auto& context) { codes.push_back(ErrorCodeOf(context.status())); });
+  };
+  // Above the rate, a right password waits like a wrong one, but is then accepted.
+  begin("ada:wrong", "10.0.0.1:2");
+  begin("ada:secret", "10.0.0.1:3");
+  for (int i = 0; i < 8; ++i) begin("ada:more" + std::to_string(i), "10.0.0.1:2");
+  // If too many wait, a right guess must look like a wrong one.
   for (const char* guess : {"ada:more", "ada:secret"})
     EXPECT_EQ(ErrorCodeOf(Admit(WithPassword(guess), "10.0.0.1:2").status()), v1::OVERLOADED);
   EXPECT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.1:1").ok());
   EXPECT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.2:1").ok());
+  EXPECT_TRUE(codes.empty());
   scheduler_.RunFor(Duration::Seconds(1));
-  EXPECT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.1:2").ok());
+  EXPECT_EQ(codes, (std::vector{v1::AUTHENTICATION_FAILED, v1::NONE}));
+  scheduler_.RunFor(Duration::Seconds(4));
+  EXPECT_EQ(codes.size(), 10u);
+}
+
+TEST_F(PasswordCheckerTest, UnknownUsersHaveTheIterationsOfAllKnownOnes) {
+  v1::User user = *security_.users->Find("ada");
+  const int usual = user.credentials(0).iterations();
+  user.set_name("bob");
+  user.mutable_credentials(0)->set_iterations(5000);
+  security_.users.Edit().Put(user);
+  gate_->policy().Publish(security_);
+  std::set<int> seen;
+  for (int i = 0; i < 100; ++i)
+    seen.insert(gate_->authenticator()
+                    .ScramCredentialOf(std::to_string(i), v1::SCRAM_MECHANISM_SHA_256)
+                    .iterations());
+  EXPECT_EQ(seen, (std::set{usual, 5000}));
 }
 
 TEST_F(PasswordCheckerTest, ManyFirstCallsShareOneCheck) {

@@ -15,6 +15,7 @@
 #include "common/security/access/console_client_id.h"
 #include "common/security/access/request_size.h"
 #include "common/security/scram/scram_keys.h"
+#include "conclave/v1/group.pb.h"
 
 namespace conclave::security {
 namespace {
@@ -26,6 +27,7 @@ constexpr double kQuotaBurstSeconds = 0.25;
 // These limits ensure that a user who may not alter the cluster needs hours to push older lines out
 // of the audit log.
 constexpr size_t kMaxAuditedRequestBytes = 1 << 20;
+constexpr size_t kMaxAuditedGroupRequestBytes = 64 << 10;
 constexpr double kAuditBurstBytes = 8 << 20;
 constexpr double kAuditBytesPerSecond = 16 << 10;
 // After this many denials in one request, further denials get only a short text.
@@ -59,6 +61,22 @@ std::string AsArgument(std::string_view name) {
   return is_safe ? std::string(name) : "NAME";
 }
 
+// A request that members of a group send in their normal work, and that operators use, too.
+struct GroupRequest {
+  const std::string& group;
+  bool is_from_member;
+};
+
+std::optional<GroupRequest> AsGroupRequest(const google::protobuf::Message& message) {
+  if (const auto* commit = dynamic_cast<const v1::CommitOffsetsRequest*>(&message))
+    return GroupRequest{commit->group(),
+                        !commit->member_id().empty() && commit->member_epoch() >= 0};
+  const auto* leave = dynamic_cast<const v1::LeaveGroupRequest*>(&message);
+  if (leave == nullptr) return std::nullopt;
+  return GroupRequest{leave->group(),
+                      leave->members_size() == 1 && !leave->members(0).member_id().empty()};
+}
+
 // Counts the bytes that the changes of a user add to the audit log, and returns the user's debt.
 Duration ChargeAudit(SecurityContext& shared, const Login& login, size_t bytes) {
   return shared.quotas.Take({v1::QUOTA_KIND_NONE, {login.principal, std::nullopt}},
@@ -85,7 +103,8 @@ void RuleGuard::Refresh() {
   security_ = shared_.policy.Get();
   const Login& login = client_.login;
   if (!login.node)
-    quota_ = security_->quotas->Find(UserOf(login), client_.client_id, rule_.access().quota());
+    quota_ = security_->quotas->Find(UserOf(login), client_.client_id, rule_.access().quota(),
+                                     login.subject.substr(login.subject.find(':') + 1));
   if (login.proof != Login::Proof::kPassword) return;
   const v1::User* user = security_->users->Find(UserOf(login));
   is_password_current_ =
@@ -113,6 +132,8 @@ absl::Status RuleGuard::LoginState() {
       if (is_password_current_) break;
       return ended("its password was changed or removed");
     case Login::Proof::kToken:
+      if (login.is_token_key_trusted != nullptr && !*login.is_token_key_trusted)
+        return ended("the key that has signed its token is not in oidc.keys.file any more");
       if (shared_.clock.WallNow() < login.token_expiry) break;
       return ended("its token has expired");
     case Login::Proof::kForwarded:
@@ -133,8 +154,12 @@ absl::Status RuleGuard::Deny(absl::Status error, AuditEvent event) {
 
 AclSet::Request RuleGuard::RequestFor(v1::AclOperation operation, v1::ResourceType type,
                                       std::string_view name) const {
-  return {client_.login.principal, host_, operation, type,
-          type == v1::RESOURCE_TYPE_CLUSTER ? kClusterResource : name};
+  return {client_.login.principal,
+          host_,
+          operation,
+          type,
+          type == v1::RESOURCE_TYPE_CLUSTER ? kClusterResource : name,
+          client_.login.subject};
 }
 
 absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
@@ -243,7 +268,9 @@ absl::Status RuleGuard::CheckSize(const google::protobuf::Message& message) {
   const absl::Status count = CheckItemCount(message);
   if (!count.ok() && !Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, ""))
     return count;
-  if (!rule_.access().audited() || Allows(v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, ""))
+  // The audit log limits the lines for groups itself, because a commit must not be refused.
+  if (!rule_.access().audited() || AsGroupRequest(message) ||
+      Allows(v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, ""))
     return absl::OkStatus();
   if (message.ByteSizeLong() > kMaxAuditedRequestBytes) {
     return MakeError(v1::INVALID_REQUEST,
@@ -298,25 +325,32 @@ void RuleGuard::Charge(size_t bytes) {
 
 CallGuard::AuditOutcome RuleGuard::BeginAudit(const google::protobuf::Message& request) {
   if (shared_.audit == nullptr) return nullptr;
-  return
-      [&shared = shared_, client = client_, method = rule_.name(), request = AuditedJson(request)](
-          const absl::Status& status, const google::protobuf::Message* response) {
-        // The audit log skips this attempt, because it changed nothing and the client will repeat
-        // it.
-        if (IsRetriable(status) && HasNoEffect(ErrorCodeOf(status))) return;
-        std::string answer = response == nullptr ? "" : AuditedJson(*response);
-        constexpr size_t kOtherBytesOfLine = 512;
-        ChargeAudit(shared, client.login, request.size() + answer.size() + kOtherBytesOfLine);
-        shared.Audit({.kind = AuditEvent::Kind::kChange,
-                      .outcome = status.ok()                        ? "answered"
-                                 : HasNoEffect(ErrorCodeOf(status)) ? "failed"
-                                                                    : "unknown",
-                      .method = method,
-                      .reason = status.ok() ? "" : Describe(status),
-                      .request = request,
-                      .response = std::move(answer)},
-                     client);
-      };
+  const std::optional<GroupRequest> of_group = AsGroupRequest(request);
+  if (of_group && of_group->is_from_member) return nullptr;
+  const std::string group = of_group ? "group:" + of_group->group.substr(0, 255) : "";
+  const bool has_details = !of_group || request.ByteSizeLong() <= kMaxAuditedGroupRequestBytes;
+  return [&shared = shared_, client = client_, method = rule_.name(), group, has_details,
+          request = has_details ? AuditedJson(request) : ""](
+             const absl::Status& status, const google::protobuf::Message* response) {
+    // The audit log skips this attempt, because it changed nothing and the client will repeat
+    // it.
+    if (IsRetriable(status) && HasNoEffect(ErrorCodeOf(status))) return;
+    std::string answer = response == nullptr || !has_details ? "" : AuditedJson(*response);
+    constexpr size_t kOtherBytesOfLine = 512;
+    if (group.empty())
+      ChargeAudit(shared, client.login, request.size() + answer.size() + kOtherBytesOfLine);
+    shared.Audit(
+        {.kind = group.empty() ? AuditEvent::Kind::kChange : AuditEvent::Kind::kGroupChange,
+         .outcome = status.ok()                        ? "answered"
+                    : HasNoEffect(ErrorCodeOf(status)) ? "failed"
+                                                       : "unknown",
+         .method = method,
+         .resource = group,
+         .reason = status.ok() ? "" : Describe(status),
+         .request = request,
+         .response = std::move(answer)},
+        client);
+  };
 }
 
 }  // namespace conclave::security

@@ -7,6 +7,7 @@
 
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/fetch_methods.h"
+#include "common/rpc/group_methods.h"
 #include "common/rpc/raft_methods.h"
 #include "common/rpc/replication_methods.h"
 #include "common/rpc/security_methods.h"
@@ -155,6 +156,52 @@ TEST_F(LogOnlyTest, StillChecksTheUsersOfTheConsole) {
   EXPECT_TRUE(guard->CheckItem("t").ok());
   SetPassword("new");
   EXPECT_EQ(ErrorCodeOf(guard->CheckCall()), v1::LOGIN_EXPIRED);
+}
+
+TEST_F(RuleGuardTest, AnAclForASubjectMatchesOnlyTheWholeSubjectOfACertificate) {
+  const auto reads = [this](const char* name, const char* subject) {
+    return Guard(fetch_, WithCertificate({.common_name = name, .subject = subject}))
+        ->CheckItem("t")
+        .ok();
+  };
+  v1::Acl acl = AclFor("CN=ada", v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, "t");
+  SetAcl(acl);
+  EXPECT_TRUE(reads("ada", "CN=ada"));
+  EXPECT_FALSE(reads("ada", "CN=ada,O=other"));
+  EXPECT_FALSE(reads("CN=ada", R"(CN=CN\=ada)"));
+  EXPECT_FALSE(Guard(fetch_)->CheckItem("t").ok());
+  SetAcl(read_);
+  acl.set_deny(true);
+  SetAcl(acl);
+  EXPECT_FALSE(reads("ada", "CN=ada"));
+  EXPECT_TRUE(Guard(fetch_)->CheckItem("t").ok());
+  const std::string caller =
+      SerializeCaller(*Admit(WithCertificate({.common_name = "ada", .subject = "CN=ada"})));
+  EXPECT_FALSE(
+      gate_->GuardOf(fetch_, *Admit(OfBroker(1), "10.0.0.9:1", caller))->CheckItem("t").ok());
+}
+
+TEST_F(RuleGuardTest, AQuotaCanNameASubject) {
+  v1::Quota quota;
+  quota.mutable_entity()->set_user("CN=ada");
+  quota.set_fetch_bytes_per_second(77);
+  security_.quotas.Edit().Put(quota);
+  gate_->policy().Publish(security_);
+  EXPECT_EQ(Guard(fetch_, WithCertificate({.common_name = "ada", .subject = "CN=ada"}))->Quota(),
+            77);
+  EXPECT_EQ(Guard(fetch_)->Quota(), std::nullopt);
+}
+
+TEST_F(RuleGuardTest, OnlyACommitFromOutsideItsGroupIsAudited) {
+  const MethodRule rule(group_methods::kCommitOffsets.name);
+  ASSERT_TRUE(rule.access().audited());
+  v1::CommitOffsetsRequest commit;
+  commit.set_group("billing");
+  commit.set_member_id("member");
+  EXPECT_FALSE(Guard(rule)->BeginAudit(commit));
+  commit.set_member_epoch(-1);
+  Guard(rule)->BeginAudit(commit)(absl::OkStatus(), nullptr);
+  EXPECT_THAT(audited_, HasSubstr(R"("method":"CommitOffsets","resource":"group:billing")"));
 }
 
 }  // namespace

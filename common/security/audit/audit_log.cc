@@ -18,8 +18,17 @@ constexpr size_t kMaxTextBytes = 512;
 constexpr Duration kLoginMemory = Duration::Seconds(3600);
 constexpr size_t kMaxRememberedLogins = 50'000;
 
+// Returns whose budget the event uses. A stranger must not use up that of a user whom it names.
+std::string PayerOf(const AuditEvent& event) {
+  const bool is_stranger = event.kind == AuditEvent::Kind::kFailedLogin ||
+                           event.principal.empty() || event.principal == "User:ANONYMOUS";
+  // Changes of groups have their own budget, so that many logins cannot hide one.
+  return absl::StrCat(event.kind == AuditEvent::Kind::kGroupChange ? "groups " : "",
+                      is_stranger ? HostOfPeer(event.peer) : event.principal);
+}
+
 const char* EventName(AuditEvent::Kind kind) {
-  if (kind == AuditEvent::Kind::kChange) return "change";
+  if (kind == AuditEvent::Kind::kChange || kind == AuditEvent::Kind::kGroupChange) return "change";
   return kind == AuditEvent::Kind::kDenial ? "denial" : "login";
 }
 
@@ -27,10 +36,41 @@ const char* EventName(AuditEvent::Kind kind) {
 
 void AuditLog::Record(const AuditEvent& event) {
   const MutexLock lock(mutex_);
-  const bool is_due =
-      event.kind == AuditEvent::Kind::kChange ||
-      (event.kind == AuditEvent::Kind::kLogin ? IsNewLogin(event) : IsWithinLimits(event));
-  if (is_due) Write(event, 1);
+  if (IsDue(event)) Write(event, 1);
+}
+
+bool AuditLog::IsDue(const AuditEvent& event) {
+  using enum AuditEvent::Kind;
+  if (event.kind == kChange) return true;
+  if (event.kind == kDenial || event.kind == kFailedLogin) return IsWithinLimits(event);
+  if (event.kind == kLogin && !IsNewLogin(event)) return false;
+  if (HasBudget(event) && (event.kind == kLogin || IsRareGroupChange(event))) return true;
+  Summarize(event);
+  return false;
+}
+
+bool AuditLog::HasBudget(const AuditEvent& event) const {
+  const auto used = used_bytes_.find(PayerOf(event));
+  return used == used_bytes_.end() || used->second < kBurstBytes;
+}
+
+bool AuditLog::IsRareGroupChange(const AuditEvent& event) {
+  if (group_changes_.size() >= kMaxRememberedLogins) group_changes_.clear();
+  const std::string key =
+      absl::StrCat(HostOfPeer(event.peer), "\n", event.principal, "\n", event.resource);
+  return ++group_changes_[key] <= kMaxGroupChanges;
+}
+
+void AuditLog::Summarize(const AuditEvent& event) {
+  AuditEvent summary{.kind = event.kind,
+                     .outcome = "omitted",
+                     .principal = event.principal,
+                     .method = event.method};
+  // A user without a budget must not get further lines by naming other groups.
+  if (HasBudget(event) && summaries_.size() < kMaxEvents) summary.resource = event.resource;
+  const std::string key =
+      absl::StrCat(summary.principal, "\n", summary.method, "\n", summary.resource);
+  ++summaries_.try_emplace(key, Repeated{std::move(summary)}).first->second.repeats;
 }
 
 bool AuditLog::IsNewLogin(const AuditEvent& event) {
@@ -51,7 +91,7 @@ bool AuditLog::IsWithinLimits(const AuditEvent& event) {
   }
   const bool is_full = repeated_.size() >= kMaxEvents;
   OfHost& of_host = hosts_[is_full && !hosts_.contains(host) ? "" : host];
-  if (is_full || of_host.written >= kMaxEventsOfHost) {
+  if (is_full || of_host.written >= kMaxEventsOfHost || !HasBudget(event)) {
     ++of_host.omitted;
     return false;
   }
@@ -73,6 +113,12 @@ void AuditLog::EndPeriod() {
            .reason = "there were too many different denials and failed logins"},
           of_host.omitted);
   }
+  for (const auto& [key, summary] : std::exchange(summaries_, {}))
+    Write(summary.event, summary.repeats);
+  for (auto& [payer, bytes] : used_bytes_) bytes -= kBytesPerPeriod;
+  std::erase_if(used_bytes_, [](const auto& entry) { return entry.second <= 0; });
+  group_periods_ = (group_periods_ + 1) % kGroupPeriods;
+  if (group_periods_ == 0) group_changes_.clear();
 }
 
 void AuditLog::Write(const AuditEvent& event, int64_t count) {
@@ -84,7 +130,8 @@ void AuditLog::Write(const AuditEvent& event, int64_t count) {
   const std::pair<const char*, const std::string&> texts[] = {
       {"outcome", event.outcome},     {"principal", event.principal}, {"address", address},
       {"listener", event.listener},   {"client_id", event.client_id}, {"method", event.method},
-      {"operation", event.operation}, {"resource", event.resource},   {"reason", event.reason}};
+      {"operation", event.operation}, {"resource", event.resource},   {"reason", event.reason},
+      {"subject", event.subject}};
   for (const auto& [name, text] : texts) {
     if (!text.empty()) line[name] = text.substr(0, kMaxTextBytes);
   }
@@ -95,8 +142,11 @@ void AuditLog::Write(const AuditEvent& event, int64_t count) {
   };
   if (!event.request.empty()) line["request"] = parse(event.request);
   if (!event.response.empty()) line["response"] = parse(event.response);
-  sink_(PrintableJson(line.dump(-1, ' ', false, OrderedJson::error_handler_t::replace)),
-        event.kind == AuditEvent::Kind::kChange);
+  std::string text =
+      PrintableJson(line.dump(-1, ' ', false, OrderedJson::error_handler_t::replace));
+  const bool is_change = event.kind == AuditEvent::Kind::kChange;
+  if (!is_change) used_bytes_[PayerOf(event)] += std::ssize(text);
+  sink_(std::move(text), is_change);
 }
 
 }  // namespace conclave::security

@@ -18,11 +18,14 @@ namespace conclave::security {
 
 // One line of the audit log; docs/security.md describes the fields. Empty ones are left out.
 struct AuditEvent {
-  enum class Kind { kLogin, kFailedLogin, kDenial, kChange };
+  // kGroupChange is a change of a group by a client that is not a member. It may be an operator's
+  // reset, but some applications commit all their offsets in this way.
+  enum class Kind { kLogin, kFailedLogin, kDenial, kChange, kGroupChange };
 
   Kind kind;
   std::string outcome = {};
   std::string principal = {};
+  std::string subject = {};
   std::string peer = {};
   std::string listener = {};
   std::string client_id = {};
@@ -36,15 +39,22 @@ struct AuditEvent {
   std::string response = {};
 };
 
-// Turns events into lines of JSON. Every change is written, and every login once for its
-// connection. Denials and failed logins have a limit, so that a client cannot fill the disk. Their
-// repetitions within a period become one more line with a count. Thread-safe.
+// Turns events into lines of JSON. Every administrative change is written. All other events have
+// limits, so that a client cannot push older lines out of the log. Events beyond a limit become one
+// more line with a count. Thread-safe.
 class AuditLog {
  public:
   static constexpr Duration kPeriod = Duration::Seconds(10);
   // The limits for different denials and failed logins in one period.
   static constexpr size_t kMaxEventsOfHost = 50;
   static constexpr size_t kMaxEvents = 2000;
+  // The bytes that the limited events of one user may take: a first burst, and then a rate. A
+  // client without a login counts by its address.
+  static constexpr int64_t kBurstBytes = 4 << 20;
+  static constexpr int64_t kBytesPerPeriod = 40 << 10;
+  // A user at one address gets this many full lines for changes of one group in kGroupPeriods.
+  static constexpr int64_t kMaxGroupChanges = 10;
+  static constexpr int kGroupPeriods = 60;
 
   // Takes a line without its end. It is called under a lock, so it must not block.
   using Sink = std::function<void(std::string line, bool is_change)>;
@@ -67,6 +77,11 @@ class AuditLog {
     int64_t omitted = 0;
   };
 
+  bool IsDue(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool HasBudget(const AuditEvent& event) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool IsRareGroupChange(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // Counts a login or a change of a group that gets no line of its own.
+  void Summarize(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsNewLogin(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsWithinLimits(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // `count` is the number of events for which the line stands.
@@ -79,6 +94,13 @@ class AuditLog {
   std::map<std::string, Repeated> repeated_ ABSL_GUARDED_BY(mutex_);
   // The events of each host in this period. After kMaxEvents, the host "" counts all further ones.
   std::map<std::string, OfHost> hosts_ ABSL_GUARDED_BY(mutex_);
+  // The part of its burst that each user has used, in bytes.
+  std::map<std::string, int64_t> used_bytes_ ABSL_GUARDED_BY(mutex_);
+  // The short lines for the events that Summarize() has counted in this period.
+  std::map<std::string, Repeated> summaries_ ABSL_GUARDED_BY(mutex_);
+  // The number of changes for each user, address and group, in the last `group_periods_` periods.
+  std::map<std::string, int64_t> group_changes_ ABSL_GUARDED_BY(mutex_);
+  int group_periods_ ABSL_GUARDED_BY(mutex_) = 0;
   // The connections whose login has been written, with their principals.
   std::set<std::string> logins_ ABSL_GUARDED_BY(mutex_);
   MonotonicTime logins_since_ ABSL_GUARDED_BY(mutex_);

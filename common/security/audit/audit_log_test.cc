@@ -56,6 +56,34 @@ TEST_F(AuditLogTest, AClientCannotForgeLines) {
   EXPECT_THAT(lines_.at(0), HasSubstr(R"(x\"}\n{)"));
 }
 
+TEST_F(AuditLogTest, TheLoginsOfOneUserAreCountedBeyondItsBudget) {
+  const auto log_in = [this](const char* user, int port) {
+    log_.Record({.kind = AuditEvent::Kind::kLogin,
+                 .principal = user,
+                 .peer = "a:" + std::to_string(port),
+                 .client_id = std::string(255, '\1')});
+  };
+  for (int port = 10'000; port < 15'000; ++port) log_in("User:careless", port);
+  const size_t written = lines_.size();
+  EXPECT_EQ(written, AuditLog::kBurstBytes / lines_[0].size() + 1);
+  log_in("User:other", 1);
+  EXPECT_THAT(lines_.back(), HasSubstr("User:other"));
+  log_.EndPeriod();
+  EXPECT_THAT(lines_.back(),
+              HasSubstr(R"("User:careless","count":)" + std::to_string(5000 - written)));
+  log_in("User:careless", 2);
+  EXPECT_THAT(lines_.back(), HasSubstr(R"("a:2")"));
+}
+
+TEST_F(AuditLogTest, FrequentCommitsWithoutAMemberBecomeACount) {
+  for (int i = 0; i < 100; ++i)
+    log_.Record({.kind = AuditEvent::Kind::kGroupChange, .resource = "group:g"});
+  log_.EndPeriod();
+  ASSERT_EQ(lines_.size(), 11u);
+  EXPECT_THAT(lines_.back(),
+              HasSubstr(R"("event":"change","outcome":"omitted","resource":"group:g","count":90)"));
+}
+
 }  // namespace
 
 }  // namespace conclave::security

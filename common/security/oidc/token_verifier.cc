@@ -23,6 +23,9 @@ struct TokenVerifier::Key {
   // Empty if the key set does not name one.
   std::string algorithm;
   std::shared_ptr<cjose_jwk_t> key;
+  // The public numbers of the key. They identify it even if its id changes.
+  std::string numbers = {};
+  std::shared_ptr<std::atomic<bool>> is_trusted = nullptr;
 };
 
 namespace {
@@ -93,6 +96,7 @@ absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
     if (key == nullptr) continue;
     Key imported{TextOf(entry, "kid"), type == "RSA" ? type : TextOf(entry, "crv"),
                  TextOf(entry, "alg"), std::shared_ptr<cjose_jwk_t>(key, cjose_jwk_release)};
+    for (const char* name : {"n", "e", "x", "y"}) imported.numbers += TextOf(entry, name) + ".";
     if (type == "EC" || cjose_jwk_get_keysize(key, &error) >= kMinRsaBits)
       keys->push_back(std::move(imported));
   }
@@ -101,12 +105,20 @@ absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
                      "it has no EC key and no RSA key of at least 2048 bits for signatures");
   }
   const MutexLock lock(mutex_);
+  std::map<std::string, std::shared_ptr<std::atomic<bool>>> flags;
+  for (const Key& old : keys_ == nullptr ? Keys() : *keys_) {
+    *old.is_trusted = std::ranges::count(*keys, old.numbers, &Key::numbers) > 0;
+    flags[old.numbers] = old.is_trusted;
+  }
+  for (Key& key : *keys)
+    key.is_trusted =
+        flags.try_emplace(key.numbers, std::make_shared<std::atomic<bool>>(true)).first->second;
   keys_ = std::move(keys);
   return absl::OkStatus();
 }
 
-absl::Status TokenVerifier::CheckSignature(const std::string& token,
-                                           const std::string& header) const {
+absl::StatusOr<TokenVerifier::Key> TokenVerifier::CheckSignature(const std::string& token,
+                                                                 const std::string& header) const {
   const Json fields = DecodePart(header);
   const std::string algorithm = TextOf(fields, "alg");
   const std::string kind = KeyKindOf(algorithm);
@@ -125,7 +137,7 @@ absl::Status TokenVerifier::CheckSignature(const std::string& token,
     const std::unique_ptr<cjose_jws_t, void (*)(cjose_jws_t*)> signed_token(
         cjose_jws_import(token.data(), token.size(), &error), cjose_jws_release);
     if (signed_token != nullptr && cjose_jws_verify(signed_token.get(), key.key.get(), &error))
-      return absl::OkStatus();
+      return key;
     // OpenSSL would report this error to the next TLS connection of the thread.
     ERR_clear_error();
   }
@@ -136,7 +148,7 @@ absl::StatusOr<VerifiedToken> TokenVerifier::Verify(const std::string& token, Wa
   if (token.size() > kMaxTokenBytes) return BadToken("it has more than 16 KiB");
   const std::vector<std::string> parts = absl::StrSplit(token, '.');
   if (parts.size() != 3) return BadToken("it is not a signed JSON Web Token");
-  RETURN_IF_ERROR(CheckSignature(token, parts[0]));
+  ASSIGN_OR_RETURN(const Key key, CheckSignature(token, parts[0]));
   const Json claims = DecodePart(parts[1]);
   if (TextOf(claims, "iss") != config_.issuer)
     return BadToken("its issuer is not the one in the node's oidc.issuer");
@@ -153,8 +165,10 @@ absl::StatusOr<VerifiedToken> TokenVerifier::Verify(const std::string& token, Wa
   }
   const std::string user = TextOf(claims, config_.user_claim);
   if (user.empty()) return BadToken(absl::StrCat("it has no claim ", config_.user_claim));
-  return VerifiedToken{user, WallTime::FromUnixMillis(static_cast<int64_t>(
-                                 std::min(*expiry, kLatestExpirySeconds) * 1000))};
+  return VerifiedToken{user,
+                       WallTime::FromUnixMillis(
+                           static_cast<int64_t>(std::min(*expiry, kLatestExpirySeconds) * 1000)),
+                       key.is_trusted};
 }
 
 }  // namespace conclave::security

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_SECURITY_OIDC_TOKEN_VERIFIER_H_
 #define CONCLAVE_COMMON_SECURITY_OIDC_TOKEN_VERIFIER_H_
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -19,6 +20,8 @@ namespace conclave::security {
 struct VerifiedToken {
   std::string user;
   WallTime expiry;
+  // Becomes false when SetKeys() removes the key that has signed the token.
+  std::shared_ptr<const std::atomic<bool>> is_key_trusted;
 };
 
 // Verifies the access tokens of an OpenID Connect provider: signed JSON Web Tokens (RFC 7519). It
@@ -38,7 +41,8 @@ class TokenVerifier {
   struct Key;
   using Keys = std::vector<Key>;
 
-  absl::Status CheckSignature(const std::string& token, const std::string& header) const;
+  // Returns the key that has signed the token.
+  absl::StatusOr<Key> CheckSignature(const std::string& token, const std::string& header) const;
 
   const OidcConfig config_;
   mutable Mutex mutex_;

@@ -93,6 +93,14 @@ TEST_F(TokenVerifierTest, KeepsItsKeysAfterABadKeySet) {
   EXPECT_NE(Verify(Sign(key_, kClaims)), "ada");
 }
 
+TEST_F(TokenVerifierTest, ALoginEndsWhenItsKeyLeavesTheSet) {
+  const auto verified = verifier_.Verify(Sign(key_, kClaims), WallTime()).value();
+  ASSERT_TRUE(verifier_.SetKeys(KeySetOf(key_)).ok());
+  EXPECT_TRUE(*verified.is_key_trusted);
+  ASSERT_TRUE(verifier_.SetKeys(KeySetOf(NewKey())).ok());
+  EXPECT_FALSE(*verified.is_key_trusted);
+}
+
 }  // namespace
 
 }  // namespace conclave::security

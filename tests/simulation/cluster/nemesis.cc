@@ -61,6 +61,10 @@ void Nemesis::DamageJournals() {
   AddFault(1, 2, [this] { CutPowerAndDamageJournal(); });
 }
 
+void Nemesis::EndLeases() {
+  AddFault(0.3, 15, [this] { CutOffQuorumAndBroker(); });
+}
+
 void Nemesis::End() {
   Finish();
   plane_.WriteTrace("end of the faults");
@@ -238,6 +242,18 @@ void Nemesis::Isolate() {
     for (const std::string& client : clients_) Cut(ControlPlane::NameOf(node), client);
   }
   HealAfter(Ms(1'000), kLongerThanAnything);
+}
+
+// No controller can elect new leaders, and the cut broker does not confirm the old ones.
+void Nemesis::CutOffQuorumAndBroker() {
+  coverage_.Count("outages that end leases");
+  plane_.WriteTrace("isolate two controllers and a broker");
+  for (const int node : {0, 1, AnyBroker()}) {
+    for (int other = 0; other < plane_.nodes(); ++other) {
+      if (other != node) Cut(ControlPlane::NameOf(node), ControlPlane::NameOf(other));
+    }
+  }
+  HealAfter(Ms(8'000), kLongerThanASession);
 }
 
 void Nemesis::Split() {

@@ -31,6 +31,8 @@ class Nemesis : public FaultSchedule {
   // Adds a power loss of all brokers in which one journal is damaged. Call this before Begin(), and
   // only if no replica leads alone after a power loss, because that may lose records.
   void DamageJournals();
+  // Adds an outage after which brokers start their coordinators again in the same leader epoch.
+  void EndLeases();
 
  private:
   int AnyController();
@@ -51,6 +53,7 @@ class Nemesis : public FaultSchedule {
   void CrashBroker();
   void CrashLeader();
   void CrashController();
+  void CutOffQuorumAndBroker();
   // Several nodes lose power at the same moment.
   void CutPower();
   // The damaged broker returns first.

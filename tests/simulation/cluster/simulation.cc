@@ -81,6 +81,7 @@ class Run : private control_sim::ControlPlane::Observer {
       Nemesis nemesis(cluster_, random_.Fork("nemesis"), result_.coverage, kTopic, clients_,
                       group_.get(), swarm_.acknowledges_unsynced);
       if (swarm_.damages_journals) nemesis.DamageJournals();
+      if (swarm_.has_transactions) nemesis.EndLeases();
       nemesis.Begin();
       DirectoryFaults directories(cluster_, random_.Fork("directories"), result_.coverage,
                                   swarm_.loses_disks);

@@ -24,19 +24,23 @@ std::string StaleLeaders::Check() {
     if (!plane_.IsUp(node)) continue;
     for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
       shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
-        if (broken.empty() && replica.leader() != nullptr) broken = CheckLeader(node, replica);
+        if (broken.empty() && replica.leader() != nullptr)
+          broken = CheckLeader(node, *shard, replica);
       });
     }
   }
   return broken;
 }
 
-std::string StaleLeaders::CheckLeader(int node, const broker::Replica& replica) {
+std::string StaleLeaders::CheckLeader(int node, const broker::ReplicaSet& shard,
+                                      const broker::Replica& replica) {
   const MonotonicTime now = plane_.scheduler().now();
   auto& epochs = first_seen_[replica.id()];
   const auto next = std::next(epochs.try_emplace(replica.leader()->leader_epoch(), now).first);
   if (next == epochs.end() || now - next->second <= kLimit) return "";
-  if (!plane_.ShardOf(node, replica.id()).lease().Holds(replica)) return "";
+  // Each shard has its own lease. While this one is frozen, the partition may have moved away and
+  // come back to another shard of the same broker.
+  if (!shard.lease().Holds(replica)) return "";
   return ControlPlane::NameOf(node) + " still answers as the leader of " + replica.name() +
          ", although leader epoch " + ToString(next->first) + " began " +
          std::to_string((now - next->second).milliseconds()) + " ms ago";

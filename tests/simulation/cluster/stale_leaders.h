@@ -22,7 +22,8 @@ class StaleLeaders {
   std::string Check();
 
  private:
-  std::string CheckLeader(int node, const broker::Replica& replica);
+  std::string CheckLeader(int node, const broker::ReplicaSet& shard,
+                          const broker::Replica& replica);
 
   control_sim::ControlPlane& plane_;
   MonotonicTime next_check_;

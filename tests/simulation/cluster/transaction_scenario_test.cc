@@ -8,6 +8,7 @@
 #include "client/group/coordinator_caller.h"
 #include "common/metadata/offsets_topic.h"
 #include "common/record/batch_builder.h"
+#include "common/record/transaction_marker.h"
 #include "common/rpc/fetch_methods.h"
 #include "common/rpc/produce_methods.h"
 #include "common/rpc/transaction_methods.h"
@@ -29,12 +30,17 @@ class TransactionScenario : public Scenario {
   static ControlPlane::Options OptionsWithReserve() {
     ControlPlane::Options options = OptionsOf(3, /*has_journal=*/true);
     options.free_bytes_min = kReservedBytes;
+    options.producer_id_expiration = Duration::Seconds(20);
     return options;
   }
 
   void SetUp() override {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
     ASSERT_EQ(cluster_.CreateTopic("u", 1, 3), "");
+    Init();
+  }
+
+  void Init() {
     v1::InitTransactionsRequest request;
     request.set_timeout_ms(60'000);
     producer_ = AskCoordinator(transaction_methods::kInitTransactions, request).value();
@@ -43,7 +49,7 @@ class TransactionScenario : public Scenario {
   template <class Request, class Response>
   absl::StatusOr<Response> AskCoordinator(const Method<Request, Response>& method,
                                           Request request) {
-    request.set_transactional_id("id");
+    request.set_transactional_id(writer_);
     std::optional<absl::StatusOr<Response>> answer;
     cluster_.executor().Post([&] {
       coordinator_.Call<Request, Response>(method, request, cluster_.scheduler().now() + kTimeout,
@@ -113,7 +119,7 @@ class TransactionScenario : public Scenario {
       cluster_.executor(),
       Random(1)};
   v1::TransactionalProducer producer_;
-  // The transactional id that Write() names.
+  // The transactional id that all requests name.
   std::string writer_ = "id";
 };
 
@@ -126,6 +132,39 @@ TEST_P(TransactionScenario, ATransactionAtOffsetZeroIsHiddenUntilItCommits) {
   End(true);
   EXPECT_THAT(Read("t"), ElementsAre("committed"));
   EXPECT_THAT(Read("t", /*read_committed=*/false), ElementsAre("aborted", "committed"));
+}
+
+TEST_P(TransactionScenario, ACoordinatorThatRestartsInItsLeaderEpochRepeatsNoProducerId) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  End(true, /*keeps_epoch=*/true);
+  const int partition = CoordinatorPartitionOf(ProducerId(producer_.producer_id()));
+  const Partition before = *cluster_.StateOf(kTransactionStateTopic, partition);
+  for (const int node : {0, 1, Others(before.leader.value())[0]})
+    cluster_.CutOff(node, 0, plane().nodes());
+  cluster_.RunFor(Duration::Seconds(10));
+  plane().wire().HealAll();
+  cluster_.RunFor(Duration::Seconds(15));
+  ASSERT_EQ(cluster_.StateOf(kTransactionStateTopic, partition)->leader_epoch, before.leader_epoch);
+  // This id has the same hash as "id", and so the same coordinator.
+  writer_ = "jE";
+  Init();
+  ASSERT_EQ(Write("t", "second"), v1::NONE);
+  EXPECT_THAT(Read("t", /*read_committed=*/false), ElementsAre("first", "second"));
+}
+
+TEST_P(TransactionScenario, AProducerOfTheFirstVersionContinuesAfterItHasExpired) {
+  ASSERT_EQ(Write("t", "first"), v1::NONE);
+  End(true, /*keeps_epoch=*/true);
+  cluster_.RunFor(Duration::Seconds(340));
+  for (const int broker : Others(-1))
+    ASSERT_TRUE(
+        plane().FindReplica(broker, cluster_.IdOf("t", 0))->log().producers().producers().empty());
+  auto add = FromProducer<v1::AddToTransactionRequest>();
+  add.add_partitions()->set_topic("t");
+  ASSERT_TRUE(AskCoordinator(transaction_methods::kAddToTransaction, add).ok());
+  ASSERT_EQ(Write("t", "second", 1, /*is_added=*/true), v1::NONE);
+  End(true, /*keeps_epoch=*/true);
+  EXPECT_THAT(Read("t"), ElementsAre("first", "second"));
 }
 
 TEST_P(TransactionScenario, RecordsCanBeDeletedOnlyAfterTheirCommitButThenAtOnce) {

@@ -68,6 +68,7 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.free_bytes_min = options.free_bytes_min;
   config.tail_bytes = options.tail_bytes;
   config.first_producer_epoch = options.first_producer_epoch;
+  config.producer_id_expiration = options.producer_id_expiration;
   config.compaction_check_interval = options.compaction.check_interval;
   config.compaction_key_bytes = options.compaction.key_bytes;
   config.compaction_bytes_per_second = options.compaction.bytes_per_second;

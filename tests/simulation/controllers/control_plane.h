@@ -88,6 +88,7 @@ class ControlPlane {
     uint64_t retained_entries = 5;
     // The epoch of each new transactional producer id.
     ProducerEpoch first_producer_epoch{};
+    Duration producer_id_expiration = Duration::Seconds(24 * 3600);
     bool has_kafka_listeners = false;
     // The nodes check certificates and permissions; see sim_certificates.h.
     bool is_secured = false;

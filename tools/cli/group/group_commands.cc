@@ -87,6 +87,7 @@ Json ToJson(const v1::GroupDescription& group, const GroupProgress& progress) {
   for (const v1::MemberDescription& member : group.members()) {
     Json partitions = Json::Array();
     for (const v1::GroupTopicPartitions& topic : member.assignment()) {
+      if (topic.topic().empty()) continue;
       for (const int32_t partition : topic.partitions()) {
         partitions.Add({{"topic", topic.topic()}, {"partition", partition}});
       }
@@ -112,6 +113,8 @@ Json ToJson(const v1::GroupDescription& group, const GroupProgress& progress) {
 std::string Joined(const google::protobuf::RepeatedPtrField<v1::GroupTopicPartitions>& topics) {
   std::string text;
   for (const v1::GroupTopicPartitions& topic : topics) {
+    // A deleted topic has no name. Its partitions stay assigned until the member gives them up.
+    if (topic.topic().empty()) continue;
     for (const int32_t partition : topic.partitions()) {
       absl::StrAppend(&text, text.empty() ? "" : " ", topic.topic(), "-", partition);
     }

@@ -25,6 +25,8 @@ void GroupProgress::AddCommitted(
 void GroupProgress::AddAssigned(const v1::GroupDescription& group) {
   for (const v1::MemberDescription& member : group.members()) {
     for (const v1::GroupTopicPartitions& topic : member.assignment()) {
+      // The topic has been deleted.
+      if (topic.topic().empty()) continue;
       for (const int32_t partition : topic.partitions()) {
         partitions_.try_emplace({topic.topic(), partition});
       }

@@ -12,7 +12,6 @@
 #include "client/admin/security_requests.h"
 #include "client/config/secret_file.h"
 #include "common/bytes/printable.h"
-#include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/security/scram/scram_keys.h"
@@ -63,9 +62,8 @@ absl::StatusOr<std::string> NewPasswordOf(const UserArguments& arguments) {
   ASSIGN_OR_RETURN(auto password, arguments.password_file.empty()
                                       ? AskForPassword(STDIN_FILENO)
                                       : client::ReadSecret(arguments.password_file));
-  // SASL PLAIN separates its fields with zero bytes.
-  if (IsValidUtf8(password) && password.find('\0') == std::string::npos) return password;
-  return MakeError(v1::INVALID_REQUEST, "a password must be a text in UTF-8, without zero bytes");
+  RETURN_IF_ERROR(client::CheckNewPassword(password));
+  return password;
 }
 
 int SetPassword(const Globals& globals, const UserArguments& arguments, bool is_new) {
@@ -119,6 +117,9 @@ int RemoveUser(const Globals& globals, const std::string& name) {
     } else {
       std::cout << "user " << Printable(name) << " was removed" << std::endl;
     }
+    std::cerr << "conclave: a certificate or a token with this name can still log in. To block it, "
+                 "use 'conclave acl add --deny'"
+              << std::endl;
     ReportRemainingAcls(session, name);
     return kDone;
   });

@@ -14,6 +14,7 @@
 #include "tests/simulation/cluster/transactions/crashing_client.h"
 #include "tests/simulation/cluster/transactions/kafka_transactor.h"
 #include "tests/simulation/cluster/transactions/native_transactor.h"
+#include "tests/simulation/cluster/transactions/new_transactional_ids.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 #include "tests/simulation/cluster/transactions/transaction_observer.h"
 
@@ -55,6 +56,7 @@ class TransactionWorkload {
   std::deque<CrashingClient<CopyJob>> copy_jobs_;
   CommittedReader input_;
   CommittedReader copies_;
+  NewTransactionalIds new_ids_{context_, random_.Fork("new ids")};
   std::optional<TransactionObserver> observer_;
   std::optional<CommittedReader> final_input_;
   std::optional<CommittedReader> final_copies_;

@@ -96,7 +96,7 @@ absl::StatusOr<v1::AbortTransactionResponse> AbortTransaction(
 // Creates the user if it does not exist. Only a hash of the password goes to the cluster.
 absl::StatusOr<v1::AlterUsersResponse> SetPassword(ClusterConnection& cluster,
                                                    const v1::console::LoginRequest& login) {
-  if (login.password().empty()) return MakeError(v1::INVALID_REQUEST, "the password is empty");
+  RETURN_IF_ERROR(client::CheckNewPassword(login.password()));
   v1::AlterUsersRequest request;
   *request.add_changes() = client::PasswordChange(login.user(), login.password());
   const auto changer = cluster.changer();
