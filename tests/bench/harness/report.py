@@ -183,7 +183,8 @@ def page(run, for_docs=True):
     out += ["", "## Comparison", "",
             "One producer with default settings sends records of 1 KiB; - means not measured. All "
             "processes and clients share this machine, which slows Kafka's seven Java processes down "
-            "the most.", ""]
+            "the most. Kafka was not warmed up, so its figures here are far too poor; the README "
+            "compares with a warm Kafka.", ""]
     out += _with_versions(_side_by_side(run["figures"]), run["machine"])
     out += ["", "## Targets", ""]
     shown = [line for line in lines if for_docs or line["met"] is not None]
