@@ -94,7 +94,7 @@ class LoginsTest(unittest.TestCase):
         # The broker forwards this request, so the controller must learn the subject.
         described = run(CONCLAVE, "--bootstrap", self.broker.address, "--client-config", config, "acl", "list")
         self.assertEqual(described.returncode, 0, described.stderr)
-        self.assertIn("give permissions to certificates", self.cluster.must("cluster", "health"))
+        self.assertIn("give permissions to certificates", json.dumps(self.cluster.must("cluster", "health")))
 
     def test_a_reset_of_offsets_is_audited(self):
         self.cluster.must("offsets", "set", "billing", "t", "--to", "end")
