@@ -10,6 +10,7 @@
 #include "broker/kafka/records/leader_hints.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
+#include "common/record/batch_header.h"
 #include "common/rpc/fetch_methods.h"
 
 namespace conclave::kafka {
@@ -17,6 +18,8 @@ namespace {
 
 constexpr int16_t kFirstFetchWithStorageError = 6;
 constexpr int16_t kFirstFetchWithSessions = 7;
+// If a response has only an empty batch, kafka-go returns to offset 1. It sends older versions.
+constexpr int16_t kFirstFetchWithLoneEmptyBatch = 11;
 constexpr int16_t kFirstFetchWithTopicIds = 13;
 constexpr int16_t kFirstFetchWithLeaderHints = 16;
 
@@ -43,6 +46,7 @@ v1::FetchSessionRequest ToNativeFetch(const FetchRequest& request, int16_t versi
   fetch.set_read_committed(request.isolation_level == kReadCommitted);
   fetch.set_client_rack(ToValidUtf8(request.rack_id));
   fetch.set_accepts_redirect(true);
+  fetch.set_kafka_rules(true);
   for (const FetchRequest::Topic& topic : request.topics) {
     const v1::FetchPartition named = FetchPartitionOf(topic, version);
     for (const FetchRequest::Partition& asked : topic.partitions) {
@@ -81,7 +85,8 @@ void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8
   }
   FetchResponse::Partition& partition = topics.back().partitions.emplace_back();
   partition.partition_index = result.partition();
-  // The list stays empty, because the broker has removed the aborted records itself.
+  for (const v1::AbortedTransaction& aborted : result.aborted_transactions())
+    partition.aborted_transactions->push_back({aborted.producer_id(), aborted.first_offset()});
   if (isolation != kReadCommitted) partition.aborted_transactions = std::nullopt;
   if (result.has_preferred_replica()) {
     partition.preferred_read_replica = result.preferred_replica();
@@ -97,6 +102,8 @@ void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8
   partition.last_stable_offset =
       result.has_last_stable_offset() ? result.last_stable_offset() : result.high_watermark();
   partition.log_start_offset = result.log_start_offset();
+  if (batches.size() == kBatchHeaderBytes && exchange.version() < kFirstFetchWithLoneEmptyBatch)
+    return;
   partition.records = std::move(batches);
 }
 

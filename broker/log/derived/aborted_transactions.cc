@@ -8,12 +8,18 @@
 
 namespace conclave::log {
 
-bool AbortedTransactions::Contains(const BatchHeader& header) const {
-  if (!header.is_transactional() || header.is_control()) return false;
+std::optional<Offset> AbortedTransactions::FirstOffsetOf(const BatchHeader& header) const {
+  if (!header.is_transactional()) return std::nullopt;
   const auto after = markers_.upper_bound({header.producer_id, header.base_offset});
-  if (after == markers_.begin()) return false;
+  if (after == markers_.begin()) return std::nullopt;
   const auto& [key, marker] = *std::prev(after);
-  return key.first == header.producer_id && header.base_offset < marker;
+  const Offset end = header.is_control() ? marker + 1 : marker;
+  if (key.first != header.producer_id || header.base_offset >= end) return std::nullopt;
+  return key.second;
+}
+
+bool AbortedTransactions::Contains(const BatchHeader& header) const {
+  return !header.is_control() && FirstOffsetOf(header).has_value();
 }
 
 Buffer AbortedTransactions::Hide(Buffer batches) const {

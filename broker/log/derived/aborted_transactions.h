@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_LOG_DERIVED_ABORTED_TRANSACTIONS_H_
 
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "common/buffer/buffer.h"
@@ -18,6 +19,9 @@ class AbortedTransactions {
     markers_[{producer, first_offset}] = marker;
   }
 
+  // Returns the first offset of the transaction to which a batch or a marker belongs; nullopt if it
+  // belongs to none of these.
+  std::optional<Offset> FirstOffsetOf(const BatchHeader& header) const;
   // Returns true if the batch has records of one of these transactions.
   bool Contains(const BatchHeader& header) const;
   // Replaces these batches by empty ones with the same offsets. `batches` must be whole batches.

@@ -100,6 +100,7 @@ void FetchCollector::Update(FetchCursor& cursor, Change change) {
     with_result_.push_back(cursor.index());
   }
   if (cursor.bytes_being_read() == 0) std::erase(reading_, cursor.index());
+  if (cursor.TakeHasSkipped()) MarkChanged(cursor.index());
 }
 
 void FetchCollector::Step() {

@@ -1,6 +1,7 @@
 #include "broker/server/fetch/fetch_cursor.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -29,6 +30,26 @@ absl::Status CheckRange(const Replica& replica, Offset position) {
                    absl::StrCat(replica.name(), ": offset ", position.value(),
                                 " is outside of the log, which has the offsets ", start.value(),
                                 " to ", end.value()));
+}
+
+// Returns the batches of a read in the form that the client has asked for. Thread-safe.
+PartitionRead ForClient(const FetchMode& mode, const std::string& partition, log::LogRead read,
+                        const log::AbortedTransactions& aborted, Offset from, size_t max_bytes) {
+  if (mode.kafka_rules && !mode.decode) return BatchesForKafka(read, aborted);
+  read.batches = aborted.Hide(std::move(read.batches));
+  if (mode.decode) return DecodeBatches(partition, read.batches, from, max_bytes);
+  return KeepBatches(std::move(read));
+}
+
+// KafkaJS takes at most one entry for each record, so the order must be that of the batches.
+void ListAborted(const PartitionRead& read, v1::FetchPartitionResult& result) {
+  std::set<Offset> listed;
+  for (const auto& [producer, first_offset] : read.aborted) {
+    if (!listed.insert(first_offset).second) continue;
+    v1::AbortedTransaction& transaction = *result.add_aborted_transactions();
+    transaction.set_producer_id(producer.value());
+    transaction.set_first_offset(first_offset.value());
+  }
 }
 
 }  // namespace
@@ -138,10 +159,7 @@ bool FetchCursor::ReadFromMemory(size_t max_bytes) {
     return true;
   }
   if (!*found || (mode_.decode && !IsQuickToDecode((*found)->batches))) return false;
-  (*found)->batches = aborted.Hide(std::move((*found)->batches));
-  Add(mode_.decode ? DecodeBatches(replica->name(), (*found)->batches, from, max_bytes)
-                   : KeepBatches(**std::move(found)),
-      limit);
+  Add(ForClient(mode_, replica->name(), **std::move(found), aborted, from, max_bytes), limit);
   return true;
 }
 
@@ -157,12 +175,10 @@ void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
   if (!reader.ok()) return Add(reader.status(), file_read_limit_);
   file_read_ = std::make_unique<FileRead<PartitionRead>>(
       context_.reads, client, *replica, *std::move(reader),
-      [max_bytes, decode = mode_.decode, aborted = std::move(aborted),
+      [max_bytes, mode = mode_, aborted = std::move(aborted),
        name = replica->name()](log::LogReader& files) -> absl::StatusOr<PartitionRead> {
         ASSIGN_OR_RETURN(log::LogRead read, files.Read(max_bytes));
-        read.batches = aborted.Hide(std::move(read.batches));
-        if (decode) return DecodeBatches(name, read.batches, files.from(), max_bytes);
-        return KeepBatches(std::move(read));
+        return ForClient(mode, name, std::move(read), aborted, files.from(), max_bytes);
       },
       [this] { owner_.OnFileRead(); });
 }
@@ -183,11 +199,15 @@ void FetchCursor::Add(absl::StatusOr<PartitionRead> read, Offset limit) {
   const bool has_failed = !read.ok() || (read->bytes == 0 && !read->error.ok());
   // The client first gets the collected records. The next read repeats this one.
   const bool must_wait = collected_.bytes > 0 && (has_failed || read->bytes > room());
+  const Offset from = collected_.next_offset;
   if (!must_wait && read.ok()) collected_.Append(*std::move(read));
   if (!must_wait && !read.ok()) collected_.error = read.status();
   // A read that has brought nothing has met a batch that is not yet committed as a whole.
   is_full_ = must_wait || !collected_.error.ok() ||
              (collected_.bytes > 0 && collected_.next_offset < limit);
+  if (collected_.next_offset >= limit) return;
+  collected_.last_empty_batch = Buffer();
+  has_skipped_ = !is_full_ && collected_.next_offset > from;
 }
 
 absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
@@ -218,6 +238,8 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
   result.set_next_offset(position_.value());
   if (!read.error.ok()) *result.mutable_error() = ErrorFromStatus(read.error);
   *result.mutable_records() = std::move(read.records);
+  ListAborted(read, result);
+  read.batches.Append(read.last_empty_batch);
   response.payloads.push_back(std::move(read.batches));
   return read.bytes == 0 ? read.error : absl::OkStatus();
 }

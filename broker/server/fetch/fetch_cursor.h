@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "absl/status/statusor.h"
 #include "broker/log/derived/aborted_transactions.h"
@@ -47,8 +48,12 @@ class FetchCursor : private ReplicaWatcher {
   size_t index() const { return index_; }
   // The part of the next response that has been read.
   const PartitionRead& collected() const { return collected_; }
-  // Returns true if the next response should contain the partition: it has records or an error.
-  bool HasResult() const { return collected_.bytes > 0 || !collected_.error.ok(); }
+  // Returns true if the next response should contain the partition: it has batches or an error.
+  bool HasResult() const {
+    return collected_.bytes > 0 || !collected_.error.ok() || !collected_.last_empty_batch.empty();
+  }
+  // Returns true, once, if the last read has only skipped empty batches. Another must follow.
+  bool TakeHasSkipped() { return std::exchange(has_skipped_, false); }
   // The limit of the partition for one response, in bytes.
   size_t limit() const;
   // How many more bytes the limit of the partition allows in the next response.
@@ -94,7 +99,7 @@ class FetchCursor : private ReplicaWatcher {
   void Unwatch();
   // Returns true if there are committed records after the collected ones, and room for them.
   bool ShouldRead(const Replica& replica) const;
-  // Returns the transactions to hide in the next read. May lower its `limit`.
+  // Returns the aborted transactions of the next read. May lower its `limit`.
   log::AbortedTransactions AbortedIn(const Replica& replica, Offset& limit) const;
   void Add(absl::StatusOr<PartitionRead> read, Offset limit);
   void DiscardCollected();
@@ -112,6 +117,7 @@ class FetchCursor : private ReplicaWatcher {
   BrokerId preferred_ = kNoBroker;
   // True if the next response can take no more records of this partition.
   bool is_full_ = false;
+  bool has_skipped_ = false;
   std::unique_ptr<FileRead<PartitionRead>> file_read_;
   size_t file_read_bytes_ = 0;
   Offset file_read_limit_;

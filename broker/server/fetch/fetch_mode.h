@@ -16,12 +16,13 @@ struct FetchMode {
   // All partitions of a request share the text. nullptr if the client has no rack.
   std::shared_ptr<const std::string> client_rack = nullptr;
   bool accepts_redirect = false;
+  bool kafka_rules = false;
 
   static FetchMode Of(const v1::FetchRequest& request) {
     const std::string& rack = request.client_rack();
     return {request.decode(), request.read_committed(),
             rack.empty() ? nullptr : std::make_shared<const std::string>(rack),
-            request.accepts_redirect()};
+            request.accepts_redirect(), request.kafka_rules()};
   }
 
   void CopyTo(v1::FetchRequest& request) const {
@@ -29,6 +30,7 @@ struct FetchMode {
     request.set_read_committed(read_committed);
     request.set_client_rack(client_rack == nullptr ? "" : *client_rack);
     request.set_accepts_redirect(accepts_redirect);
+    request.set_kafka_rules(kafka_rules);
   }
 };
 

@@ -9,6 +9,8 @@ namespace conclave::broker {
 namespace {
 
 constexpr int32_t kDefaultMaxWaitMs = 500;
+// Decoded records are copies, so a waiting fetch must not collect many of them.
+constexpr int32_t kMostAwaitedDecodedBytes = 64 << 10;
 constexpr Duration kLongestWait = Duration::Seconds(5 * 60);
 
 }  // namespace
@@ -16,7 +18,8 @@ constexpr Duration kLongestWait = Duration::Seconds(5 * 60);
 FetchWait::FetchWait(Executor& executor, const v1::FetchRequest& request,
                      const RequestContext& caller, std::function<void()> on_ready)
     : executor_(executor),
-      min_bytes_(static_cast<size_t>(std::max(request.min_bytes(), 1))),
+      min_bytes_(static_cast<size_t>(std::clamp(
+          request.min_bytes(), 1, request.decode() ? kMostAwaitedDecodedBytes : INT32_MAX))),
       on_ready_(std::move(on_ready)),
       joint_wait_(caller.joint_wait) {
   const MonotonicTime now = executor_.clock().Now();

@@ -72,6 +72,8 @@ void PartitionRead::Append(PartitionRead next) {
   bytes += next.bytes;
   unpacked_bytes += next.unpacked_bytes;
   error = std::move(next.error);
+  aborted.insert(aborted.end(), next.aborted.begin(), next.aborted.end());
+  last_empty_batch = std::move(next.last_empty_batch);
 }
 
 PartitionRead KeepBatches(log::LogRead read) {
@@ -79,6 +81,26 @@ PartitionRead KeepBatches(log::LogRead read) {
   kept.next_offset = read.next_offset;
   kept.bytes = read.batches.size();
   kept.batches = std::move(read.batches);
+  return kept;
+}
+
+PartitionRead BatchesForKafka(const log::LogRead& read, const log::AbortedTransactions& aborted) {
+  PartitionRead kept;
+  kept.next_offset = read.next_offset;
+  size_t copied = 0;
+  for (size_t at = 0; const auto header = ParseBatchHeader(read.batches, at);) {
+    const size_t end = at + static_cast<size_t>(header->size_bytes());
+    if (header->count == 0) {
+      kept.batches.Append(read.batches.Sub(copied, at - copied));
+      copied = end;
+      if (end == read.batches.size()) kept.last_empty_batch = log::AnonymousEmptyBatch(*header);
+    } else if (const auto first_offset = aborted.FirstOffsetOf(*header)) {
+      kept.aborted.emplace_back(header->producer_id, *first_offset);
+    }
+    at = end;
+  }
+  kept.batches.Append(read.batches.Sub(copied, read.batches.size() - copied));
+  kept.bytes = kept.batches.size();
   return kept;
 }
 

@@ -4,8 +4,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "broker/log/derived/aborted_transactions.h"
 #include "broker/log/log_reader.h"
 #include "common/buffer/buffer.h"
 #include "common/types/ids.h"
@@ -32,6 +35,11 @@ struct PartitionRead {
   // With `bytes` greater than 0, the error describes a malformed batch, and `next_offset` is the
   // offset after that batch. Otherwise the partition cannot be read at `next_offset`.
   absl::Status error;
+  // Only BatchesForKafka() sets these two. `aborted` has the producer and the first offset of the
+  // transaction of each aborted batch. `last_empty_batch` is set if the read ends with an empty
+  // batch; it is not in `batches`, and does not count for `bytes`.
+  std::vector<std::pair<ProducerId, Offset>> aborted;
+  Buffer last_empty_batch;
 
   // Adds the result of the next read.
   void Append(PartitionRead next);
@@ -39,6 +47,9 @@ struct PartitionRead {
 
 // Returns the batches of `read` as they are.
 PartitionRead KeepBatches(log::LogRead read);
+
+// Returns the batches of `read` that have records (docs/decisions/0060). Thread-safe.
+PartitionRead BatchesForKafka(const log::LogRead& read, const log::AbortedTransactions& aborted);
 
 // Returns the records of `batches` from `position` on: at most `max_bytes`, but at least one record
 // if the first batch has any. Stops after a malformed batch. If the decompressed size of the first

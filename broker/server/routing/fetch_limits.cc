@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/server/services/request_limits.h"
+#include "common/record/batch_header.h"
 
 namespace conclave::broker {
 
@@ -24,6 +25,8 @@ void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_
     v1::FetchPartitionResult& result =
         *response.message.mutable_partitions(static_cast<int>(index));
     size_t bytes = response.payloads[index].size();
+    // A client may get the same empty batch in every response. It must not displace a large batch.
+    if (bytes == kBatchHeaderBytes) continue;
     for (const v1::Record& record : result.records()) bytes += record.ByteSizeLong();
     if (kept == 0 || bytes == 0 || kept + bytes <= limit || result.has_error()) {
       kept += bytes;
@@ -31,6 +34,7 @@ void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_
     }
     response.payloads[index] = Buffer();
     result.clear_records();
+    result.clear_aborted_transactions();
     result.set_next_offset(asked_offset(static_cast<int>(index)));
     if (!std::exchange(has_dropped, true)) turn = index;
   }
