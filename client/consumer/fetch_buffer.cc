@@ -40,6 +40,9 @@ void FetchBuffer::Advance(Offset to, Taken& taken) {
 }
 
 void FetchBuffer::Take(size_t max, Taken& taken) {
+  // Small compressed batches can need much memory, so a call returns early after this many bytes.
+  constexpr size_t kEnoughBytes = size_t{64} << 20;
+  size_t memory = 0;
   size_t count = 0;
   while (!batches_.empty() && count < max) {
     const Fetched& front = batches_.front();
@@ -64,10 +67,16 @@ void FetchBuffer::Take(size_t max, Taken& taken) {
         taken.records.push_back(record);
         position_ = record.offset + 1;
         ++count;
+        memory += record.headers.size() * sizeof(HeaderView);
+        if (memory >= kEnoughBytes) max = count;
         used = true;
       }
     }
-    if (used) taken.keep.push_back(reader_);
+    if (used) {
+      taken.keep.push_back(reader_);
+      memory += reader_->unpacked_bytes();
+      if (memory >= kEnoughBytes) max = count;
+    }
     if (!malformed.ok()) {
       if (count == 0) taken.unreadable = {position_, front.header.next_offset(), malformed};
       return;

@@ -23,6 +23,8 @@ namespace conclave {
 // that max.message.bytes can have. Leaders refuse larger batches, and readers do not decompress
 // them.
 inline constexpr size_t kMaxUnpackedBytes = size_t{256} << 20;
+// The most headers that a record may have. A header of two bytes takes 40 or more in a reader.
+inline constexpr int32_t kMaxRecordHeaders = 100'000;
 
 // Checks that the magic byte, the length, the offsets and the record count of a header are valid
 // and consistent. Returns CORRUPT_MESSAGE otherwise. Does not check the CRC.

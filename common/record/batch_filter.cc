@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/executor/mutex.h"
 #include "common/record/batch_reader.h"
 #include "common/record/compression.h"
 
@@ -26,10 +27,21 @@ Buffer FinishBatch(BatchHeader header, std::string bytes) {
   return Buffer(std::move(bytes));
 }
 
+// A batch may decompress to 256 MiB, and each shard compacts on a thread of its own. So only one
+// thread at a time works on a large batch. It holds `turn` meanwhile.
+absl::StatusOr<BatchReader> OpenInTurn(const Buffer& batch, std::optional<MutexLock>& turn) {
+  constexpr size_t kLargeBytes = size_t{8} << 20;
+  static Mutex mutex;
+  auto reader = BatchReader::Open(batch, kLargeBytes);
+  if (ErrorCodeOf(reader.status()) != v1::MESSAGE_TOO_LARGE) return reader;
+  turn.emplace(mutex);
+  return BatchReader::Open(batch);
+}
+
 // Calls `visit` with each record and its encoded bytes.
 template <class Visit>
-absl::Status VisitEncoded(const Buffer& batch, Visit visit) {
-  ASSIGN_OR_RETURN(auto reader, BatchReader::Open(batch));
+absl::Status VisitEncoded(BatchReader reader, Visit visit) {
+  reader.IgnoreExcessHeaders();
   for (RecordView record;;) {
     const std::string_view unread = reader.unread_bytes();
     const auto more = reader.Next(record);
@@ -42,18 +54,23 @@ absl::Status VisitEncoded(const Buffer& batch, Visit visit) {
 
 absl::Status VisitRecords(const Buffer& batch,
                           const std::function<void(const RecordView&)>& visit) {
-  return VisitEncoded(batch,
+  std::optional<MutexLock> turn;
+  ASSIGN_OR_RETURN(auto reader, OpenInTurn(batch, turn));
+  return VisitEncoded(std::move(reader),
                       [&visit](const RecordView& record, std::string_view) { visit(record); });
 }
 
 absl::StatusOr<std::optional<Buffer>> FilterBatch(
     const Buffer& batch, const std::function<bool(const RecordView&)>& keep) {
+  std::optional<MutexLock> turn;
+  ASSIGN_OR_RETURN(auto reader, OpenInTurn(batch, turn));
   // The base offset and the base timestamp do not change, so the encoded records stay valid.
   std::string kept(kBatchHeaderBytes, '\0');
+  if (turn) kept.reserve(kBatchHeaderBytes + reader.unpacked_bytes());
   int32_t count = 0;
   int64_t max_timestamp_ms = INT64_MIN;
   absl::Status status =
-      VisitEncoded(batch, [&](const RecordView& record, std::string_view encoded) {
+      VisitEncoded(std::move(reader), [&](const RecordView& record, std::string_view encoded) {
         if (!keep(record)) return;
         kept.append(encoded);
         ++count;

@@ -13,7 +13,8 @@
 
 // Functions that remove records from stored batches, for compaction. A batch keeps its range of
 // offsets, so a compacted log has no gaps between its batches. An *empty batch* has no records and
-// only covers offsets. All functions are thread-safe.
+// only covers offsets. All functions are thread-safe. Callbacks get records as after
+// BatchReader::IgnoreExcessHeaders(), and must not call these functions.
 namespace conclave {
 
 // Calls `visit` with each record of a batch. Returns the errors of BatchReader.

@@ -10,6 +10,8 @@
 #include "common/error/error.h"
 #include "common/record/batch_builder.h"
 #include "common/record/batch_check.h"
+#include "common/record/batch_reader.h"
+#include "common/record/record_check.h"
 
 namespace conclave {
 namespace {
@@ -90,6 +92,30 @@ TEST(CutEmptyBatch, ShortensOnlyAnEmptyFirstBatch) {
   ASSERT_EQ(run.size(), 2u);
   EXPECT_EQ(run[0].header.base_offset, Offset(4));
   EXPECT_EQ(run[0].header.next_offset(), Offset(10));
+}
+
+TEST(FilterBatch, KeepsAStoredRecordWithTooManyHeadersWithoutListingThem) {
+  const auto batch_of = [](size_t headers, int records) {
+    BatchBuilder builder(Compression::kLz4);
+    for (int i = 0; i < records; ++i)
+      builder.Add({Offset(), 1, "key", "value", std::vector<HeaderView>(headers, {"", ""})});
+    return builder.Finish().value();
+  };
+  const auto check = [](const Buffer& batch) {
+    return CheckRecords(batch, *ParseBatchHeader(batch, 0), kMaxUnpackedBytes).status();
+  };
+  EXPECT_TRUE(check(batch_of(kMaxRecordHeaders, 1)).ok());
+  const Buffer stored = batch_of(kMaxRecordHeaders + 1, 2);
+  EXPECT_EQ(ErrorCodeOf(check(stored)), v1::INVALID_RECORD);
+  RecordView unread;
+  EXPECT_EQ(ErrorCodeOf(BatchReader::Open(stored)->Next(unread).status()), v1::INVALID_RECORD);
+
+  const auto first = [](const RecordView& record) {
+    EXPECT_EQ(record.headers.capacity(), 0u);
+    return record.offset == Offset(0);
+  };
+  EXPECT_TRUE(BatchReader::Open(FilterBatch(stored, first).value().value())->unread_bytes() ==
+              BatchReader::Open(batch_of(kMaxRecordHeaders + 1, 1))->unread_bytes());
 }
 
 }  // namespace

@@ -25,21 +25,22 @@ bool TakeBytes(std::string_view& in, std::optional<std::string_view>& out) {
   return true;
 }
 
-bool TakeHeaders(std::string_view& in, std::vector<HeaderView>& headers) {
+// Leaves `headers` empty if their `count` exceeds kMaxRecordHeaders.
+bool TakeHeaders(std::string_view& in, int32_t& count, std::vector<HeaderView>& headers) {
   headers.clear();
-  int32_t count = 0;
   // A header has at least two bytes. This check prevents a large allocation for an impossible
   // count.
   if (!TakeVarint(in, count) || count < 0 || static_cast<size_t>(count) > in.size() / 2) {
     return false;
   }
-  headers.reserve(static_cast<size_t>(count));
+  const bool is_listed = count <= kMaxRecordHeaders;
+  if (is_listed) headers.reserve(static_cast<size_t>(count));
   for (int32_t i = 0; i < count; ++i) {
     std::optional<std::string_view> key;
     HeaderView header;
     if (!TakeBytes(in, key) || !key || !TakeBytes(in, header.value)) return false;
     header.key = *key;
-    headers.push_back(header);
+    if (is_listed) headers.push_back(header);
   }
   return true;
 }
@@ -138,7 +139,12 @@ absl::Status BatchReader::ReadRecord(std::string_view body, RecordView& record) 
   record.offset = header_.base_offset + offset_delta;
   if (!TakeBytes(body, record.key)) return malformed("key");
   if (!TakeBytes(body, record.value)) return malformed("value");
-  if (!TakeHeaders(body, record.headers)) return malformed("headers");
+  int32_t headers = 0;
+  if (!TakeHeaders(body, headers, record.headers)) return malformed("headers");
+  if (headers > kMaxRecordHeaders && !ignores_excess_headers_) {
+    return Malformed(absl::StrCat("record ", read_, " has ", headers, " headers, but the limit is ",
+                                  kMaxRecordHeaders));
+  }
   if (!body.empty()) return malformed("end");
   last_delta_ = offset_delta;
   return absl::OkStatus();

@@ -39,6 +39,10 @@ class BatchReader {
   // Returns the decompressed bytes of the records that Next() has not returned yet.
   std::string_view unread_bytes() const { return rest_; }
 
+  // A record with more than kMaxRecordHeaders headers counts as malformed. Version 0.2.0 has stored
+  // such records. After this call, Next() returns them without their headers.
+  void IgnoreExcessHeaders() { ignores_excess_headers_ = true; }
+
   // Reads the next record into `record` and returns true. Returns false after the last record.
   // After an error, every further call returns the same error.
   absl::StatusOr<bool> Next(RecordView& record);
@@ -56,6 +60,7 @@ class BatchReader {
   std::string_view rest_;
   int32_t read_ = 0;
   int32_t last_delta_ = -1;
+  bool ignores_excess_headers_ = false;
   absl::Status failed_;
 };
 

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/record/batch_check.h"
 #include "common/record/gzip_codec.h"
 #include "common/record/snappy_codec.h"
 
@@ -59,10 +60,13 @@ absl::Status CompressZstd(std::string_view bytes, std::string& out) {
   return absl::OkStatus();
 }
 
-// Returns the next size of the output buffer. It may exceed `limit` by one byte; if that byte is
-// used, the output is too large.
-size_t GrowTo(size_t have, size_t limit) {
-  return std::min(std::max(2 * have, have + kGrowBytes), limit + 1);
+// Enlarges the output buffer. It may exceed `limit` by one byte; if that byte is used, the output
+// is too large.
+void GrowOutput(std::string& out, size_t limit) {
+  constexpr size_t kLargestStep = size_t{16} << 20;
+  // Reserved pages take no memory until they are used, whereas each reallocation needs a copy.
+  if (out.size() == kLargestStep) out.reserve(std::min(limit, kMaxUnpackedBytes) + 1);
+  out.resize(std::min(out.size() + std::clamp(out.size(), kGrowBytes, kLargestStep), limit + 1));
 }
 
 class Lz4Decompressor : public Decompressor {
@@ -214,7 +218,7 @@ absl::StatusOr<std::string> Decompress(Compression codec, std::string_view bytes
   std::string out;
   size_t have = 0;
   for (;;) {
-    if (have == out.size()) out.resize(GrowTo(have, limit));
+    if (have == out.size()) GrowOutput(out, limit);
     const size_t left = bytes.size();
     ASSIGN_OR_RETURN(const auto written,
                      decompressor->Step(bytes, out.data() + have, out.size() - have));

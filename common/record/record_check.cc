@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/record/batch_check.h"
 #include "common/record/compression.h"
 #include "common/record/varint.h"
 
@@ -223,10 +224,9 @@ bool SkipBytes(Bytes& record, bool may_be_null, int32_t& length) {
 }
 
 template <class Bytes>
-bool SkipHeaders(Bytes& record) {
-  int32_t count = 0;
+bool SkipHeaders(Bytes& record, int32_t count) {
   // A header has at least two bytes, so a greater count is impossible.
-  if (!Read(record, count) || count < 0 || count > record.left() / 2) return false;
+  if (count < 0 || count > record.left() / 2) return false;
   for (; count > 0; --count) {
     int32_t length = 0;
     if (!SkipBytes(record, /*may_be_null=*/false, length)) return false;
@@ -259,7 +259,10 @@ const char* CheckRecord(Bytes& record, int32_t index, int64_t base_timestamp_ms,
   if (!SkipBytes(record, /*may_be_null=*/true, length)) return "key";
   if (length < 0 && !summary.first_without_key) summary.first_without_key = index;
   if (!SkipBytes(record, /*may_be_null=*/true, length)) return "value";
-  if (!SkipHeaders(record)) return "headers";
+  int32_t headers = 0;
+  if (!Read(record, headers) || !SkipHeaders(record, headers)) return "headers";
+  static_assert(kMaxRecordHeaders == 100'000);
+  if (headers > kMaxRecordHeaders) return "number of headers; the limit is 100000";
   return record.left() == 0 ? nullptr : "end";
 }
 

@@ -226,6 +226,7 @@ absl::StatusOr<std::optional<TimestampedOffset>> SegmentView::FindTimestampIn(
   }
   auto reader = BatchReader::Open(buffer, kMaxUnpackedForTimestampSearch);
   absl::Status status = reader.status();
+  if (reader.ok()) reader->IgnoreExcessHeaders();
   Offset unread = header.base_offset;
   RecordView record;
   while (status.ok()) {

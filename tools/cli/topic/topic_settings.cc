@@ -67,6 +67,11 @@ std::vector<std::string> SettingWarnings(const std::vector<std::string>& given,
       warnings.push_back(absl::StrCat(text, " keeps only ", number,
                                       " bytes of each partition; if you meant mebibytes, write ",
                                       text, "MiB"));
+    } else if (key == "max.message.bytes" &&
+               (absl::SimpleAtoi(value, &number) ? number : ParseSize(value).value_or(0)) >
+                   32 * kMebibyte) {
+      warnings.push_back(
+          absl::StrCat(text, " counts as 32MiB, because brokers accept no larger batch"));
     }
   }
   return warnings;

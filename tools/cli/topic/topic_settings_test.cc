@@ -47,5 +47,12 @@ TEST(TopicSettingsTest, WarnsOfSettingsWithoutEffectAndOfSeconds) {
   EXPECT_EQ(SettingWarnings({"retention.bytes=1024"}, "delete").size(), 1u);
 }
 
+TEST(TopicSettingsTest, WarnsOfABatchSizeThatBrokersDoNotAccept) {
+  EXPECT_EQ(SettingWarnings({"max.message.bytes=100MB"}, "delete").at(0),
+            "max.message.bytes=100MB counts as 32MiB, because brokers accept no larger batch");
+  EXPECT_EQ(SettingWarnings({"max.message.bytes=33554433"}, "delete").size(), 1u);
+  EXPECT_TRUE(SettingWarnings({"max.message.bytes=32MiB"}, "delete").empty());
+}
+
 }  // namespace
 }  // namespace conclave::tools
