@@ -146,6 +146,7 @@ ShardSet::Events BrokerNode::ShardEvents() {
 BrokerNode::~BrokerNode() = default;
 
 void BrokerNode::AddMethods(MethodTable& table) {
+  gate_->request_memory().SetLimit(config_.request_memory_bytes);
   table.SetGate(gate_);
   AddAdminMethods(table);
   shards_.AddMethods(table, gate_);

@@ -17,6 +17,7 @@
 #include "broker/server/metrics/shard_metrics.h"
 #include "broker/server/process/broker_threads.h"
 #include "broker/server/process/directory_claims.h"
+#include "common/budget/grpc_limits.h"
 #include "common/clock/system_clock.h"
 #include "common/config/broker_config.h"
 #include "common/error/error.h"
@@ -148,6 +149,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   }
   LogGrpcErrors();
   RETURN_IF_ERROR(CheckGrpcInputLimits());
+  GrpcLimits::OfProcess().slots.SetLimit(config.grpc_max_connections);
+  GrpcLimits::OfProcess().memory.SetLimit(config.grpc_buffer_bytes);
   ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security, name, ListenersOf(config)));
 
   const SystemClock clock;

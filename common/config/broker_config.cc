@@ -193,8 +193,18 @@ const SettingsSchema& BrokerSettings() {
             IntegerSetting("num.partitions", 1, 1, 10000,
                            "Number of partitions of a topic that is created on first use, or by a "
                            "Kafka client that gives no number."),
+            BytesSetting("request.memory.bytes", 512 << 20, 160 << 20, int64_t{1} << 40,
+                         "Memory for the requests in progress, in both protocols. One user gets "
+                         "about half of it."),
+            IntegerSetting("grpc.max.connections", 10000, 100, 1000000,
+                           "Maximum number of connections of all gRPC listeners together. The last "
+                           "tenth is for addresses with few connections."),
+            BytesSetting("grpc.buffer.bytes", 512 << 20, 80 << 20, int64_t{1} << 40,
+                         "Memory for the requests that gRPC clients are sending, and for the "
+                         "responses that they have not read yet."),
             IntegerSetting("kafka.max.connections", 10000, 1, 1000000,
-                           "Maximum number of connections of all Kafka listeners together."),
+                           "Maximum number of connections of all Kafka listeners together. The "
+                           "last tenth is for addresses with few connections."),
             BytesSetting("kafka.request.max.bytes", 100 * 1024 * 1024, 1024, INT32_MAX,
                          "Maximum size of a request of a Kafka client."),
             BytesSetting("kafka.buffer.bytes", 256 * 1024 * 1024, 1024 * 1024, int64_t{1} << 40,
@@ -252,6 +262,9 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.auto_create_topics = settings.Boolean("auto.create.topics.enable");
   config.default_partitions = static_cast<int32_t>(settings.Integer("num.partitions"));
   config.kafka = KafkaLimitsOf(settings);
+  config.grpc_max_connections = static_cast<size_t>(settings.Integer("grpc.max.connections"));
+  config.grpc_buffer_bytes = static_cast<size_t>(settings.Integer("grpc.buffer.bytes"));
+  config.request_memory_bytes = static_cast<size_t>(settings.Integer("request.memory.bytes"));
   config.settings = settings;
   ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));
   RETURN_IF_ERROR(CheckDistinctAddresses(config));

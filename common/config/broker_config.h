@@ -39,6 +39,10 @@ struct BrokerConfig {
   // All other listeners for clients.
   std::vector<ListenerConfig> further_listeners;
   KafkaLimits kafka;
+  // The settings grpc.max.connections, grpc.buffer.bytes and request.memory.bytes.
+  size_t grpc_max_connections = 10'000;
+  size_t grpc_buffer_bytes = size_t{512} << 20;
+  size_t request_memory_bytes = size_t{512} << 20;
   bool auto_create_topics = false;
   // The number of partitions of topics that are created on first use.
   int32_t default_partitions = 1;

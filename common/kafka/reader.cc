@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/budget/request_weight.h"
 
 namespace conclave::kafka {
 
@@ -105,13 +106,27 @@ std::optional<size_t> Reader::ArrayLength(const char* field, bool allow_null, si
   // Each element has at least one byte, so the check of Length() applies to arrays, too.
   const std::optional<size_t> length = Length<int32_t>(field, allow_null);
   if (length && !Charge(field, *length * element_size)) return 0;
+  has_read_array_ = true;
+  weight_ += length.value_or(0) * WeightOfItem(std::max(last_name_bytes_, outer_name_bytes_));
   return length;
 }
 
 std::string Reader::Text(const char* field, size_t size) {
   std::string text(Charge(field, size) ? size : 0, '\0');
   Copy(field, text.size(), text.data());
+  weight_ += WeightOfText(text.size());
   return text;
+}
+
+std::string Reader::Name(const char* field, size_t size) {
+  std::string name = Text(field, size);
+  // In a native request, three bytes replace each byte that is not valid UTF-8.
+  const auto growth = 2 * static_cast<size_t>(std::ranges::count_if(
+                              name, [](char byte) { return (byte & 0x80) != 0; }));
+  weight_ += WeightOfText(growth);
+  last_name_bytes_ = name.size() + growth;
+  if (!has_read_array_) outer_name_bytes_ = std::max(outer_name_bytes_, last_name_bytes_);
+  return name;
 }
 
 void Reader::Fixed(const char* field, bool& value) { value = BigEndian<int8_t>(field) != 0; }
@@ -131,12 +146,12 @@ void Reader::Fixed(const char* field, TopicId& value) { value = ReadId<TopicId>(
 void Reader::Fixed(const char* field, DirectoryId& value) { value = ReadId<DirectoryId>(field); }
 
 void Reader::String(const char* field, std::string& value) {
-  value = Text(field, *StringLength(field, /*allow_null=*/false));
+  value = Name(field, *StringLength(field, /*allow_null=*/false));
 }
 
 void Reader::NullableString(const char* field, bool allow_null, std::optional<std::string>& value) {
   value.reset();
-  if (const auto length = StringLength(field, allow_null)) value = Text(field, *length);
+  if (const auto length = StringLength(field, allow_null)) value = Name(field, *length);
 }
 
 void Reader::Bytes(const char* field, std::string& value) {

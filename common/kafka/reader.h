@@ -40,6 +40,8 @@ class Reader {
   void set_flexible(bool flexible) { flexible_ = flexible; }
 
   size_t remaining() const { return remaining_; }
+  // The weight of what has been read, without records; see common/budget/request_weight.h.
+  size_t weight() const { return weight_; }
   bool ok() const { return error_.empty(); }
   const std::string& error() const { return error_; }
 
@@ -112,6 +114,8 @@ class Reader {
   std::optional<size_t> StringLength(const char* field, bool allow_null);
   std::optional<size_t> ArrayLength(const char* field, bool allow_null, size_t element_size);
   std::string Text(const char* field, size_t size);
+  // Works like Text(), for a string that the results of later arrays may repeat.
+  std::string Name(const char* field, size_t size);
 
   Buffer bytes_;
   // The position of the next byte: the index of a slice, and the offset in that slice.
@@ -120,6 +124,11 @@ class Reader {
   size_t remaining_;
   size_t memory_budget_;
   size_t memory_used_ = 0;
+  size_t weight_ = 0;
+  // The size of the last string, and of the longest one before the first array.
+  size_t last_name_bytes_ = 0;
+  size_t outer_name_bytes_ = 0;
+  bool has_read_array_ = false;
   bool flexible_ = false;
   std::string error_;
 };

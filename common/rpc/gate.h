@@ -7,6 +7,7 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
+#include "common/budget/fair_budget.h"
 #include "common/executor/executor.h"
 #include "common/rpc/call_guard.h"
 #include "common/rpc/method_rule.h"
@@ -36,6 +37,13 @@ class Gate {
   virtual std::shared_ptr<CallGuard> GuardOf(const MethodRule& /*rule*/, const RequestContext&) {
     return std::make_shared<CallGuard>();
   }
+
+  // The memory for the requests in progress, in all protocols; see RequestAccount. A broker sets
+  // the limit to request.memory.bytes.
+  FairBudget& request_memory() { return request_memory_; }
+
+ private:
+  FairBudget request_memory_{size_t{512} << 20};
 };
 
 }  // namespace conclave

@@ -26,16 +26,19 @@ void RunGuarded(const v1::AccessRule& rule, Executor& executor, const Handle& ha
   }
   if (rule.quota() != v1::QUOTA_KIND_NONE && guard->Quota()) {
     const Duration wait = context.is_throttled_by_protocol ? Duration() : guard->ThrottleTime();
-    if (wait > Duration() && executor.clock().Now() >= context.deadline) {
+    const Duration pause = std::min(wait, Duration::Seconds(1));
+    // After its deadline, a producer sends the records again. So they must not be stored that late.
+    const Duration needed =
+        rule.quota() == v1::QUOTA_KIND_PRODUCE ? pause + Duration::Milliseconds(100) : Duration();
+    if (wait > Duration() && executor.clock().Now() + needed >= context.deadline) {
       return respond(MakeError(v1::OVERLOADED, "the client is over its quota; send less"));
     }
     if (wait > Duration()) {
-      executor.PostAfter(std::min(wait, Duration::Seconds(1)),
-                         [&rule, &executor, &handle, request = std::move(request),
-                          context = std::move(context), respond]() mutable {
-                           RunGuarded(rule, executor, handle, std::move(request),
-                                      std::move(context), std::move(respond));
-                         });
+      executor.PostAfter(pause, [&rule, &executor, &handle, request = std::move(request),
+                                 context = std::move(context), respond]() mutable {
+        RunGuarded(rule, executor, handle, std::move(request), std::move(context),
+                   std::move(respond));
+      });
       return;
     }
     FitToQuota(request, *guard);

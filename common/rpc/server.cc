@@ -26,18 +26,28 @@ std::shared_ptr<const MethodRule> MethodTable::RuleOf(const std::string& method,
   return std::make_shared<MethodRule>(std::move(rule));
 }
 
-size_t MethodTable::MaxRequestBytes(const std::string& method) {
-  const bool is_administrative = method.starts_with("/conclave.v1.AdminService/") ||
-                                 method.starts_with("/conclave.v1.SecurityService/") ||
-                                 method.starts_with("/conclave.v1.TransactionService/") ||
-                                 method.starts_with("/conclave.v1.MetadataService/");
-  return is_administrative ? size_t{8} << 20 : SIZE_MAX;
+std::optional<FairBudget> MethodTable::BudgetOf(const MethodRule& rule) const {
+  if (rule.access().callers() != v1::AccessRule::USERS) return std::nullopt;
+  return gate_->request_memory();
 }
 
-absl::Status MethodTable::RequestTooLarge(const char* method, size_t max_bytes) {
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("a request to ", method, " may have at most ", max_bytes,
-                                " bytes; send several smaller requests"));
+absl::StatusOr<FairBudget::Reservation> MethodTable::ReserveForCall(
+    const std::optional<FairBudget>& budget, const char* method, const Buffer& request,
+    const google::protobuf::Descriptor& type, const RequestContext& client) {
+  constexpr size_t kMaxAdministrativeBytes = size_t{8} << 20;
+  const std::string_view name = method;
+  const bool is_administrative = name.starts_with("/conclave.v1.AdminService/") ||
+                                 name.starts_with("/conclave.v1.SecurityService/") ||
+                                 name.starts_with("/conclave.v1.TransactionService/") ||
+                                 name.starts_with("/conclave.v1.MetadataService/");
+  if (is_administrative && request.size() > kMaxAdministrativeBytes) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("a request to ", method, " may have at most ", kMaxAdministrativeBytes,
+                     " bytes; send several smaller requests"));
+  }
+  if (!budget) return FairBudget::Reservation();
+  return RequestAccount(*budget, client).ReserveForCall(method, request, type);
 }
 
 StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -22,6 +23,7 @@
 #include "common/rpc/method.h"
 #include "common/rpc/method_rule.h"
 #include "common/rpc/method_statistics.h"
+#include "common/rpc/request_account.h"
 #include "common/rpc/request_context.h"
 #include "common/rpc/responder.h"
 #include "common/rpc/server_stream.h"
@@ -93,21 +95,22 @@ class MethodTable {
     };
     auto operation = std::make_shared<Handler<Request, Response>>(
         Counted(executor.clock(), StatisticsOf(method.name), std::move(guarded)));
-    Add(method.name, {operation, &executor, rule,
-                      [operation, name = method.name,
-                       max_bytes = MaxRequestBytes(method.name)](const Listener& listener) {
-                        return UnaryAcceptor([operation, name, max_bytes, listener](
-                                                 Buffer bytes, RequestContext context,
-                                                 std::shared_ptr<UnaryAnswer> answer) {
-                          if (bytes.size() > max_bytes)
-                            return answer->Finish(RequestTooLarge(name, max_bytes));
-                          Request request;
-                          if (!ParseFromBuffer(bytes, &request))
-                            return answer->Finish(MalformedMessage(name));
-                          (*operation)(std::move(request), std::move(context),
-                                       AnswerWith<Response>(std::move(answer), listener.hints));
-                        });
-                      }});
+    Add(method.name,
+        {operation, &executor, rule,
+         [operation, name = method.name, budget = BudgetOf(*rule)](const Listener& listener) {
+           return UnaryAcceptor(
+               [operation, name, budget, listener](Buffer bytes, RequestContext context,
+                                                   std::shared_ptr<UnaryAnswer> answer) {
+                 auto memory = ReserveForCall(budget, name, bytes, *Request::descriptor(), context);
+                 if (!memory.ok()) return answer->Finish(memory.status());
+                 Request request;
+                 if (!ParseFromBuffer(bytes, &request))
+                   return answer->Finish(MalformedMessage(name));
+                 (*operation)(
+                     std::move(request), std::move(context),
+                     AnswerWith<Response>(std::move(answer), listener.hints, *std::move(memory)));
+               });
+         }});
   }
 
   template <class In, class Out>
@@ -120,16 +123,16 @@ class MethodTable {
           accept(std::make_unique<GuardedStream<In, Out>>(std::move(stream), std::move(context),
                                                           rule->access().quota(), executor));
         });
-    Add(method.name,
-        {operation, &executor, rule,
-         [operation, name = method.name](const Listener& listener) -> AdmittedAcceptor {
-           return [operation, name, listener](std::unique_ptr<ServerStream> stream,
-                                              RequestContext context) {
-             (*operation)(std::make_unique<TransportStream<In, Out>>(name, listener, context,
-                                                                     std::move(stream)),
-                          context);
-           };
-         }});
+    Add(method.name, {operation, &executor, rule,
+                      [operation, name = method.name,
+                       budget = BudgetOf(*rule)](const Listener& listener) -> AdmittedAcceptor {
+                        return [operation, name, budget, listener](
+                                   std::unique_ptr<ServerStream> stream, RequestContext context) {
+                          (*operation)(std::make_unique<TransportStream<In, Out>>(
+                                           name, listener, budget, context, std::move(stream)),
+                                       context);
+                        };
+                      }});
   }
 
   // Executes an operation. `done` is called once, from any thread. The operation may run on the
@@ -212,12 +215,15 @@ class MethodTable {
   template <class In, class Out>
   class TransportStream : public TypedServerStream<In, Out>, private StreamHandler {
    public:
-    TransportStream(const char* method, const Listener& listener, RequestContext context,
+    TransportStream(const char* method, const Listener& listener,
+                    const std::optional<FairBudget>& budget, RequestContext context,
                     std::unique_ptr<ServerStream> stream)
         : method_(method),
           context_(std::move(context)),
           hints_(listener.hints),
-          stream_(std::move(stream)) {}
+          stream_(std::move(stream)) {
+      if (budget) account_.emplace(*budget, context_);
+    }
 
     void Start(MessageHandler<In>* handler) override {
       handler_ = handler;
@@ -238,11 +244,18 @@ class MethodTable {
 
    private:
     void OnMessage(Buffer bytes) override {
-      if (malformed_) return;
+      if (is_refused_) return;
+      if (account_) {
+        absl::Status room = account_->ReserveForStream(method_, bytes, *In::descriptor());
+        if (!room.ok()) return Refuse(std::move(room));
+      }
       In message;
-      if (ParseFromBuffer(bytes, &message)) return handler_->OnMessage(std::move(message));
-      malformed_ = true;
-      stream_->Finish(MalformedMessage(method_));
+      if (!ParseFromBuffer(bytes, &message)) return Refuse(MalformedMessage(method_));
+      handler_->OnMessage(std::move(message));
+    }
+    void Refuse(absl::Status why) {
+      is_refused_ = true;
+      stream_->Finish(std::move(why));
     }
     void OnHalfClose() override { handler_->OnHalfClose(); }
     void OnDrained() override { handler_->OnDrained(); }
@@ -253,7 +266,8 @@ class MethodTable {
     const std::shared_ptr<const HintRewriter> hints_;
     const std::unique_ptr<ServerStream> stream_;
     MessageHandler<In>* handler_ = nullptr;
-    bool malformed_ = false;
+    std::optional<RequestAccount> account_;
+    bool is_refused_ = false;
   };
 
   // Returns a handler that calls `handle` and counts each request when its response is sent.
@@ -277,10 +291,12 @@ class MethodTable {
   StreamAcceptor Admitting(std::shared_ptr<const MethodRule> rule, const std::string& listener,
                            Executor& executor, AdmittedAcceptor accept) const;
   std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by) const;
-  // Parsing a request can take fifty times its size in memory, so administrative requests are
-  // limited.
-  static size_t MaxRequestBytes(const std::string& method);
-  static absl::Status RequestTooLarge(const char* method, size_t max_bytes);
+  // Returns nullopt for the methods that only nodes call. Clients must not crowd those out.
+  std::optional<FairBudget> BudgetOf(const MethodRule& rule) const;
+  // Checks the size of a unary request before it is parsed, and reserves its memory.
+  static absl::StatusOr<FairBudget::Reservation> ReserveForCall(
+      const std::optional<FairBudget>& budget, const char* method, const Buffer& request,
+      const google::protobuf::Descriptor& type, const RequestContext& client);
 
   template <class Request, class Response>
   static Executor::Task TaskOf(Handler<Request, Response>& operation, Request request,
@@ -293,16 +309,17 @@ class MethodTable {
 
   template <class Response>
   static Responder<Response> AnswerWith(std::shared_ptr<UnaryAnswer> answer,
-                                        std::shared_ptr<const HintRewriter> hints) {
-    return Responder<Response>(
-        [answer = std::move(answer), hints = std::move(hints)](absl::StatusOr<Response> response) {
-          if (!response.ok()) {
-            return answer->Finish(hints == nullptr ? response.status()
-                                                   : hints->Rewritten(response.status()));
-          }
-          if (hints != nullptr) hints->Rewrite(*response);
-          answer->Reply(SerializeToBuffer(*response));
-        });
+                                        std::shared_ptr<const HintRewriter> hints,
+                                        FairBudget::Reservation memory) {
+    return Responder<Response>([answer = std::move(answer), hints = std::move(hints),
+                                memory = std::move(memory)](absl::StatusOr<Response> response) {
+      if (!response.ok()) {
+        return answer->Finish(hints == nullptr ? response.status()
+                                               : hints->Rewritten(response.status()));
+      }
+      if (hints != nullptr) hints->Rewrite(*response);
+      answer->Reply(SerializeToBuffer(*response));
+    });
   }
 
   // Ends the process if the method constant has other message types than the service in the .proto

@@ -100,8 +100,10 @@ class BuiltinServices::Impl {
   template <class Request>
   ServerMethod Method(std::string name, std::function<void(Open&, const Request&)> take) {
     auto on_message = [name, take = std::move(take)](Open& open, const Buffer& message) {
+      // These requests have only a name, and parsing can take many times their size.
+      constexpr size_t kMaxBytes = 64 << 10;
       Request request;
-      if (!ParseFromBuffer(message, &request)) {
+      if (message.size() > kMaxBytes || !ParseFromBuffer(message, &request)) {
         return open.stream->Finish(
             MakeError(v1::INVALID_REQUEST,
                       absl::StrCat("the payload is not a valid request of ", name.substr(1))));

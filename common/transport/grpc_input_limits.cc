@@ -27,6 +27,7 @@
 #include "absl/base/thread_annotations.h"
 #include "common/error/error.h"
 #include "common/executor/mutex.h"
+#include "common/transport/grpc_connection_limits.h"
 #include "common/transport/grpc_options.h"
 
 #if GRPC_CPP_VERSION_MAJOR == 1 && GRPC_CPP_VERSION_MINOR == 51
@@ -205,14 +206,14 @@ bool LibraryUsesOurParser() {
 }  // namespace
 
 absl::Status CheckGrpcInputLimits() {
-  bool is_replaced = true;
+  bool is_replaced = AreGrpcConnectionsLimited();
   for (const char* name : {kParse, kDestructor, kParseReset}) {
     const void* const original = dlsym(RTLD_NEXT, name);
     is_replaced = is_replaced && original != nullptr && original != dlsym(RTLD_DEFAULT, name);
   }
   if (is_replaced && LibraryUsesOurParser()) return absl::OkStatus();
   return MakeError(v1::INVALID_CONFIG,
-                   "the limits for HTTP/2 headers do not work with the gRPC library of this "
+                   "the limits for HTTP/2 do not work with the gRPC library of this "
                    "machine, so any client "
                    "could exhaust the memory of this node. Install the version of gRPC that this "
                    "program was built "
@@ -276,6 +277,10 @@ absl::Status grpc_chttp2_rst_stream_parser_parse(void* parser, grpc_chttp2_trans
 static_assert(GRPC_CPP_VERSION_MAJOR > 1 || GRPC_CPP_VERSION_MINOR >= 60,
               "this version of gRPC lets any client exhaust the memory of a server");
 
-absl::Status conclave::CheckGrpcInputLimits() { return absl::OkStatus(); }
+absl::Status conclave::CheckGrpcInputLimits() {
+  LOG(WARNING) << "grpc.buffer.bytes and grpc.max.connections have no effect, because this program "
+                  "was not built with gRPC 1.51";
+  return absl::OkStatus();
+}
 
 #endif

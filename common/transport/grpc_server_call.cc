@@ -289,6 +289,7 @@ void ServerEnd::Accept(const ServerMethod& method) {
     OperationStarted();
     executor_ = method.executor;
     peer_ = call_->context->peer();
+    CountMemoryFor(peer_);
     deadline_ = DeadlineOf(*call_->context, executor_->clock());
     caller_ = CallerOf(*call_->context);
     sending_ = true;

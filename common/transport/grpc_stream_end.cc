@@ -1,5 +1,6 @@
 #include "common/transport/grpc_stream_end.h"
 
+#include "common/budget/grpc_limits.h"
 #include "common/transport/grpc_convert.h"
 
 namespace conclave::grpc_transport {
@@ -7,14 +8,29 @@ namespace {
 
 // A stream stops reading while more than this many received bytes wait for its handler.
 constexpr size_t kMaxUndeliveredBytes = 1 << 20;
+// The memory of an open call, and that of a waiting message in addition to its bytes, roughly.
+constexpr size_t kCallBytes = 16 << 10;
+constexpr size_t kMessageOverheadBytes = 512;
 
 }  // namespace
+
+void StreamEnd::CountMemoryFor(const std::string& peer) {
+  charge_.emplace(GrpcLimits::OfProcess().memory, peer);
+  UpdateCharge();
+}
+
+void StreamEnd::UpdateCharge() {
+  if (!charge_) return;
+  charge_->Set(kCallBytes + undelivered_bytes_ + pending_bytes_ +
+               queue_.size() * kMessageOverheadBytes);
+}
 
 void StreamEnd::Send(const Buffer& message) {
   const MutexLock lock(mutex_);
   if (!CanWrite()) return;
   pending_bytes_ += message.size();
   queue_.push_back(ToByteBuffer(message));
+  UpdateCharge();
   MaybeWrite();
 }
 
@@ -43,8 +59,9 @@ void StreamEnd::OnRead(bool ok) {
   OperationEnded();
   read_running_ = false;
   if (ok) {
-    const size_t size = read_buffer_.Length();
+    const size_t size = read_buffer_.Length() + kMessageOverheadBytes;
     undelivered_bytes_ += size;
+    UpdateCharge();
     PostToHandler([message = FromByteBuffer(read_buffer_), size](StreamEnd& self,
                                                                  StreamHandler& handler) mutable {
       handler.OnMessage(std::move(message));
@@ -63,6 +80,7 @@ void StreamEnd::OnRead(bool ok) {
 void StreamEnd::Delivered(size_t size) {
   const MutexLock lock(mutex_);
   undelivered_bytes_ -= size;
+  UpdateCharge();
   MaybeRead();
 }
 
@@ -81,6 +99,7 @@ void StreamEnd::OnWritten(bool ok) {
   write_running_ = false;
   pending_bytes_ -= write_buffer_.Length();
   write_buffer_.Clear();
+  UpdateCharge();
   if (!ok) {
     // The stream is broken. The cause is reported by another operation of the call.
     write_failed_ = true;
@@ -98,6 +117,7 @@ void StreamEnd::OnWritten(bool ok) {
 void StreamEnd::DropQueue() {
   for (const grpc::ByteBuffer& waiting : queue_) pending_bytes_ -= waiting.Length();
   queue_.clear();
+  UpdateCharge();
 }
 
 void StreamEnd::ReleaseIfDone() {

@@ -8,10 +8,12 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
+#include "common/budget/connection_memory.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
 #include "common/executor/mutex.h"
@@ -90,6 +92,8 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   bool anything_to_write() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     return write_running_ || !queue_.empty();
   }
+  // Counts the call and its waiting messages for the connection of `peer` from now on.
+  void CountMemoryFor(const std::string& peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Discards all messages that have not been passed to gRPC.
   void DropQueue() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Count the operations that have been passed to gRPC and have not completed.
@@ -132,6 +136,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   void OnRead(bool ok);
   void OnWritten(bool ok);
   void Delivered(size_t size);
+  void UpdateCharge() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   // The number of running operations. It may be negative for a moment, because the completion of an
   // operation may be counted before its start.
@@ -147,6 +152,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   size_t pending_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   mutable bool drain_wanted_ ABSL_GUARDED_BY(mutex_) = false;
   grpc::ByteBuffer write_buffer_ ABSL_GUARDED_BY(mutex_);
+  std::optional<ConnectionMemory::Charge> charge_ ABSL_GUARDED_BY(mutex_);
   MemberCompletion<StreamEnd> read_{this, &StreamEnd::OnRead};
   MemberCompletion<StreamEnd> written_{this, &StreamEnd::OnWritten};
 };

@@ -34,6 +34,8 @@ class ClassicCoordinator final : public ClassicMembership {
   // Also removes members of `consumer` groups, because Kafka's tools use this call for both types.
   void LeaveGroup(RequestId request, const v1::LeaveGroupRequest& leave, Now now);
 
+  const std::map<std::string, ClassicGroup>& groups() const { return groups_; }
+
   // --- ClassicMembership ---
 
   void Activate(Now now) override;

@@ -9,15 +9,29 @@ namespace {
 
 constexpr char kConsumerProtocolType[] = "consumer";
 
+// A description takes far more memory than the bytes that a member has sent. So the end of a long
+// list shows only topics that exist, and each of them once.
+bool IsWorthListing(const std::string& topic, int listed, const TopicView& topics,
+                    std::set<std::string>& seen) {
+  constexpr int kAlwaysListed = 100;
+  return listed < kAlwaysListed || (topics.Find(topic) != nullptr && seen.insert(topic).second);
+}
+
 void DescribeConsumer(const TopicView& topics, v1::MemberDescription& out) {
   kafka::ConsumerProtocolSubscription subscription;
   if (kafka::ReadEmbedded(out.classic_metadata(), subscription).ok()) {
-    for (const std::string& topic : subscription.topics) out.add_topics(ToValidUtf8(topic));
+    std::set<std::string> seen;
+    for (const std::string& topic : subscription.topics) {
+      if (IsWorthListing(topic, out.topics_size(), topics, seen))
+        out.add_topics(ToValidUtf8(topic));
+    }
     out.set_rack_id(ToValidUtf8(subscription.rack_id.value_or("")));
   }
   kafka::ConsumerProtocolAssignment assignment;
   if (!kafka::ReadEmbedded(out.classic_assignment(), assignment).ok()) return;
+  std::set<std::string> seen;
   for (const auto& assigned : assignment.assigned_partitions) {
+    if (!IsWorthListing(assigned.topic, out.assignment_size(), topics, seen)) continue;
     v1::GroupTopicPartitions& topic = *out.add_assignment();
     topic.set_topic(ToValidUtf8(assigned.topic));
     if (const TopicInfo* known = topics.Find(assigned.topic))

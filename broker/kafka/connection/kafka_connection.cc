@@ -21,6 +21,8 @@ constexpr size_t kMaxClientIdBytes = 256;
 constexpr size_t kRequestOverheadBytes = 1024;
 // A connection over its quota checks this often whether the quota has been raised.
 constexpr Duration kLongestThrottlePause = Duration::Seconds(1);
+// A throttled request may wait this long even if its own timeout is shorter.
+constexpr Duration kShortestProduceTimeout = Duration::Seconds(10);
 
 // Returns true for the requests that can wait for minutes, because other clients decide when they
 // end.
@@ -57,7 +59,8 @@ KafkaConnection::KafkaConnection(const Shared& shared, std::string listener,
       state_(shared.environment, {.listener = std::move(listener),
                                   .peer = stream_->peer(),
                                   .is_throttled_by_protocol = true}),
-      last_request_ended_(Now()) {}
+      last_request_ended_(Now()),
+      produces_again_at_(Now()) {}
 
 KafkaConnection::~KafkaConnection() {
   if (throttle_timer_) shared_.environment.executor.Cancel(*throttle_timer_);
@@ -78,6 +81,7 @@ void KafkaConnection::OnMessage(Buffer frame) {
   if (state_.sasl.has_bare_tokens) frame = RequestOfBareToken(frame);
   Arrived request;
   request.bytes = frame.size();
+  request.time = Now();
   request.reader = std::make_unique<Reader>(std::move(frame));
   const absl::Status readable = ReadHeader(request);
   const auto& id = request.header.client_id;
@@ -133,6 +137,11 @@ void KafkaConnection::Advance() {
       if (const absl::Status why = FinishFirst(); !why.ok()) return End(ReasonOf(why), why);
     } else if (has_client_closed_ && !running_.empty() && WaitsForOthers(running_.front().key)) {
       AbandonFirst();
+    } else if (running_.empty() && !arrived_.empty() && IsGivenUp(arrived_.front())) {
+      return End(CloseReason::kLimit,
+                 MakeError(v1::OVERLOADED,
+                           "its request has timed out while the client was over its quota, and was "
+                           "not executed. Let the client send less, or raise its quota"));
     } else if (!arrived_.empty() && MayStart(arrived_.front()) && !Throttle(arrived_.front())) {
       if (const absl::Status why = CheckLogin(arrived_.front()); !why.ok())
         return End(ReasonOf(why), why);
@@ -165,6 +174,8 @@ absl::Status KafkaConnection::FinishFirst() {
   last_request_ended_ = Now();
   shared_.statistics.Finished(first.key, last_request_ended_ - first.start, exchange.first_error());
   RETURN_IF_ERROR(exchange.close_reason());
+  if (first.key == ApiKey::kProduce)
+    produces_again_at_ = last_request_ended_ + state_.access.ThrottleTime(first.key);
   if (first.is_bare_token && state_.sasl.has_failed)
     return MakeError(v1::AUTHENTICATION_FAILED, "its login has failed");
   if (exchange.has_response() && sends_responses_) {
@@ -187,10 +198,37 @@ bool KafkaConnection::MayStart(const Arrived& request) const {
          running_bytes_ + request.bytes <= kMaxRequestBytes;
 }
 
-bool KafkaConnection::Throttle(const Arrived& request) {
+// As in KIP-219, a producer first gets its response, and then its connection pauses. Unlike in
+// Kafka, new connections cannot exceed the quota without end.
+Duration KafkaConnection::ThrottleTime(ApiKey key) {
+  const Duration debt = state_.access.ThrottleTime(key);
+  if (key != ApiKey::kProduce || debt <= Duration() || !running_.empty()) return debt;
+  return std::max(std::min(debt, produces_again_at_ - Now()),
+                  debt - Exchange::kLongestProduceThrottle);
+}
+
+bool KafkaConnection::IsGivenUp(const Arrived& request) const {
+  if (!request.was_throttled) return false;
+  if (static_cast<ApiKey>(request.header.api_key) != ApiKey::kProduce) return has_client_closed_;
+  // All versions begin with these fields. The handler reports a malformed request.
+  Reader front = *request.reader;
+  std::optional<std::string> transactional_id;
+  int16_t acks = 0;
+  int32_t timeout_ms = 0;
+  front.NullableString("transactional_id", /*allow_null=*/true, transactional_id);
+  front.Fixed("acks", acks);
+  front.Fixed("timeout_ms", timeout_ms);
+  // The end of a connection is not visible while unread requests fill the socket.
+  const bool is_late =
+      Now() >= request.time + std::max(TimeoutOf(timeout_ms), kShortestProduceTimeout);
+  return acks != 0 && (has_client_closed_ || is_late);
+}
+
+bool KafkaConnection::Throttle(Arrived& request) {
   if (throttle_timer_) return true;
-  const Duration wait = state_.access.ThrottleTime(static_cast<ApiKey>(request.header.api_key));
+  const Duration wait = ThrottleTime(static_cast<ApiKey>(request.header.api_key));
   if (wait <= Duration()) return false;
+  request.was_throttled = true;
   throttle_timer_ =
       shared_.environment.executor.PostAfter(std::min(wait, kLongestThrottlePause), [this] {
         throttle_timer_.reset();

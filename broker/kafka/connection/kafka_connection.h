@@ -59,6 +59,7 @@ class KafkaConnection : private StreamHandler {
   // Returns since when the connection has had no request in progress; Never() if it has one.
   MonotonicTime idle_since() const;
   const std::string& listener() const { return state_.access.client().listener; }
+  const std::string& peer() const { return state_.access.client().peer; }
   // The size of the requests that the connection keeps in memory: those that wait for earlier ones,
   // and one that runs alone.
   size_t held_bytes() const { return held_bytes_; }
@@ -71,6 +72,9 @@ class KafkaConnection : private StreamHandler {
     // Is at the start of the request's body.
     std::unique_ptr<Reader> reader;
     size_t bytes = 0;
+    MonotonicTime time;
+    // True if it has had to wait for the client's quota.
+    bool was_throttled = false;
     // Is nullptr for ApiVersions, which the connection answers itself.
     const ApiTable::Entry* api = nullptr;
   };
@@ -99,7 +103,11 @@ class KafkaConnection : private StreamHandler {
   void AbandonFirst();
   bool MayStart(const Arrived& request) const;
   // Returns true if the request must wait for the client's quota. Advance() is then called later.
-  bool Throttle(const Arrived& request);
+  bool Throttle(Arrived& request);
+  Duration ThrottleTime(ApiKey key);
+  // Returns true for a throttled request whose response the client does not await any more. The
+  // client sends such records again, so the broker must not store them.
+  bool IsGivenUp(const Arrived& request) const;
   // Logs the client in with its certificate, if it has one.
   absl::Status ReadProof();
   // Returns an error if the client may not send this request now. The connection must then be
@@ -124,6 +132,8 @@ class KafkaConnection : private StreamHandler {
   // The client id cannot change after the first fetch, because all fetches count for its quota.
   bool has_fetched_ = false;
   std::optional<TimerId> throttle_timer_;
+  // The end of the throttle time of the last produce response.
+  MonotonicTime produces_again_at_;
   bool has_client_closed_ = false;
   // False after a request was abandoned, because later responses would be out of order.
   bool sends_responses_ = true;

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/bytes/printable.h"
+#include "common/config/ip_address.h"
 #include "common/error/error.h"
 #include "common/transport/foreign_bytes.h"
 
@@ -38,20 +39,12 @@ KafkaServer::KafkaServer(Environment environment, ApiTable apis, const SharedLim
   environment_.max_login = limits.settings.max_login;
 }
 
-bool KafkaServer::CountConnection() {
-  size_t count = *limits_.connections;
-  while (count < limits_.settings.max_connections) {
-    if (limits_.connections->compare_exchange_weak(count, count + 1)) return true;
-  }
-  return false;
-}
-
 void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStream> stream) {
-  if (!CountConnection()) {
+  const std::string host = HostOfPeer(stream->peer());
+  if (!limits_.connections->Take(host)) {
     statistics_.Closed(CloseReason::kLimit);
-    return Warn(absl::StrCat("refused the Kafka client at ", stream->peer(), ", because there are ",
-                             limits_.settings.max_connections,
-                             " connections already; raise kafka.max.connections"));
+    return Warn(absl::StrCat("refused the Kafka client at ", stream->peer(), ", because ",
+                             limits_.connections->ExplainRefusal(host, "kafka.max.connections")));
   }
   const uint64_t id = ++last_id_;
   auto& connection = connections_[id] = std::make_unique<KafkaConnection>(
@@ -65,7 +58,7 @@ void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStre
 void KafkaServer::Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why) {
   const std::unique_ptr<KafkaConnection> connection = std::move(connections_.extract(id).mapped());
   --counts_[connection->listener()];
-  --*limits_.connections;
+  limits_.connections->Release(HostOfPeer(connection->peer()));
   limits_.held.Remove(connection->held_bytes());
   if (!reason) return;
   statistics_.Closed(*reason);

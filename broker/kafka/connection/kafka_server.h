@@ -1,7 +1,6 @@
 #ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_
 #define CONCLAVE_BROKER_KAFKA_CONNECTION_KAFKA_SERVER_H_
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -16,6 +15,7 @@
 #include "broker/kafka/connection/request_memory.h"
 #include "broker/kafka/exchange/api_table.h"
 #include "broker/kafka/exchange/environment.h"
+#include "common/budget/connection_slots.h"
 #include "common/budget/memory_share.h"
 #include "common/config/broker_config.h"
 #include "common/metrics/metric_samples.h"
@@ -40,8 +40,8 @@ class KafkaServer {
     const size_t servers;
     // Counts KafkaConnection::held_bytes().
     MemoryShare held;
-    const std::shared_ptr<std::atomic<size_t>> connections =
-        std::make_shared<std::atomic<size_t>>(0);
+    const std::shared_ptr<ConnectionSlots> connections =
+        std::make_shared<ConnectionSlots>(settings.max_connections);
   };
 
   KafkaServer(Environment environment, ApiTable apis, const SharedLimits& limits);
@@ -58,8 +58,6 @@ class KafkaServer {
   static absl::Status ExplainLength(uint32_t length, std::string_view bytes);
 
  private:
-  // Counts a new connection. Returns false if the broker has too many.
-  bool CountConnection();
   void Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why);
   void OnHeld(const KafkaConnection& connection, size_t before);
   void CloseIdleConnectionsLater();

@@ -31,7 +31,8 @@ class ApiTable {
 
   struct Entry {
     // Reads the request after its header, and starts the handler. The result is the frame of the
-    // response. If the request is malformed, the exchange gets a reason to close the connection.
+    // response. If the request is malformed or too heavy, the exchange gets a reason to close the
+    // connection.
     std::function<Future<Buffer>(Reader& in, int32_t correlation_id, Exchange&)> start;
     Order order = Order::kAlone;
   };
@@ -59,6 +60,7 @@ class ApiTable {
       exchange.CloseConnection(std::move(read));
       co_return Buffer();
     }
+    if (!exchange.ReserveMemory(in.weight())) co_return Buffer();
     auto running = handler(std::move(request), exchange);
     const auto response = co_await running;
     co_return WriteResponse(exchange.version(), correlation_id, response);

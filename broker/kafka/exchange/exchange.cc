@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "broker/kafka/exchange/errors.h"
+#include "common/rpc/request_account.h"
 
 namespace conclave::kafka {
 
@@ -12,10 +13,23 @@ Future<bool> Exchange::Pause(Duration duration) {
   return over.future();
 }
 
+bool Exchange::ReserveMemory(size_t weight) {
+  auto memory =
+      RequestAccount(environment().methods.gate().request_memory(), context_).Reserve(weight);
+  if (!memory.ok()) {
+    CloseConnection(memory.status());
+    return false;
+  }
+  memory_ = *std::move(memory);
+  return true;
+}
+
 int32_t Exchange::ThrottleMilliseconds(ApiKey key) {
-  // A throttled client sends nothing, not even heartbeats, so the throttle time must be short.
+  // A throttled consumer may send nothing, not even heartbeats, so its throttle time must be short.
+  const Duration longest =
+      key == ApiKey::kProduce ? kLongestProduceThrottle : Duration::Seconds(10);
   return static_cast<int32_t>(
-      std::min(connection_.access.ThrottleTime(key), Duration::Seconds(10)).milliseconds());
+      std::min(connection_.access.ThrottleTime(key), longest).milliseconds());
 }
 
 ErrorCode Exchange::Report(ErrorCode code) {

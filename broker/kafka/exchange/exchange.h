@@ -17,6 +17,7 @@
 #include "broker/kafka/exchange/refused_batches.h"
 #include "broker/kafka/exchange/sasl_state.h"
 #include "broker/kafka/exchange/used_partitions.h"
+#include "common/budget/fair_budget.h"
 #include "common/error/error.h"
 #include "common/executor/executor.h"
 #include "common/kafka/error_code.h"
@@ -49,6 +50,8 @@ struct ConnectionState {
 class Exchange {
  public:
   static constexpr Duration kDefaultTimeout = Duration::Seconds(30);
+  // The longest throttle time that a producer is told. It is the default of delivery.timeout.ms.
+  static constexpr Duration kLongestProduceThrottle = Duration::Seconds(120);
 
   // `connection` must outlive this object.
   Exchange(ConnectionState& connection, RequestContext context, int16_t version,
@@ -64,6 +67,10 @@ class Exchange {
   ConnectionState& connection() { return connection_; }
   const Environment& environment() const { return connection_.environment; }
 
+  // Reserves memory until the request and its operations have ended; see RequestAccount. If there
+  // is none, it calls CloseConnection() and returns false.
+  bool ReserveMemory(size_t weight);
+
   // Starts a native operation at once, in the name of the client. Operations that run on the same
   // executor start in the order of the calls.
   template <class Request, class Response>
@@ -73,12 +80,13 @@ class Exchange {
     Executor& executor = environment().executor;
     RequestContext context = TakeContext();
     context.deadline = executor.clock().Now() + timeout;
-    environment().methods.Call(method, std::move(request), std::move(context),
-                               [&executor, promise](absl::StatusOr<Response> response) {
-                                 executor.Post([promise, response = std::move(response)]() mutable {
-                                   promise.Set(std::move(response));
-                                 });
-                               });
+    environment().methods.Call(
+        method, std::move(request), std::move(context),
+        [&executor, promise, memory = memory_](absl::StatusOr<Response> response) {
+          executor.Post([promise, response = std::move(response)]() mutable {
+            promise.Set(std::move(response));
+          });
+        });
     return promise.future();
   }
   // Returns the context for an operation. The first one also gets the request's share of memory.
@@ -128,6 +136,7 @@ class Exchange {
   RequestContext context_;
   const int16_t version_;
   const size_t request_bytes_;
+  FairBudget::Reservation memory_;
   ErrorCode first_error_ = ErrorCode::kNone;
   bool has_response_ = true;
   bool runs_alone_ = false;

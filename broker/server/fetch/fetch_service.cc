@@ -16,19 +16,12 @@ namespace conclave::broker {
 
 using fetch_methods::FetchResponse;
 
-namespace {
-
-// A partition of a session needs about 500 bytes.
-constexpr int64_t kMostSessionPartitions = 500'000;
-
-}  // namespace
-
 FetchService::FetchService(ReplicaSet& replicas, Executor& executor, size_t shards)
     : replicas_(replicas),
       executor_(executor),
       budget_(shards),
       selector_(replicas),
-      most_session_partitions_(kMostSessionPartitions / static_cast<int64_t>(shards)) {}
+      shards_(shards) {}
 
 FetchContext FetchService::ContextOf(const RequestContext& caller) {
   return {.find_leader = [&replicas = replicas_, guard = caller.guard](
@@ -61,15 +54,16 @@ void FetchService::Start(Requests<Request>& requests, FetchContext context,
 }
 
 void FetchService::OnSessionResized(int64_t change) {
-  session_partitions_ += change;
-  while (change > 0 && session_partitions_ > most_session_partitions_) {
+  session_bytes_ += change;
+  while (change > 0 && session_bytes_ > most_session_bytes_) {
     const auto largest = std::ranges::max_element(
         sessions_, {}, [](const auto& entry) { return entry.second.request->size(); });
     largest->second.request->End(
         MakeError(v1::OVERLOADED,
                   absl::StrCat("the fetch sessions of one thread of this broker have more than ",
-                               most_session_partitions_,
-                               " partitions, and this one was the largest; open a new one")));
+                               most_session_bytes_,
+                               " bytes, and this one was the largest; open a new one, or raise "
+                               "request.memory.bytes")));
   }
 }
 
@@ -99,6 +93,7 @@ v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
 }
 
 void FetchService::AddMethods(MethodTable& table) {
+  most_session_bytes_ = static_cast<int64_t>(table.gate().request_memory().limit_bytes() / shards_);
   Executor& executor = executor_;
   table.Unary<v1::FetchRequest, FetchResponse>(
       fetch_methods::kFetchWithPayloads, executor,

@@ -51,7 +51,7 @@ class FetchService {
   // Creates and starts a request. Passes it a callback that removes it from `requests`.
   template <class Request, class... Arguments>
   void Start(Requests<Request>& requests, FetchContext context, Arguments&&... arguments);
-  // Ends the largest sessions while all of them together have too many partitions.
+  // Ends the largest sessions while all of them together need too much memory.
   void OnSessionResized(int64_t change);
   static v1::OffsetsForLeaderEpochResponse OffsetsForLeaderEpoch(
       const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request);
@@ -60,13 +60,14 @@ class FetchService {
   Executor& executor_;
   ReadBudget budget_;
   ReplicaSelector selector_;
-  const int64_t most_session_partitions_;
+  const size_t shards_;
+  int64_t most_session_bytes_ = 0;
   FetchTurns turns_;
   uint64_t last_number_ = 0;
   Requests<WaitingFetch> fetches_;
   Requests<FetchStream> streams_;
   Requests<FetchSession> sessions_;
-  int64_t session_partitions_ = 0;
+  int64_t session_bytes_ = 0;
   Requests<OffsetListing> listings_;
 };
 

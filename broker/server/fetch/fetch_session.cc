@@ -4,15 +4,26 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/services/request_limits.h"
+#include "common/budget/request_weight.h"
 #include "common/error/error.h"
 
 namespace conclave::broker {
 
+namespace {
+
+size_t WeightInSession(const v1::FetchPartition& partition) {
+  return WeightOfItem(partition.topic().size() + partition.topic_id().size());
+}
+
+}  // namespace
+
 void FetchSession::OnMessage(v1::FetchSessionRequest request) {
   if (has_ended_) return;
+  // The session would keep unknown fields, which its size does not count.
+  request.DiscardUnknownFields();
   if (const absl::Status applied = Apply(request); !applied.ok()) return End(applied);
   // The collector keeps the places of removed partitions.
-  Resize(std::max(request.incremental() ? size_ : 0, static_cast<int64_t>(indexes_.size())));
+  Resize(std::max(request.incremental() ? size_ : 0, static_cast<int64_t>(weight_)));
   if (has_ended_) return;
   const bool all = !request.incremental();
   if (indexes_.empty()) return Respond(all);
@@ -31,6 +42,7 @@ absl::Status FetchSession::Apply(v1::FetchSessionRequest& request) {
     v1::FetchRequest empty;
     FetchMode::Of(request.fetch()).CopyTo(empty);
     indexes_.clear();
+    weight_ = WeightOfText(empty.client_rack().size());
     collector_.emplace(context_, std::move(empty), stream_->context().peer, /*first=*/0, [this] {
       if (wait_) wait_->Advance(*collector_);
     });
@@ -38,7 +50,9 @@ absl::Status FetchSession::Apply(v1::FetchSessionRequest& request) {
   collector_->Resume(request.fetch().max_bytes());
   for (const v1::FetchPartition& old : request.forgotten()) {
     const auto entry = indexes_.extract({old.topic(), old.topic_id(), old.partition()});
-    if (entry) collector_->Remove(entry.mapped());
+    if (!entry) continue;
+    collector_->Remove(entry.mapped());
+    weight_ -= WeightInSession(old);
   }
   for (v1::FetchPartition& asked : *request.mutable_fetch()->mutable_partitions()) {
     const auto [entry, is_new] =
@@ -48,6 +62,7 @@ absl::Status FetchSession::Apply(v1::FetchSessionRequest& request) {
                                                          kMostPartitionsPerRequest, " partitions"));
     }
     if (is_new) {
+      weight_ += WeightInSession(asked);
       entry->second = collector_->Add(std::move(asked));
     } else {
       collector_->Seek(entry->second, std::move(asked));

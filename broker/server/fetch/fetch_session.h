@@ -42,7 +42,7 @@ class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
         on_closed_(std::move(on_closed)) {}
 
   void Start() { stream_->Start(this); }
-  // The number of partitions for which the session keeps memory.
+  // The estimated memory of the session, in bytes.
   int64_t size() const { return size_; }
   // Frees the memory, and ends the stream.
   void End(const absl::Status& why);
@@ -67,6 +67,8 @@ class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
   std::optional<FetchCollector> collector_;
   // The index of each partition in the collector.
   std::map<Key, size_t> indexes_;
+  // The weight of the partitions in `indexes_`, and of the client's rack.
+  size_t weight_ = 0;
   int64_t size_ = 0;
   // Exists while a request waits for its response.
   std::optional<FetchWait> wait_;

@@ -81,7 +81,7 @@ TEST_P(FetchSessionTest, AnIdleSessionLooksAtNoPartition) {
   }
   Begin(false, all);
   EXPECT_EQ(Response(), all);
-  EXPECT_EQ(size_, 300);
+  EXPECT_EQ(size_, 300 * 1024);
   lookups_ = 0;
   EXPECT_EQ(Poll(), Offsets());
   EXPECT_EQ(lookups_, 0);

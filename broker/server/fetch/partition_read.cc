@@ -1,6 +1,7 @@
 #include "broker/server/fetch/partition_read.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -59,6 +60,44 @@ absl::Status Decode(const std::string& partition, const Buffer& batches, Offset 
   return absl::OkStatus();
 }
 
+// Reads whole batches from their start. Buffer::Sub() would search all slices for each batch, and a
+// read from memory can have thousands of both.
+class SliceReader {
+ public:
+  explicit SliceReader(const Buffer& batches) : slice_(batches.slices().data()) {}
+
+  // Calls `take` with the slice, the position and the size of each piece of the next `bytes`.
+  template <class Take>
+  void Read(size_t bytes, Take take) {
+    while (bytes > 0) {
+      const size_t size = std::min(bytes, slice_->size() - at_);
+      take(*slice_, at_, size);
+      bytes -= size;
+      at_ += size;
+      if (at_ < slice_->size()) continue;
+      ++slice_;
+      at_ = 0;
+    }
+  }
+
+  // Returns the header of the next batch.
+  BatchHeader SkipBatch() {
+    char bytes[kBatchHeaderBytes];
+    char* end = bytes;
+    Read(sizeof bytes, [&](const Slice& slice, size_t at, size_t size) {
+      end = std::copy_n(slice.data() + at, size, end);
+    });
+    const BatchHeader header = *ParseBatchHeader(std::string_view(bytes, sizeof bytes));
+    Read(static_cast<size_t>(header.size_bytes()) - sizeof bytes,
+         [](const Slice&, size_t, size_t) {});
+    return header;
+  }
+
+ private:
+  const Slice* slice_;
+  size_t at_ = 0;
+};
+
 }  // namespace
 
 void PartitionRead::Append(PartitionRead next) {
@@ -87,19 +126,26 @@ PartitionRead KeepBatches(log::LogRead read) {
 PartitionRead BatchesForKafka(const log::LogRead& read, const log::AbortedTransactions& aborted) {
   PartitionRead kept;
   kept.next_offset = read.next_offset;
-  size_t copied = 0;
-  for (size_t at = 0; const auto header = ParseBatchHeader(read.batches, at);) {
-    const size_t end = at + static_cast<size_t>(header->size_bytes());
-    if (header->count == 0) {
-      kept.batches.Append(read.batches.Sub(copied, at - copied));
-      copied = end;
-      if (end == read.batches.size()) kept.last_empty_batch = log::AnonymousEmptyBatch(*header);
-    } else if (const auto first_offset = aborted.FirstOffsetOf(*header)) {
-      kept.aborted.emplace_back(header->producer_id, *first_offset);
+  SliceReader unread(read.batches);
+  for (size_t left = read.batches.size(); left > 0;) {
+    // This run of batches with records ends at an empty batch, or at the end of the read.
+    SliceReader run = unread;
+    size_t run_bytes = 0;
+    while (left > 0) {
+      const BatchHeader header = unread.SkipBatch();
+      left -= static_cast<size_t>(header.size_bytes());
+      if (header.count == 0) {
+        if (left == 0) kept.last_empty_batch = log::AnonymousEmptyBatch(header);
+        break;
+      }
+      run_bytes += static_cast<size_t>(header.size_bytes());
+      if (const auto first = aborted.FirstOffsetOf(header))
+        kept.aborted.emplace_back(header.producer_id, *first);
     }
-    at = end;
+    run.Read(run_bytes, [&](const Slice& slice, size_t at, size_t size) {
+      kept.batches.Append(slice.Sub(at, size));
+    });
   }
-  kept.batches.Append(read.batches.Sub(copied, read.batches.size() - copied));
   kept.bytes = kept.batches.size();
   return kept;
 }

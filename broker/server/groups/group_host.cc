@@ -24,6 +24,13 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
   coordinator_.TopicsChanged(topics, {deleted.begin(), deleted.end()}, Now());
 }
 
+void GroupHost::Measure(MemberMemory::Usage& usage) const {
+  for (const auto& [name, stored] : coordinator_.speculative().groups())
+    MemberMemory::Count(stored, usage);
+  for (const auto& [name, active] : classic_.groups())
+    MemberMemory::Count(active.generation(), usage);
+}
+
 void GroupHost::Verify(group::VerifyTransaction action) {
   peers_.Verify(std::move(action.verify),
                 [this, weak = weak_from_this(), request = action.request](const auto& result) {

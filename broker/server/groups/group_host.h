@@ -12,6 +12,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/coordinator_host.h"
 #include "broker/server/coordinators/peer_caller.h"
+#include "broker/server/groups/member_memory.h"
 #include "common/random/random.h"
 
 namespace conclave::broker {
@@ -32,6 +33,9 @@ class GroupHost final : public CoordinatorHost {
 
   // The committed state of the groups.
   const group::GroupImage& groups() const { return coordinator_.committed(); }
+  // Adds the memory of all members to `usage`.
+  void Measure(MemberMemory::Usage& usage) const;
+
   // `Part` is the GroupCoordinator, the ClassicCoordinator or the HeartbeatAdapter.
   template <class Part = group::GroupCoordinator>
   Handle<Part> Coordinator() {

@@ -82,6 +82,8 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     absl::Status allowed = CheckGroup(group_);
     if (allowed.ok() && !message.group().empty()) allowed = CheckGroup(message.group());
     if (allowed.ok()) allowed = topics_.CheckSubscription(message.subscription().topics());
+    if (allowed.ok())
+      allowed = service_.AdmitGrowth(MemberMemory::GrowthBy(message), stream_->context());
     if (!allowed.ok()) return End(allowed);
     if (!has_group_) {
       const auto host = service_.HostOf(message.group());
@@ -235,6 +237,10 @@ void GroupService::AbortTransaction(const std::string& group, ProducerId produce
 
 // --- Calls
 
+absl::Status GroupService::AdmitGrowth(size_t bytes, const RequestContext& caller) {
+  return member_memory_->Admit(ClientHostOf(caller), bytes, executor_.clock().Now());
+}
+
 group::RequestId GroupService::NewRequest(ReplyHandler handler) {
   const group::RequestId id(++last_request_);
   requests_.emplace(id, std::move(handler));
@@ -269,6 +275,10 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
         }
         const auto host = HostOf(request.group());
         if (!host.ok()) return respond(host.status());
+        if constexpr (requires { MemberMemory::GrowthBy(request); }) {
+          const absl::Status room = AdmitGrowth(MemberMemory::GrowthBy(request), context);
+          if (!room.ok()) return respond(room);
+        }
         const group::RequestId id = NewRequest([answer](group::Reply reply) {
           if (!reply.status.ok()) return answer(reply.status);
           answer(std::get<Response>(std::move(reply.response)));
@@ -364,6 +374,11 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request, const Reques
 }
 
 void GroupService::AddMethods(MethodTable& table) {
+  member_memory_.emplace(table.gate().request_memory().limit_bytes() / 4,
+                         [this](MemberMemory::Usage& usage) {
+                           for (const auto& [partition, host] : coordinators_.hosts())
+                             host->Measure(usage);
+                         });
   table.Unary<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
       group_methods::kFindCoordinator, executor_,
       [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,

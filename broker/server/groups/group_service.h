@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/coordinator_set.h"
 #include "broker/server/groups/group_host.h"
+#include "broker/server/groups/member_memory.h"
 #include "common/executor/executor.h"
 #include "common/metadata/delta.h"
 #include "common/metadata/image.h"
@@ -68,6 +70,8 @@ class GroupService {
                       Responder<v1::DescribeGroupsResponse> respond);
   void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
                   Responder<v1::ListGroupsResponse> respond);
+  // See MemberMemory::Admit().
+  absl::Status AdmitGrowth(size_t bytes, const RequestContext& caller);
   group::RequestId NewRequest(ReplyHandler handler);
 
   const Duration offsets_retention_;
@@ -76,6 +80,8 @@ class GroupService {
   PeerCaller& peers_;
   Executor& executor_;
   CoordinatorSet<GroupHost, group::GroupImage> coordinators_;
+  // AddMethods() creates it.
+  std::optional<MemberMemory> member_memory_;
   uint64_t last_host_ = 0;
   uint64_t last_stream_ = 0;
   uint64_t last_request_ = 0;

@@ -31,7 +31,8 @@ class KafkaNetworkTest : public testing::Test {
     }
     network_.emplace(
         environments,
-        KafkaLimits{.max_connections = 10, .max_request_bytes = 4 << 20, .buffer_bytes = 4 << 20});
+        // One address gets ten of these connections.
+        KafkaLimits{.max_connections = 11, .max_request_bytes = 4 << 20, .buffer_bytes = 4 << 20});
     port_ = network_->Listen("kafka", {"127.0.0.1", 0}, {})->port;
   }
   ~KafkaNetworkTest() override {

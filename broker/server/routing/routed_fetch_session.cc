@@ -10,6 +10,8 @@ namespace conclave::broker {
 
 void RoutedFetchSession::OnMessage(v1::FetchSessionRequest request) {
   if (has_ended_) return;
+  // The routes would keep unknown fields, which the size of a session does not count.
+  request.DiscardUnknownFields();
   is_incremental_ = request.incremental();
   if (unanswered_ > 0 || (!std::exchange(has_begun_, true) && is_incremental_)) {
     return End(MakeError(v1::INVALID_REQUEST,

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "broker/server/services/partition_lookup.h"
+#include "common/budget/request_weight.h"
+#include "common/rpc/request_account.h"
 
 namespace conclave::broker {
 
@@ -40,15 +42,25 @@ ProduceService::ProduceService(ReplicaSet& replicas, VerificationQueue& verifica
                                Executor& executor)
     : ProduceService(ProduceTo(replicas, verifications, executor), executor) {}
 
-void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream) {
-  const auto produce = [this, caller = stream->context()](ProduceRequest request,
-                                                          ProduceCall::Answer answer) {
-    return produce_(std::move(request), caller,
-                    [this, start = executor_.clock().Now(),
-                     answer = std::move(answer)](v1::ProduceResponse response) {
-                      statistics_->Finished(executor_.clock().Now() - start, FirstError(response));
-                      answer(std::move(response));
-                    });
+void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream,
+                            const FairBudget& budget) {
+  const auto produce = [this, caller = stream->context(),
+                        account = RequestAccount(budget, stream->context())](
+                           ProduceRequest request, ProduceCall::Answer answer) mutable {
+    size_t weight = 0;
+    for (const auto& partition : request.message.partitions())
+      weight += WeightOfItem(partition.topic().size() + partition.topic_id().size());
+    // The request counts until it is answered, even if its stream ends first.
+    const auto memory = std::make_shared<FairBudget::Reservation>();
+    const size_t waiting =
+        produce_(std::move(request), caller,
+                 [this, start = executor_.clock().Now(), memory,
+                  answer = std::move(answer)](v1::ProduceResponse response) {
+                   statistics_->Finished(executor_.clock().Now() - start, FirstError(response));
+                   answer(std::move(response));
+                 });
+    *memory = account.Charge(weight + waiting);
+    return waiting;
   };
   const uint64_t number = ++last_stream_;
   const auto requests = std::make_shared<ProduceStream>(std::move(stream), produce,
@@ -69,7 +81,8 @@ void ProduceService::AddMethods(MethodTable& table) {
       });
   table.Stream<ProduceRequest, v1::ProduceResponse>(
       produce_methods::kProduceStreamWithPayloads, executor_,
-      [this](std::unique_ptr<ProduceStream::Stream> stream) { Accept(std::move(stream)); });
+      [this, budget = table.gate().request_memory()](
+          std::unique_ptr<ProduceStream::Stream> stream) { Accept(std::move(stream), budget); });
 }
 
 }  // namespace conclave::broker

@@ -9,6 +9,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/services/produce_call.h"
 #include "broker/server/services/produce_stream.h"
+#include "common/budget/fair_budget.h"
 #include "common/executor/executor.h"
 #include "common/rpc/produce_methods.h"
 #include "common/rpc/server.h"
@@ -33,7 +34,7 @@ class ProduceService {
   void AddMethods(MethodTable& table);
 
  private:
-  void Accept(std::unique_ptr<ProduceStream::Stream> stream);
+  void Accept(std::unique_ptr<ProduceStream::Stream> stream, const FairBudget& budget);
 
   const Produce produce_;
   Executor& executor_;
