@@ -397,6 +397,16 @@ groups:
             that it does not serve. The log of the broker names each client and the cause.
             See 'A Kafka client cannot connect' in docs/operations.md.
 
+      - alert: ConclaveClientLimitReached
+        expr: rate(conclave_client_limit_reached_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing clients at {{ $labels.setting }}"
+          description: >-
+            A client takes more than its share of the memory or the connections of this node.
+            Correct the client, or raise the setting. See 'Memory of a node' in docs/operations.md.
+
       # --- TLS
       - alert: ConclaveCertificateExpires
         # A short-lived certificate is always close to its end, so its last quarter counts.

@@ -408,6 +408,17 @@ tests:
         eval_time: 13m
         exp_samples: [{labels: '{alertname="ConclaveKafkaConnectionsClosed", instance="b1"}', value: 1}]
 
+  - name: One broker keeps reaching a limit for clients, and another has reached it once
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_client_limit_reached_total{job="conclave", instance="b1"}', values: 0+1x80}
+      - {series: 'conclave_client_limit_reached_total{job="conclave", instance="b2"}', values: 0 1x79}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="ConclaveClientLimitReached", instance="b1"}', value: 1}]
+
   # --- TLS
   - name: A certificate of a year has 20 days left, another 40, and one of a day has 12 hours
     interval: 15s

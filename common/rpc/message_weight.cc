@@ -17,8 +17,12 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using WireFormat = google::protobuf::internal::WireFormatLite;
 
-// The weight of a value that gets no result of its own: a header, a broker id or an unknown field.
+// The weight of a value that gets no result of its own: a record, a header or an unknown field.
 constexpr size_t kPlainValueWeight = 64;
+// The audit log needs this much to convert a number in a list to JSON.
+constexpr size_t kBrokerIdWeight = 256;
+// Maps hold settings. One with 55,000 entries has blocked a controller for a minute.
+constexpr int kMaxMapEntries = 1000;
 
 // Walks through one serialized message. Its methods return false if the message is malformed or too
 // heavy.
@@ -34,6 +38,7 @@ class Scale {
   bool AddMessage(const Descriptor& type, bool is_record) {
     const size_t items_before = items_;
     size_t longest_name = 0;
+    int map_entries = 0;
     while (in_.BytesUntilLimit() > 0) {
       const uint32_t tag = in_.ReadTag();
       const FieldDescriptor* field = type.FindFieldByNumber(WireFormat::GetTagFieldNumber(tag));
@@ -45,6 +50,8 @@ class Scale {
       if (!in_.ReadVarintSizeAsInt(&length) || length > in_.BytesUntilLimit()) return false;
       if (field != nullptr && IsText(*field) && !field->is_repeated())
         longest_name = std::max(longest_name, static_cast<size_t>(length));
+      if (field != nullptr && field->is_map() && ++map_entries > kMaxMapEntries)
+        return Add(kMaxRequestWeight + 1);
       const auto outer = in_.PushLimit(length);
       if (!AddDelimited(field, length, is_record)) return false;
       in_.PopLimit(outer);
@@ -76,7 +83,8 @@ class Scale {
       return false;
     if (field == nullptr || wire_type != WireTypeOf(*field)) return Add(kPlainValueWeight);
     if (!field->is_repeated()) return true;
-    return field->name() == "partitions" ? AddItem() : Add(kPlainValueWeight);
+    const bool is_item = field->name() == "partitions" || field->enum_type() != nullptr;
+    return is_item ? AddItem() : Add(kBrokerIdWeight);
   }
 
   bool AddDelimited(const FieldDescriptor* field, int length, bool is_record) {

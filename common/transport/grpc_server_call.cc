@@ -1,5 +1,6 @@
 #include "common/transport/grpc_server_call.h"
 
+#include <grpc/byte_buffer.h>
 #include <grpcpp/completion_queue.h>
 #include <grpcpp/generic/async_generic_service.h>
 #include <grpcpp/server_context.h>
@@ -7,6 +8,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstring>
 #include <optional>
 #include <utility>
 
@@ -44,6 +46,14 @@ const ServerMethod& EntryFor(const grpc::ServerContext& context,
                          absl::SimpleAtoi({header->second.data(), header->second.size()}, &shard);
   return entries[ChooseExecutor(entries.size(), has_shard ? std::optional(shard) : std::nullopt,
                                 context.peer())];
+}
+
+// Only gRPC's C interface shows this. gRPC guarantees that a ByteBuffer is a pointer to its struct.
+bool IsCompressed(const grpc::ByteBuffer& message) {
+  const grpc_byte_buffer* plain = nullptr;
+  static_assert(sizeof message == sizeof(void*));
+  std::memcpy(&plain, &message, sizeof message);
+  return plain != nullptr && plain->data.raw.compression != GRPC_COMPRESS_NONE;
 }
 
 // The server's end of a stream. It is created before the call arrives.
@@ -134,6 +144,14 @@ class ServerEnd : public StreamEnd {
   void StartWrite(const grpc::ByteBuffer& message, void* tag) override
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     call_->stream->Write(message, tag);
+  }
+  bool AcceptMessage(const grpc::ByteBuffer& message) override
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    if (!IsCompressed(message)) return true;
+    RequestFinish(MakeError(v1::INVALID_REQUEST,
+                            "this server does not accept gRPC's compression of requests. Switch it "
+                            "off, and compress the record batches instead"));
+    return false;
   }
   void ReadsEnded() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     PostToHandler([](StreamEnd&, StreamHandler& handler) { handler.OnHalfClose(); });

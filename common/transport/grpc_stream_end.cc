@@ -58,7 +58,9 @@ void StreamEnd::OnRead(bool ok) {
   const CompletionScope scope(*this);
   OperationEnded();
   read_running_ = false;
-  if (ok) {
+  if (ok && !AcceptMessage(read_buffer_)) {
+    read_buffer_.Clear();
+  } else if (ok) {
     const size_t size = read_buffer_.Length() + kMessageOverheadBytes;
     undelivered_bytes_ += size;
     UpdateCharge();

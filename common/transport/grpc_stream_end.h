@@ -69,6 +69,10 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
   virtual void StartWrite(const grpc::ByteBuffer& message, void* tag)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
+  // Returns false if the handler must not get this message. The stream must then end.
+  virtual bool AcceptMessage(const grpc::ByteBuffer&) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return true;
+  }
   // Called when no further read can succeed.
   virtual void ReadsEnded() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
   // Starts the operations that end the stream (WritesDone, Finish) when they are due. Called after

@@ -179,6 +179,72 @@ TEST_F(KafkaServerTest, AResponseForAClosedConnectionIsDropped) {
   EXPECT_TRUE(client.is_closed && client.responses.empty());
 }
 
+TEST_F(KafkaServerTest, ClosesTheConnectionAfterASmallRequestThatWouldNeedMuchMemory) {
+  ProduceRequest request = Records();
+  request.topic_data[0].name = std::string(30'000, 't');
+  request.topic_data[0].partition_data.resize(2'000);
+  TestConnection& client = Connect();
+  Send(client, 9, request);
+  EXPECT_TRUE(client.is_closed && waiting_.empty());
+}
+
+class KafkaQuotaTest : public KafkaServerTest {
+ protected:
+  KafkaQuotaTest() {
+    v1::Quota quota;
+    quota.mutable_entity()->set_client_id("test");
+    quota.set_produce_bytes_per_second(1000);
+    SecurityMetadata security;
+    security.quotas.Edit().Put(quota);
+    gate_->policy().Publish(security);
+  }
+
+  // Returns a new connection whose first request has used the quota of that many seconds.
+  TestConnection& Spend(size_t seconds) {
+    TestConnection& client = Connect();
+    Send(client, 9, Records(seconds * 1000));
+    Finish(0);
+    waiting_.clear();
+    return client;
+  }
+  size_t StartedAfter(int seconds) {
+    scheduler_.RunFor(Duration::Seconds(seconds));
+    return waiting_.size();
+  }
+};
+
+TEST_F(KafkaQuotaTest, AnswersFirstAndThenPausesTheConnection) {
+  Spend(20);
+  TestConnection& other = Spend(1);
+  EXPECT_NEAR(Receive<ProduceResponse>(other, 9).throttle_time_ms, 21'000, 500);
+  Send(other, 9, Records());
+  EXPECT_EQ(StartedAfter(20), 0u);
+  EXPECT_EQ(StartedAfter(2), 1u);
+}
+
+TEST_F(KafkaQuotaTest, DropsTheRequestOfAClosedConnectionUnlessItHasAcks0) {
+  for (const int16_t acks : {1, 0}) {
+    TestConnection& client = Spend(5);
+    Send(client, 9, Records(100, acks));
+    client.handler->OnHalfClose();
+    EXPECT_EQ(StartedAfter(10), acks == 0 ? 1u : 0u);
+  }
+}
+
+TEST_F(KafkaQuotaTest, DropsARequestThatHasTimedOut) {
+  TestConnection& client = Spend(80);
+  Send(client, 9, Records());
+  EXPECT_EQ(StartedAfter(32), 0u);
+  EXPECT_TRUE(client.is_closed);
+}
+
+TEST_F(KafkaQuotaTest, ANewConnectionWaitsWhileTheDebtExceedsTwoMinutes) {
+  Spend(130);
+  Send(Connect(), 9, Records());
+  EXPECT_EQ(StartedAfter(9), 0u);
+  EXPECT_EQ(StartedAfter(2), 1u);
+}
+
 TEST(KafkaServerLengthTest, NamesOtherProtocols) {
   const auto explained = [](const char* bytes) {
     return std::string(KafkaServer::ExplainLength(1 << 30, bytes).message());

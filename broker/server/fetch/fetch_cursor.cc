@@ -35,7 +35,7 @@ absl::Status CheckRange(const Replica& replica, Offset position) {
 // Returns the batches of a read in the form that the client has asked for. Thread-safe.
 PartitionRead ForClient(const FetchMode& mode, const std::string& partition, log::LogRead read,
                         const log::AbortedTransactions& aborted, Offset from, size_t max_bytes) {
-  if (mode.kafka_rules && !mode.decode) return BatchesForKafka(read, aborted);
+  if (mode.kafka_rules && !mode.decode) return BatchesForKafka(read, from, aborted);
   read.batches = aborted.Hide(std::move(read.batches));
   if (mode.decode) return DecodeBatches(partition, read.batches, from, max_bytes);
   return KeepBatches(std::move(read));

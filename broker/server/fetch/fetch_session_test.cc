@@ -4,9 +4,13 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "broker/server/fetch/fetch_testing.h"
+#include "common/record/batch_builder.h"
+#include "common/record/batch_filter.h"
+#include "common/record/transaction_marker.h"
 
 namespace conclave::broker {
 namespace {
@@ -147,6 +151,85 @@ TEST_P(FetchSessionTest, RefusesARequestBeforeThePreviousResponse) {
 }
 
 INSTANTIATE_TEST_SUITE_P(FromFilesAndMemory, FetchSessionTest, testing::Values(0, 1 << 20));
+
+class KafkaRulesTest : public FetchSessionTest {
+ protected:
+  KafkaRulesTest() { Append(0, 1); }
+
+  void Store(const Buffer& batch) {
+    ASSERT_TRUE(Find(0)->Append(batch, *ParseBatchHeader(batch, 0)).ok());
+    world_.Sync(*Find(0));
+    Find(0)->ProcessPending();
+  }
+  void StoreEmpty(int batches) {
+    while (batches-- > 0) Store(EmptyBatch(log_testing::HeaderOf(log_testing::MakeBatch({}))));
+  }
+  void StoreTransactional(int producer, int sequence) {
+    BatchBuilder builder;
+    builder.Add(RecordView());
+    builder.SetProducer(ProducerId(producer), ProducerEpoch(0), sequence);
+    builder.SetTransactional();
+    Store(*builder.Finish());
+  }
+  // Returns OFFSET:RECORDS of each batch, and then PRODUCER@OFFSET of each aborted transaction.
+  std::string Fetch(int64_t offset, int32_t max_bytes = 0) {
+    v1::FetchSessionRequest request;
+    v1::FetchRequest& fetch = *request.mutable_fetch() = RequestFor(1);
+    fetch.set_kafka_rules(true);
+    fetch.set_read_committed(true);
+    fetch.set_max_bytes(max_bytes);
+    fetch.mutable_partitions(0)->set_offset(offset);
+    stream_->handler->OnMessage(request);
+    RunMilliseconds(600);
+    const auto response = std::exchange(stream_->sent, std::nullopt).value();
+    std::string text;
+    for (size_t at = 0; const auto header = ParseBatchHeader(response.payloads.at(0), at);) {
+      text +=
+          std::to_string(header->base_offset.value()) + ":" + std::to_string(header->count) + " ";
+      at += static_cast<size_t>(header->size_bytes());
+    }
+    for (const auto& aborted : response.message.partitions(0).aborted_transactions())
+      text += std::to_string(aborted.producer_id()) + "@" + std::to_string(aborted.first_offset()) +
+              " ";
+    return text;
+  }
+};
+
+TEST_P(KafkaRulesTest, EmptyBatchesBecomeGapsExceptAtTheEndOfTheLog) {
+  StoreEmpty(4);
+  Append(0, 1);
+  StoreEmpty(3);
+  EXPECT_EQ(Fetch(0), "0:1 5:1 8:0 ");
+  EXPECT_EQ(Fetch(0, 250), "0:1 ");
+  EXPECT_EQ(Fetch(1, 1), "5:1 ");
+  EXPECT_EQ(Fetch(6, 1), "8:0 ");
+  EXPECT_EQ(Fetch(9), "");
+  Append(0, 1);
+  EXPECT_EQ(Fetch(6), "9:1 ");
+}
+
+TEST_P(KafkaRulesTest, SkipsABatchWhoseRemainingRecordsAreAllBeforeTheOffset) {
+  const auto third = [](const RecordView& record) { return record.offset == Offset(2); };
+  Store(**FilterBatch(log_testing::MakeBatch({.records = 5, .codec = Compression::kGzip}), third));
+  Append(0, 1);
+  EXPECT_EQ(Fetch(3, 1), "1:1 ");
+  EXPECT_EQ(Fetch(4, 1), "6:1 ");
+}
+
+TEST_P(KafkaRulesTest, AbortedBatchesComeWithTheirTransactionsInTheOrderOfTheBatches) {
+  StoreTransactional(7, 0);
+  StoreTransactional(8, 0);
+  StoreTransactional(9, 0);
+  StoreTransactional(7, 1);
+  for (const int producer : {7, 8, 9})
+    Store(MarkerBatch({ProducerId(producer), ProducerEpoch(0), 1, producer == 9}, LeaderEpoch(1),
+                      WallTime()));
+  EXPECT_EQ(Fetch(2), "2:1 3:1 4:1 5:1 6:1 7:1 8@2 7@1 ");
+  EXPECT_EQ(Fetch(4, 1), "4:1 7@1 ");
+  EXPECT_EQ(Fetch(6), "6:1 7:1 8@2 ");
+}
+
+INSTANTIATE_TEST_SUITE_P(FromFilesAndMemory, KafkaRulesTest, testing::Values(0, 1 << 20));
 
 }  // namespace
 

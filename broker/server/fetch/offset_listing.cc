@@ -68,6 +68,11 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   if (const Offset stable = replica.last_stable_offset(); stable < leader.high_watermark())
     result.set_last_stable_offset(stable.value());
   if (request_.with_markers()) {
+    // Each list is large, so that repetitions could exhaust the memory.
+    constexpr int kMaxMentions = 4;
+    if (finished == nullptr && ++marker_lists_[replica.id()] > kMaxMentions)
+      return MakeError(v1::INVALID_REQUEST,
+                       "the request asks for the markers of this partition too often");
     for (const Offset marker : replica.log().transactions().RecentMarkers(leader.high_watermark()))
       result.add_markers(marker.value());
   }

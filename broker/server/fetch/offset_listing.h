@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_SERVER_FETCH_OFFSET_LISTING_H_
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -48,6 +49,8 @@ class OffsetListing {
   Responder<v1::ListOffsetsResponse> respond_;
   std::function<void()> on_finished_;
   v1::ListOffsetsResponse response_;
+  // How often the markers of each partition were listed.
+  std::map<PartitionId, int> marker_lists_;
   // The search for the first partition that is not in the response yet.
   std::unique_ptr<Search> search_;
   // The high watermark when the search began.

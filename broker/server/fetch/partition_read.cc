@@ -9,6 +9,7 @@
 #include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
+#include "common/record/batch_reader.h"
 #include "common/record/record_conversion.h"
 
 namespace conclave::broker {
@@ -60,6 +61,20 @@ absl::Status Decode(const std::string& partition, const Buffer& batches, Offset 
   return absl::OkStatus();
 }
 
+// Returns true if compaction has removed all records from `offset` on from the first of `batches`,
+// which has `header`. Returns false if the batch cannot be decoded; the client then judges it.
+bool EndsBefore(Offset offset, const BatchHeader& header, const Buffer& batches) {
+  if (header.base_offset + header.count > offset) return false;
+  auto reader = BatchReader::Open(batches.Sub(0, static_cast<size_t>(header.size_bytes())),
+                                  kMostDecodedBytes);
+  if (!reader.ok()) return false;
+  for (RecordView record;;) {
+    const auto more = reader->Next(record);
+    if (!more.ok() || !*more) return more.ok();
+    if (record.offset >= offset) return false;
+  }
+}
+
 // Reads whole batches from their start. Buffer::Sub() would search all slices for each batch, and a
 // read from memory can have thousands of both.
 class SliceReader {
@@ -87,7 +102,7 @@ class SliceReader {
     Read(sizeof bytes, [&](const Slice& slice, size_t at, size_t size) {
       end = std::copy_n(slice.data() + at, size, end);
     });
-    const BatchHeader header = *ParseBatchHeader(std::string_view(bytes, sizeof bytes));
+    const BatchHeader header = ParseBatchHeader(std::string_view(bytes, sizeof bytes));
     Read(static_cast<size_t>(header.size_bytes()) - sizeof bytes,
          [](const Slice&, size_t, size_t) {});
     return header;
@@ -123,7 +138,8 @@ PartitionRead KeepBatches(log::LogRead read) {
   return kept;
 }
 
-PartitionRead BatchesForKafka(const log::LogRead& read, const log::AbortedTransactions& aborted) {
+PartitionRead BatchesForKafka(const log::LogRead& read, Offset from,
+                              const log::AbortedTransactions& aborted) {
   PartitionRead kept;
   kept.next_offset = read.next_offset;
   SliceReader unread(read.batches);
@@ -134,7 +150,8 @@ PartitionRead BatchesForKafka(const log::LogRead& read, const log::AbortedTransa
     while (left > 0) {
       const BatchHeader header = unread.SkipBatch();
       left -= static_cast<size_t>(header.size_bytes());
-      if (header.count == 0) {
+      if (header.count == 0 ||
+          (header.base_offset < from && EndsBefore(from, header, read.batches))) {
         if (left == 0) kept.last_empty_batch = log::AnonymousEmptyBatch(header);
         break;
       }

@@ -48,8 +48,10 @@ struct PartitionRead {
 // Returns the batches of `read` as they are.
 PartitionRead KeepBatches(log::LogRead read);
 
-// Returns the batches of `read` that have records (docs/decisions/0060). Thread-safe.
-PartitionRead BatchesForKafka(const log::LogRead& read, const log::AbortedTransactions& aborted);
+// Returns the batches of `read` that have records at or after `from` (docs/decisions/0060).
+// Thread-safe.
+PartitionRead BatchesForKafka(const log::LogRead& read, Offset from,
+                              const log::AbortedTransactions& aborted);
 
 // Returns the records of `batches` from `position` on: at most `max_bytes`, but at least one record
 // if the first batch has any. Stops after a malformed batch. If the decompressed size of the first

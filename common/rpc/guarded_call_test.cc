@@ -1,0 +1,48 @@
+#include "common/rpc/guarded_call.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+
+#include "common/sim/sim_clock.h"
+#include "common/sim/sim_executor.h"
+#include "common/sim/sim_scheduler.h"
+#include "conclave/v1/produce.pb.h"
+
+namespace conclave {
+namespace {
+
+class IndebtedGuard : public CallGuard {
+ public:
+  IndebtedGuard(const Clock& clock, Duration debt) : clock_(clock), paid_at_(clock.Now() + debt) {}
+  std::optional<int64_t> Quota() override { return 1; }
+  Duration ThrottleTime() override { return paid_at_ - clock_.Now(); }
+
+ private:
+  const Clock& clock_;
+  const MonotonicTime paid_at_;
+};
+
+TEST(GuardedCallTest, AThrottledProduceRunsOnlyBeforeItsDeadline) {
+  SimScheduler scheduler;
+  SimClock clock(scheduler);
+  SimExecutor executor(scheduler, clock);
+  v1::AccessRule rule;
+  rule.set_quota(v1::QUOTA_KIND_PRODUCE);
+  const auto handle = [](auto, auto, auto respond) { respond(v1::ProduceResponse()); };
+  const auto result_with = [&](int64_t timeout_ms) {
+    std::optional<v1::ErrorCode> code;
+    RunGuarded(rule, executor, handle, v1::ProduceRequest(),
+               {.deadline = clock.Now() + Duration::Milliseconds(timeout_ms),
+                .guard = std::make_shared<IndebtedGuard>(clock, Duration::Seconds(3))},
+               Responder<v1::ProduceResponse>(
+                   [&](auto response) { code = ErrorCodeOf(response.status()); }));
+    scheduler.RunFor(Duration::Seconds(5));
+    return code;
+  };
+  EXPECT_EQ(result_with(2500), v1::OVERLOADED);
+  EXPECT_EQ(result_with(3500), v1::NONE);
+}
+
+}  // namespace
+}  // namespace conclave
