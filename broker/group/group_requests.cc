@@ -370,8 +370,9 @@ v1::FetchOffsetsResponse GroupCoordinator::OffsetsOf(const v1::FetchOffsetsReque
         if (found != group->offsets.end()) offset = &found->second;
       }
       v1::CommittedOffset& out = *response.add_offsets() = OffsetToProto(*partition, offset);
-      // Otherwise a small request could cause a huge response.
-      if (!answered.insert(*partition).second) out.clear_metadata();
+      // Otherwise a small request could cause a huge response. clear_metadata() would keep the
+      // memory.
+      if (!answered.insert(*partition).second) std::string().swap(*out.mutable_metadata());
     }
   }
   return response;
