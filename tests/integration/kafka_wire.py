@@ -20,16 +20,16 @@ _FORMATS = {"bool": "?", "int8": "b", "int16": "h", "uint16": "H", "int32": "i",
             "float64": "d", "error_code": "h", "topic_id": "16s", "directory_id": "16s"}
 
 
-class _Codec:
+class Codec:
     """Reads or writes one message of one version. It ignores tagged fields."""
 
     def __init__(self, message, version, flexible):
         self._message, self._version, self._flexible = message, version, flexible
 
-    def _present(self, fields):
+    def present(self, fields):
         return [field for field in fields if self._version in field.versions and field.tag is None]
 
-    def _length(self, length, kind):
+    def length(self, length, kind):
         if not self._flexible:
             return struct.pack(">h" if kind == "string" else ">i", length)
         number, out = length + 1, b""
@@ -41,31 +41,31 @@ class _Codec:
         """A field without a value gets one from `values`, by its name, at any depth. An array of
         structs has one element. Other fields are null, empty or zero."""
         out = b""
-        for field in self._present(self._message.fields if fields is None else fields):
+        for field in self.present(self._message.fields if fields is None else fields):
             value = values.get(field.name)
             if field.is_struct and field.is_array:
-                out += self._length(1, "array") + self.write(values, self._message.structs[field.type])
+                out += self.length(1, "array") + self.write(values, self._message.structs[field.type])
             elif field.is_struct:
                 out += b"\xff"
             elif value is None and self._version in field.nullable:
-                out += self._length(-1, "array" if field.is_array else field.type)
+                out += self.length(-1, "array" if field.is_array else field.type)
             elif field.is_array:
-                out += self._length(len(value or []), "array")
-                out += b"".join(self._write_one(field.type, item) for item in value or [])
+                out += self.length(len(value or []), "array")
+                out += b"".join(self.write_one(field.type, item) for item in value or [])
             else:
-                out += self._write_one(field.type, value)
+                out += self.write_one(field.type, value)
         return out + b"\0" * self._flexible
 
-    def _write_one(self, kind, value):
+    def write_one(self, kind, value):
         if kind in _FORMATS:
             return struct.pack(">" + _FORMATS[kind], value or (b"" if kind.endswith("_id") else 0))
         data = value.encode() if isinstance(value, str) else value or b""
-        return self._length(len(data), kind) + data
+        return self.length(len(data), kind) + data
 
     @staticmethod
     def varint(stream):
         byte = stream.read(1)[0]
-        return byte if byte < 128 else byte & 127 | _Codec.varint(stream) << 7
+        return byte if byte < 128 else byte & 127 | Codec.varint(stream) << 7
 
     def _read_length(self, stream, kind):
         if self._flexible:
@@ -74,7 +74,7 @@ class _Codec:
 
     def read(self, stream, fields=None):
         """Yields the name and the value of every plain field, at any depth."""
-        for field in self._present(self._message.fields if fields is None else fields):
+        for field in self.present(self._message.fields if fields is None else fields):
             count = 1
             if field.is_array:
                 count = self._read_length(stream, "array")
@@ -96,10 +96,10 @@ class _Codec:
 class KafkaConnection:
     """Raises OSError if the broker refuses or closes the connection."""
 
-    def __init__(self, address, tls):
+    def __init__(self, address, tls, source=None):
         host, port = address.rsplit(":", 1)
-        self._socket = tls.wrap_socket(socket.create_connection((host, int(port)), timeout=30),
-                                       server_hostname=host)
+        plain = socket.create_connection((host, int(port)), 30, source and (source, 0))
+        self._socket = tls.wrap_socket(plain, server_hostname=host)
 
     def __enter__(self):
         return self
@@ -112,13 +112,19 @@ class KafkaConnection:
         api = APIS[name]
         version = api.versions[0] if version is None else version
         flexible = version in api.flexible
-        request, response = (_Codec(message, version, flexible) for message in api.messages)
-        frame = struct.pack(">hhih", api.key, version, 1, 0) + b"\0" * flexible + request.write(values)
+        request, response = (Codec(message, version, flexible) for message in api.messages)
+        return list(response.read(self.exchange(api, version, request.write(values))))
+
+    def exchange(self, api, version, body, timeout=30):
+        """Sends an encoded request, and returns a stream with the body of the response."""
+        flexible = version in api.flexible
+        frame = struct.pack(">hhih", api.key, version, 1, 0) + b"\0" * flexible + body
         self._socket.sendall(struct.pack(">i", len(frame)) + frame)
+        self._socket.settimeout(timeout)
         with self._socket.makefile("rb") as file:
             length = file.read(4)
             if not length:
                 raise ConnectionResetError("the broker has closed the connection")
             stream = io.BytesIO(file.read(int.from_bytes(length, "big")))
-        stream.read(5 if flexible and name != "ApiVersions" else 4)
-        return list(response.read(stream))
+        stream.read(5 if flexible and api.name != "ApiVersions" else 4)
+        return stream

@@ -16,6 +16,8 @@ from processes import PROGRAM_TIMEOUT_S, ProgramFailed, print_message
 KAFKA = "4.4.0"
 KAFKA_PYTHON = "3.0.12"
 FRANZ_GO = "v1.22.3"
+KAFKA_GO = "v0.4.51"
+KAFKAJS = "2.2.4"
 GRPCURL = "v1.9.3"
 # This npm package contains the source of librdkafka 2.12.0 with its tests.
 NODE_RDKAFKA = "3.6.1"
@@ -176,6 +178,23 @@ def franz_go():
             shutil.copyfile(file, directory / file.name)
 
     return _cached("kgo", FRANZ_GO, fill)
+
+
+def kafka_go_program(file):
+    """Returns the program that is built from a Go file that uses segmentio/kafka-go."""
+    def fill(directory):
+        shutil.copyfile(file, directory / file.name)
+        _run(directory, "go", "mod", "init", file.stem)
+        _run(directory, "go", "get", f"github.com/segmentio/kafka-go@{KAFKA_GO}")
+        _run(directory, "go", "build")
+
+    return _cached("kafka-go-program", (KAFKA_GO, file.read_bytes()), fill) / file.stem
+
+
+def kafkajs():
+    """Returns a directory for NODE_PATH with KafkaJS."""
+    return _cached("kafkajs", KAFKAJS, lambda it: _run(
+        it, "npm", "install", "--silent", "--prefix", it, f"kafkajs@{KAFKAJS}")) / "node_modules"
 
 
 def grpcurl():

@@ -12,7 +12,7 @@ _RETRIABLE = ["CONCURRENT_TRANSACTIONS", "COORDINATOR_LOAD_IN_PROGRESS", "NOT_CO
 
 
 class TransactionalProducer:
-    """Uses the first transaction protocol, and writes to partition 0. Each method returns the
+    """Uses the first transaction protocol, and writes to partition 0. Most methods return the
     producer. Its transactions have a timeout of ten minutes."""
 
     def __init__(self, cluster, name):
@@ -32,15 +32,22 @@ class TransactionalProducer:
 
     def write(self, topic, *values):
         """Adds the partition to the transaction, and writes one batch."""
+        now = round(time.time() * 1000)
+        self.write_records(topic, [kafka_format.Record(now, None, it) for it in values])
+        return self
+
+    def write_records(self, topic, records, codec="none"):
+        """Works like write(), but returns the offset of the batch."""
         self.add(topic)
         batch = kafka_format.encode_batch(
-            [kafka_format.Record(round(time.time() * 1000), None, it) for it in values],
-            producer=(self.id, self._epoch, self._sequences[topic]), transactional=True)
-        self._ask(lambda: topics.partitions(self._cluster, topic)[0]["leader_id"], "produce", 9,
-                  transactional_id=self._name, acks=-1, timeout=30000,
-                  topic_data=[{"name": topic, "partition_data": [{"index": 0, "records": batch}]}])
-        self._sequences[topic] += len(values)
-        return self
+            records, codec=codec, producer=(self.id, self._epoch, self._sequences[topic]),
+            transactional=True)
+        response = self._ask(
+            lambda: topics.partitions(self._cluster, topic)[0]["leader_id"], "produce", 9,
+            transactional_id=self._name, acks=-1, timeout=30000,
+            topic_data=[{"name": topic, "partition_data": [{"index": 0, "records": batch}]}])
+        self._sequences[topic] += len(records)
+        return response["responses"][0]["partition_responses"][0]["base_offset"]
 
     def end(self, commit):
         """Returns when the markers have been written."""
