@@ -18,7 +18,7 @@ import h2.connection
 import h2.exceptions
 
 import test_main
-from inflated_requests import NAME, GrpcRequests, KafkaRequests, TooLarge, delimited
+from inflated_requests import DISTINCT, NAME, GrpcRequests, KafkaRequests, TooLarge, delimited
 from kafka_wire import APIS, ERRORS, KafkaConnection
 from manual_cluster import must
 from reflection import Reflected
@@ -32,7 +32,11 @@ CONNECTIONS = 100
 # Some requests take minutes, because the broker asks the controller once for each item. The test
 # gives up on a request after this time. The nodes must serve others in any case.
 PATIENCE_S = 5
-SAMPLE = 1 if os.environ.get("CONCLAVE_FULL_SIZE") else 40
+SAMPLE = 1 if os.environ.get("CONCLAVE_FULL_SIZE") else 80
+# These cases have found faults, so every sample has them.
+ALWAYS = [("FetchOffsets", {".topics[].partitions[]": 99_000}),
+          ("CreateTopics", {".topics[].configs[]": 55_000, DISTINCT: True}),
+          ("AlterUsers", {".changes[].remove[]": 2_000_000})]
 PRODUCE, FETCH = "/conclave.v1.ProduceService/Produce", "/conclave.v1.FetchService/Fetch"
 # The nodes return free memory at once, so that one request cannot hide in that of another.
 os.environ["MALLOC_CONF"] = "dirty_decay_ms:0"
@@ -127,7 +131,8 @@ class MemoryTest(unittest.TestCase):
         # The topic and the group should exist for as long as possible.
         for requests in sorted(kinds, key=lambda it: (it.name.startswith("Delete"), it.name)):
             for case in requests.cases():
-                if zlib.crc32(f"{requests.name} {case}".encode()) % SAMPLE != 0:
+                is_sampled = zlib.crc32(f"{requests.name} {case}".encode()) % SAMPLE == 0
+                if not is_sampled and (requests.name, case) not in ALWAYS:
                     continue
                 try:
                     body = requests.encode(case)
