@@ -490,7 +490,27 @@ groups:
             the cluster answers slowly. If it is healthy, somebody sends very many requests to the
             console.
 
+      - alert: ConclaveStrayLogs
+        expr: conclave_directory_stray_logs > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps unused logs in {{ $labels.directory }}"
+          description: >-
+            They may have the only copy of some records, and use disk space until you delete them.
+            Run 'conclave broker list-stray'. See 'Stray logs' in docs/emergencies.md.
+
       # --- Processes
+      - alert: ConclaveLogLinesDropped
+        expr: increase(conclave_log_lines_dropped_total[10m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} loses log lines"
+          description: >-
+            The node works, but nobody reads its standard error. Check the log collector.
+            See 'Log lines are missing' in docs/operations.md.
+
       - alert: ConclaveUpgradeNotFinished
         expr: min by (job) (conclave_highest_feature_level) > max by (job) (conclave_feature_level)
         for: 1d

@@ -565,6 +565,28 @@ tests:
         eval_time: 15m
         exp_samples: [{labels: '{alertname="ConclaveMovesBlocked"}', value: 1}]
 
+  - name: A broker keeps a stray log
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_directory_stray_logs{job="conclave", instance="b1", directory="/d"}', values: 1x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="ConclaveStrayLogs", instance="b1"}', value: 1}]
+
+  - name: A node drops log lines
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_log_lines_dropped_total{job="conclave", instance="b1"}', values: 0x5 1+1x15}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - expr: *firing
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="ConclaveLogLinesDropped", instance="b1"}', value: 1}]
+
   - name: The balancer is paused for a day
     interval: 5m
     input_series:

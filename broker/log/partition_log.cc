@@ -191,13 +191,17 @@ absl::Status PartitionLog::CheckWritable() {
   return IsInterrupted() ? ContinueInterrupted().RunNow() : absl::OkStatus();
 }
 
-bool PartitionLog::HasRoomFor(const BatchHeader& header, size_t bytes) const {
+bool PartitionLog::HasRoomFor(const BatchHeader& first, const BatchHeader& header, size_t bytes,
+                              WallTime now) const {
+  const int64_t first_ms = active().first_timestamp_ms().value_or(first.max_timestamp_ms);
   return active().size_bytes() + bytes <= static_cast<uint64_t>(config().segment_bytes) &&
-         active().HasRoomFor(header, bytes);
+         active().HasRoomFor(header, bytes) &&
+         !ExceedsSegmentSpan(config(), first_ms, header.max_timestamp_ms, now);
 }
 
 bool PartitionLog::RequestRollFor(const BatchHeader& header, size_t bytes, WallTime now) {
-  if (active().empty() || (HasRoomFor(header, bytes) && !IsNewestSegmentAged(files_, now)))
+  if (active().empty() ||
+      (HasRoomFor(header, header, bytes, now) && !IsNewestSegmentAged(files_, now)))
     return false;
   maintenance_.RequestRoll();
   return true;
@@ -226,14 +230,16 @@ std::optional<size_t> PartitionLog::PrepareFollowerAppend(const Buffer& run,
       maintenance_.RequestRemovedTombstones(tombstones_removed_below)) {
     return std::nullopt;
   }
+  BatchHeader first;
   size_t bytes = 0;
   while (bytes < run.size()) {
     const auto header = ParseBatchHeader(run, bytes);
     // The check of the batches will refuse the whole run.
     if (!header || !CheckBatchHeader(*header).ok()) return run.size();
     const size_t end = bytes + static_cast<size_t>(header->size_bytes());
+    if (bytes == 0) first = *header;
     if (bytes == 0 && RequestRollFor(*header, end, now)) return std::nullopt;
-    if (bytes > 0 && !HasRoomFor(*header, end)) return bytes;
+    if (bytes > 0 && !HasRoomFor(first, *header, end, now)) return bytes;
     bytes = end;
   }
   return run.size();
@@ -327,7 +333,7 @@ absl::Status PartitionLog::AppendAsFollower(const Buffer& run, std::span<const P
     for (++i; i < batches.size(); ++i) {
       const size_t next_end =
           batches[i].position + static_cast<size_t>(batches[i].header.size_bytes());
-      if (!HasRoomFor(batches[i].header, next_end - start)) break;
+      if (!HasRoomFor(headers.front(), batches[i].header, next_end - start, now)) break;
       end = next_end;
       headers.push_back(batches[i].header);
     }

@@ -380,8 +380,10 @@ class PartitionLog {
     return running_ && running_ != FileChange::Kind::kOther &&
            running_ != FileChange::Kind::kLogStart;
   }
-  // Returns true if the newest segment can grow by `bytes`, which end with the batch of `header`.
-  bool HasRoomFor(const BatchHeader& header, size_t bytes) const;
+  // Returns true if the newest segment can grow by `bytes`, which are the batches from `first`
+  // through `header`.
+  bool HasRoomFor(const BatchHeader& first, const BatchHeader& header, size_t bytes,
+                  WallTime now) const;
   // Returns true if the batch needs a new segment, and requests one then.
   bool RequestRollFor(const BatchHeader& header, size_t bytes, WallTime now);
   // Makes the changes that appends have requested. Waits for the disk.

@@ -688,5 +688,24 @@ TEST(DirectoryFilesTest, ParsesTheNamesOfPartitionDirectories) {
   }
 }
 
+TEST(PartitionLogTest, ACopyDoesNotRenewTheRetentionOfOldRecords) {
+  FaultFileSystem fs(8);
+  LogConfig config;
+  config.segment_age = Duration::Seconds(10);
+  config.retention_age = Duration::Seconds(80);
+  auto log = Open(fs, config);
+  // The run has one record for each of the last 200 seconds.
+  Buffer run;
+  for (int i = 0; i < 200; ++i)
+    run.Append(PatchBatch(MakeBatch({.timestamp_ms = kNowMs - (200 - i) * 1000}), Offset(i),
+                          LeaderEpoch(1)));
+  // The expired records share one segment.
+  EXPECT_EQ(log->PrepareFollowerAppend(run, Offset(), kNow), run.size() / 200 * 120);
+  ASSERT_TRUE(log->AppendAsFollower(run, *CheckBatchRun(run), kNow).ok());
+  EXPECT_EQ(log->RetentionStart(kNow, Offset(200)), Offset(120));
+  EXPECT_EQ(log->RetentionStart(WallTime::FromUnixMillis(kNowMs + 35'000), Offset(200)),
+            Offset(150));
+}
+
 }  // namespace
 }  // namespace conclave::log

@@ -93,6 +93,8 @@ ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory
                  environment_.executor, environment_.background),
       lease_(partitions_, pending_, environment_.executor, [this] { OnLeaseChanged(); }) {
   if (shared_.was_away) remover_.SetWasAway();
+  remover_.SetSecondLogs(shared_.second_logs);
+  logs_.SetJudge(std::bind_front(&PartitionRemover::FateOfDeleted, &remover_));
   opener_.set_aside().SetOnChange([this] { reporter_.Update(); });
   processor_.SetOnIdle([this] { CloseWhenIdle(); });
   file_work_.SetOnIdle([this] { CloseWhenIdle(); });
@@ -338,6 +340,7 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
   state.isr = partition.isr;
   state.elr = partition.elr;
   state.added = partition.adding;
+  state.removes_replicas = !partition.removing.empty();
   if (const PartitionReplica* future = partition.future()) {
     state.replicas.push_back(FutureIdOf(future->broker));
     state.added.push_back(FutureIdOf(future->broker));
@@ -350,6 +353,32 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
   }
   const size_t min_isr = EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
   replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_, &partition));
+  if (hands_over_all_) PrepareHandover(replica.id());
+}
+
+bool ReplicaSet::PrepareHandover(const PartitionId& id) {
+  Replica* replica = partitions_.FindReplica(id);
+  if (replica == nullptr) {
+    // A new log is about to accept records, but an operator may move away one that does not work.
+    const LogCreation* creation = partitions_.FindCreation(id);
+    return creation == nullptr || !creation->error.ok();
+  }
+  if (replica->leader() == nullptr) return false;
+  replica->leader()->PrepareHandover(environment_.executor.clock().Now());
+  return replica->leader()->IsReadyForHandover();
+}
+
+bool ReplicaSet::PrepareHandoverOfAll() {
+  hands_over_all_ = true;
+  bool is_ready = true;
+  partitions_.ForEachReplica([&](Replica& replica) {
+    // Without a follower in the ISR, there is nobody to wait for.
+    if (replica.leader() != nullptr && !PrepareHandover(replica.id()) &&
+        replica.leader()->isr().size() > 1) {
+      is_ready = false;
+    }
+  });
+  return is_ready;
 }
 
 void ReplicaSet::BecomeFollower(const Partition& partition, Replica& replica) {
@@ -442,6 +471,7 @@ void ReplicaSet::EverySecond() {
     });
   }
   recovery_.LogProgress();
+  logs_.ReviewDeletedLogs();
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
     RetryFailedCreations();

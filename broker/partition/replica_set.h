@@ -163,6 +163,12 @@ class ReplicaSet {
   // time, the executor never waits for the disk.
   bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
 
+  // Prepares a planned change of the partition's leader; see LeaderReplica::PrepareHandover().
+  // Returns true if that change would lose no acknowledged record now.
+  bool PrepareHandover(const PartitionId& id);
+  // Does the same for all partitions that the shard leads now or later.
+  bool PrepareHandoverOfAll();
+
   // Stops serving all partitions, because the directory has failed. The shard acknowledges no more
   // records.
   void Fail(const absl::Status& why) { run_state_.Fail(why); }
@@ -247,6 +253,7 @@ class ReplicaSet {
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.
   bool has_roles_ = false;
+  bool hands_over_all_ = false;
   bool has_reported_logs_ = false;
   // The step of the barrier that all shards must reach before this one creates a log.
   uint64_t step_ = 2;

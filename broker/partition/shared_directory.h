@@ -2,6 +2,8 @@
 #define CONCLAVE_BROKER_PARTITION_SHARED_DIRECTORY_H_
 
 #include <memory>
+#include <set>
+#include <utility>
 
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/shard_barrier.h"
@@ -20,6 +22,9 @@ struct SharedDirectory {
   ShardBarrier barrier;
   // True if the broker may have run without this directory. Set before the shards are created.
   bool was_away = false;
+  // The partitions of this directory that had a log in another directory of the broker at its
+  // start, with that directory. Set before the shards are created.
+  std::set<std::pair<PartitionId, DirectoryId>> second_logs;
 };
 
 }  // namespace conclave::broker

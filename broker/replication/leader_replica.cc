@@ -11,6 +11,8 @@ namespace conclave::replication {
 namespace {
 
 constexpr Duration kDelayAfterRefusal = Duration::Milliseconds(50);
+// A joining follower delays commits by at most replica.lag.time.max.ms divided by this.
+constexpr int kJoinWaitDivisor = 5;
 
 }  // namespace
 
@@ -44,6 +46,22 @@ absl::Status LeaderReplica::CheckAppendToAll() const {
                                 " in-sync replicas but needs ", min_isr_,
                                 " (min.insync.replicas); nothing was appended. 'conclave topic "
                                 "describe' shows which replicas are missing"));
+}
+
+bool LeaderReplica::TryAcknowledgeEarly(Offset end) {
+  if ((IsMoving() || handover_until_) && HasMinimumIsr()) return false;
+  acknowledged_early_ = std::max(acknowledged_early_, end);
+  return true;
+}
+
+bool LeaderReplica::IsReadyForHandover() const {
+  if (high_watermark_ >= acknowledged_early_) return true;
+  if (HasMinimumIsr()) return false;
+  // Nothing can be committed, so the copies must do.
+  return std::ranges::all_of(followers_, [this](const auto& entry) {
+    const std::optional<LogPosition>& copied = entry.second.acknowledged;
+    return !InIsr(entry.first) || (copied && copied->end >= acknowledged_early_);
+  });
 }
 
 void LeaderReplica::Appended(Offset end, MonotonicTime now) {
@@ -194,15 +212,24 @@ void LeaderReplica::Acknowledged(BrokerId broker, BrokerEpoch broker_epoch, Fetc
     follower.confirmed_round = std::max(follower.confirmed_round, round);
     FinishTimedRound();
   }
-  follower.acknowledged_at = now;
+  follower.active_at = now;
   if (!follower.acknowledged) follower.acknowledged = LogPosition{};
   follower.acknowledged->end = std::max(follower.acknowledged->end, log.end);
   follower.acknowledged->durable = std::max(follower.acknowledged->durable, log.durable);
   follower.current_at =
       std::max(follower.current_at, history_.CurrentAt(Counted(*follower.acknowledged), now));
+  if (!proposed_ && IsCandidate(broker, follower)) {
+    follower.join.Update(Counted(*follower.acknowledged), std::max(high_watermark_, epoch_start_),
+                         config_.replica_lag_time_max / kJoinWaitDivisor, now);
+  }
   AdvanceHighWatermark();
   MaybeExpand(broker);
   MaybeReportSynced();
+}
+
+void LeaderReplica::Receiving(BrokerId broker, MonotonicTime now) {
+  const auto it = followers_.find(broker);
+  if (it != followers_.end() && it->second.agreed) it->second.active_at = now;
 }
 
 void LeaderReplica::LogStartMoved(BrokerId broker, BrokerEpoch broker_epoch, FetchSession session,
@@ -242,6 +269,7 @@ void LeaderReplica::StreamClosed(BrokerId broker, BrokerEpoch broker_epoch, Fetc
     return;
   }
   it->second.agreed = false;
+  if (it->second.join.is_awaited()) AdvanceHighWatermark();
 }
 
 std::optional<LeaderReplica::Feed> LeaderReplica::FeedOf(BrokerId broker) const {
@@ -311,6 +339,9 @@ void LeaderReplica::ApplyRecord(const PartitionState& state, MonotonicTime now) 
   // Forget brokers that are no longer replicas. If one becomes a replica again, it starts with a
   // new log, so the acknowledgements of its old log must not count.
   std::erase_if(followers_, [this](const auto& follower) { return !IsReplica(follower.first); });
+  for (auto& [broker, follower] : followers_) {
+    if (InIsr(broker)) follower.join = {};
+  }
   for (const BrokerId broker : state_.replicas) {
     if (broker == config_.self || followers_.count(broker) > 0) continue;
     followers_[broker].current_at = now;
@@ -351,6 +382,9 @@ void LeaderReplica::ProposalOutcomeUnknown(MonotonicTime) {
 
 void LeaderReplica::Tick(MonotonicTime now) {
   last_seen_ = now;
+  if (handover_until_ && now >= *handover_until_) handover_until_.reset();
+  for (auto& [broker, follower] : followers_) follower.join.Expire(now);
+  AdvanceHighWatermark();
   if (now < next_check_) return;
   next_check_ = now + config_.replica_lag_time_max / 2;
   MaybeShrink(now);
@@ -360,7 +394,10 @@ void LeaderReplica::Tick(MonotonicTime now) {
 }
 
 MonotonicTime LeaderReplica::NextDeadline() const {
-  return resigned_ ? MonotonicTime::Never() : next_check_;
+  if (resigned_) return MonotonicTime::Never();
+  MonotonicTime next = next_check_;
+  for (const auto& [broker, follower] : followers_) next = std::min(next, follower.join.deadline());
+  return next;
 }
 
 void LeaderReplica::FailWaitingAppends(const absl::Status& why) {
@@ -391,6 +428,12 @@ std::vector<LeaderReplica::Released> LeaderReplica::TakeReleased() {
 
 bool LeaderReplica::InIsr(BrokerId broker) const {
   return std::find(state_.isr.begin(), state_.isr.end(), broker) != state_.isr.end();
+}
+
+bool LeaderReplica::IsAwaited(BrokerId broker) const {
+  if (InIsr(broker) || (proposed_ && proposed_->contains(broker))) return true;
+  const auto it = followers_.find(broker);
+  return it != followers_.end() && IsJoining(broker, it->second);
 }
 
 bool LeaderReplica::IsReplica(BrokerId broker) const {
@@ -426,6 +469,9 @@ void LeaderReplica::AdvanceHighWatermark() {
     if (it == followers_.end() || !it->second.acknowledged) return;
     least = std::min(least, Counted(*it->second.acknowledged));
   }
+  for (const auto& [broker, follower] : followers_) {
+    if (IsJoining(broker, follower)) least = std::min(least, Counted(*follower.acknowledged));
+  }
   if (least <= high_watermark_) return;
   high_watermark_ = least;
   ReleaseCommitted();
@@ -449,7 +495,7 @@ void LeaderReplica::FailIfUnderMinimum() {
                              in_sync, " of the ", min_isr_, " needed before they were committed")));
 }
 
-bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
+bool LeaderReplica::IsCandidate(BrokerId broker, const Follower& follower) const {
   if (!follower.agreed || !follower.acknowledged || InIsr(broker) || !IsReplica(broker)) {
     return false;
   }
@@ -466,7 +512,13 @@ bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
   }
   // A follower that still has records that were deleted here must not join the ISR. It could become
   // the leader and serve them again.
-  if (follower.log_start < log_.log_start()) return false;
+  return follower.log_start >= log_.log_start();
+}
+
+bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
+  if (!IsCandidate(broker, follower)) return false;
+  // The new member may complete a move, and any replica in the ISR may then become the leader.
+  if (IsMoving() && HasMinimumIsr() && !IsReadyForHandover()) return false;
   return Counted(*follower.acknowledged) >= high_watermark_ &&
          Counted(*follower.acknowledged) >= epoch_start_;
 }
@@ -525,7 +577,7 @@ bool LeaderReplica::HasNoActiveFollower(MonotonicTime now) const {
     if (std::find(added.begin(), added.end(), broker) != added.end()) continue;
     // A follower that still sends acknowledgements is active, even if it is far behind. It will
     // catch up, however long that takes.
-    const auto& heard = follower.acknowledged_at;
+    const auto& heard = follower.active_at;
     if (heard && now - *heard < config_.replica_lag_time_max / 2) return false;
   }
   const std::set<BrokerId> electable = Electable();

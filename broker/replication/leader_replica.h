@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/replication/join_attempt.h"
 #include "broker/replication/log_end_history.h"
 #include "broker/replication/types.h"
 #include "common/types/ids.h"
@@ -83,9 +84,10 @@ class LeaderReplica {
   // Returns NOT_ENOUGH_REPLICAS if the committed ISR is below the minimum. Call this before an
   // append that asks for acks=all.
   absl::Status CheckAppendToAll() const;
-  // Returns true if an append with acks=1 must wait for its commit, too. The end of a move may
-  // replace the leader's log by one that has only the committed records.
-  bool AcknowledgesOnlyCommitted() const { return !state_.added.empty() && HasMinimumIsr(); }
+  // Returns true if an append with acks=1 that ends at `end` may be acknowledged now. It must wait
+  // for its commit during a move and before a handover, because the next leader may have only the
+  // committed records.
+  bool TryAcknowledgeEarly(Offset end);
   void Appended(Offset end, MonotonicTime now);
   void Durable(Offset durable, MonotonicTime now);
   // Registers an append that ends at `end`. TakeReleased() returns it when the high watermark has
@@ -93,6 +95,15 @@ class LeaderReplica {
   void AwaitCommit(AppendId append, Offset end);
   // Removes a registered append, because its request has timed out.
   void Forget(AppendId append);
+
+  // --- Planned changes of the leader (docs/decisions/0062-planned-handovers.md) ---
+
+  // A preparation ends after this time, if the leader is still the same.
+  static constexpr Duration kHandoverTime = Duration::Seconds(30);
+  // Stops early acknowledgements, as long as the ISR has its minimum size.
+  void PrepareHandover(MonotonicTime now) { handover_until_ = now + kHandoverTime; }
+  // Returns true if all replicas in the ISR have every acknowledged record.
+  bool IsReadyForHandover() const;
 
   // --- Followers ---
 
@@ -128,6 +139,8 @@ class LeaderReplica {
   // leader epoch are those of the follower's last Position, and that was answered with Agreed.
   void Acknowledged(BrokerId follower, BrokerEpoch broker_epoch, FetchSession session,
                     LeaderEpoch leader_epoch, LogPosition log, Round round, MonotonicTime now);
+  // Reports that data is reaching a follower, which cannot acknowledge it before it is complete.
+  void Receiving(BrokerId follower, MonotonicTime now);
   // Stores the new, durable log start offset of a follower. Ignored unless the broker epoch, the
   // session and the leader epoch are those of the follower's last Position. Call this before
   // Acknowledged().
@@ -251,10 +264,8 @@ class LeaderReplica {
   const std::vector<BrokerId>& isr() const { return state_.isr; }
   bool InIsr(BrokerId broker) const;
   // Returns true if the high watermark waits for this replica: it is in the ISR or in a proposed
-  // one.
-  bool IsAwaited(BrokerId broker) const {
-    return InIsr(broker) || (proposed_ && proposed_->contains(broker));
-  }
+  // one, or is about to join; see JoinAttempt.
+  bool IsAwaited(BrokerId broker) const;
   bool HasProposalInFlight() const { return proposed_.has_value(); }
 
  private:
@@ -278,8 +289,9 @@ class LeaderReplica {
     std::optional<Offset> tombstones_removed_since_empty;
     // The latest time at which the follower had all records.
     MonotonicTime current_at;
-    // The time of the last acknowledgement.
-    std::optional<MonotonicTime> acknowledged_at;
+    // The time of the last acknowledgement, or of the last call of Receiving().
+    std::optional<MonotonicTime> active_at;
+    JoinAttempt join;
   };
 
   void ApplyRecord(const PartitionState& state, MonotonicTime now);
@@ -299,6 +311,12 @@ class LeaderReplica {
   void ReleaseCommitted();
   void FailIfUnderMinimum();
   void FinishTimedRound();
+  bool IsMoving() const { return !state_.added.empty() || state_.removes_replicas; }
+  // Returns true if only missing records can keep the follower out of the ISR.
+  bool IsCandidate(BrokerId broker, const Follower& follower) const;
+  bool IsJoining(BrokerId broker, const Follower& follower) const {
+    return follower.join.is_awaited() && IsCandidate(broker, follower);
+  }
   bool MayJoin(BrokerId broker, const Follower& follower) const;
   void MaybeExpand(BrokerId broker);
   void MaybeExpandAny();
@@ -323,6 +341,9 @@ class LeaderReplica {
   LogPosition log_position_;
   const Offset epoch_start_;
   Offset high_watermark_;
+  // Records below this offset may have been acknowledged before their commit.
+  Offset acknowledged_early_ = epoch_start_;
+  std::optional<MonotonicTime> handover_until_;
   LogEndHistory history_;
   std::map<BrokerId, BrokerInfo> brokers_;
   std::map<BrokerId, Follower> followers_;

@@ -650,5 +650,83 @@ TEST_F(LeaderReplicaTest, UnsyncedRecordsDoNotCountWhileASyncedProposalIsInFligh
   EXPECT_EQ(leader_->high_watermark(), Offset(40));
 }
 
+TEST_F(LeaderReplicaTest, AHandoverWaitsForEarlyAcknowledgementsAndAllowsNoMore) {
+  Position(2, 20, 4);
+  Position(3, 20, 4);
+  Append(30);
+  EXPECT_TRUE(leader_->IsReadyForHandover());
+  EXPECT_TRUE(leader_->TryAcknowledgeEarly(Offset(30)));
+  leader_->PrepareHandover(At(2));
+  Append(40);
+  EXPECT_FALSE(leader_->TryAcknowledgeEarly(Offset(40)));
+  Ack(2, 30, 30);
+  EXPECT_FALSE(leader_->IsReadyForHandover());
+  Ack(3, 30, 30);
+  EXPECT_TRUE(leader_->IsReadyForHandover());
+  leader_->Tick(At(2) + LeaderReplica::kHandoverTime);
+  EXPECT_TRUE(leader_->TryAcknowledgeEarly(Offset(40)));
+}
+
+TEST_F(LeaderReplicaTest, AMoveEndsOnlyAfterEarlyAcknowledgementsAreCommitted) {
+  Position(2, 20, 4);
+  Append(30);
+  EXPECT_TRUE(leader_->TryAcknowledgeEarly(Offset(30)));
+  state_.removes_replicas = true;
+  Record({1, 2}, 1);
+  EXPECT_FALSE(leader_->TryAcknowledgeEarly(Offset(30)));
+  Position(3, 20, 4);
+  Ack(3, 30, 30);
+  EXPECT_FALSE(leader_->TakeProposal());
+  Ack(2, 30, 30);
+  EXPECT_TRUE(leader_->TakeProposal());
+}
+
+TEST_F(LeaderReplicaTest, StaysWhileALargeMessageIsReachingAFollower) {
+  state_.elr = {BrokerId(2)};
+  Position(2, 15, 4);
+  Record({1}, 1);
+  for (int64_t ms = 1000; ms <= 60'000; ms += 1000) {
+    leader_->Receiving(BrokerId(2), At(ms));
+    leader_->Tick(At(ms));
+    ASSERT_FALSE(leader_->TakeProposal());
+  }
+  leader_->Tick(At(70'000));
+  leader_->Tick(At(80'000));
+  EXPECT_TRUE(leader_->TakeProposal().value().hand_over);
+}
+
+// Broker 3 is outside the ISR, and has been one append behind the high watermark for a while.
+class JoiningFollowerTest : public LeaderReplicaTest {
+ protected:
+  JoiningFollowerTest() {
+    Record({1, 2}, 1);
+    Position(2, 20, 4);
+    Position(3, 19, 4);
+    for (int64_t end = 21; end <= 24; ++end) {
+      Append(end, end);
+      Ack(2, end, end, 1, end);
+      if (end < 24) Ack(3, end - 1, end - 1, 1, end);
+    }
+    EXPECT_EQ(leader_->high_watermark(), Offset(23));
+    EXPECT_FALSE(leader_->TakeProposal());
+  }
+};
+
+TEST_F(JoiningFollowerTest, JoinsBecauseTheHighWatermarkWaits) {
+  Ack(3, 23, 23, 1, 25);
+  EXPECT_EQ(leader_->TakeProposal().value().isr.size(), 3u);
+}
+
+TEST_F(JoiningFollowerTest, DelaysCommitsOnlyForALimitedTime) {
+  ASSERT_EQ(leader_->NextDeadline(), At(2023));
+  leader_->Tick(At(2023));
+  EXPECT_EQ(leader_->high_watermark(), Offset(24));
+}
+
+TEST_F(JoiningFollowerTest, DelaysNothingAfterItsStreamHasEnded) {
+  leader_->StreamClosed(BrokerId(3), BrokerEpoch(13), FetchSession(1));
+  EXPECT_EQ(leader_->high_watermark(), Offset(24));
+}
+
 }  // namespace
 }  // namespace conclave::replication

@@ -71,6 +71,8 @@ struct PartitionState {
   // the controller assumes that a replica that stops uncleanly loses no acknowledged records. The
   // leader may therefore count unsynced records only while this is kReplicated.
   FlushPolicy flush_policy = FlushPolicy::kFsync;
+  // True if an unfinished reassignment removes replicas.
+  bool removes_replicas = false;
 };
 
 }  // namespace conclave::replication

@@ -71,11 +71,13 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
   return response;
 }
 
-void AddDirectories(ShardSet& shards, const std::vector<int>& answers,
+void AddDirectories(ShardSet& shards, const std::vector<int>& answers, bool with_stray_logs,
                     v1::DescribeBrokerResponse& response) {
-  for (const ServedDirectory& directory : shards.directories()) {
+  for (ServedDirectory& directory : shards.directories()) {
     const int answered = answers[static_cast<size_t>(response.directories_size())];
     v1::DirectoryDescription& described = *response.add_directories() = directory.Describe();
+    if (with_stray_logs && directory.stray_logs() != nullptr)
+      directory.stray_logs()->AddList(described);
     if (!directory.failure().ok() || answered == directory.shard_count()) continue;
     described.set_state(v1::DIRECTORY_STATE_HANGS);
     described.set_problem("a thread of the directory does not answer");
@@ -105,8 +107,8 @@ void DescribeBroker(ShardSet& shards, const v1::DescribeBrokerRequest& request,
           ++(*answers)[static_cast<size_t>(directory)];
         });
       },
-      [&shards, response, answers, done = std::move(done)] {
-        AddDirectories(shards, *answers, *response);
+      [&shards, response, answers, request, done = std::move(done)] {
+        AddDirectories(shards, *answers, request.with_stray_logs(), *response);
         done(std::move(*response));
       });
 }

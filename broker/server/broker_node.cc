@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/broker_description.h"
+#include "broker/server/handover.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
 #include "common/error/error.h"
@@ -16,6 +17,7 @@
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
 #include "common/rpc/produce_methods.h"
+#include "common/rpc/replication_methods.h"
 #include "common/rpc/security_methods.h"
 
 namespace conclave::broker {
@@ -31,6 +33,8 @@ constexpr Duration kForwardMargin = Duration::Milliseconds(50);
 constexpr Duration kForwardAttemptTimeout = Duration::Seconds(5);
 // The same limit for requests of the broker itself, such as ISR changes.
 constexpr Duration kAttemptTimeout = Duration::Seconds(2);
+// How long a stopping broker waits until its followers have all acknowledged records.
+constexpr Duration kStopHandoverTimeout = Duration::Seconds(3);
 // The smallest valid `broker.session.timeout.ms`.
 constexpr int64_t kMinSessionTimeoutMs = 100;
 
@@ -150,6 +154,16 @@ void BrokerNode::AddMethods(MethodTable& table) {
   AddAdminMethods(table);
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
+  table.Unary<v1::PrepareHandoverRequest, v1::PrepareHandoverResponse>(
+      replication_methods::kPrepareHandover, executor_,
+      [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
+             Responder<v1::PrepareHandoverResponse> respond) {
+        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+          return respond(ours);
+        PrepareHandover(shards_, request, [respond](v1::PrepareHandoverResponse response) mutable {
+          respond(std::move(response));
+        });
+      });
   table.Unary<v1::GetMetadataRequest, v1::GetMetadataResponse>(
       metadata_methods::kGetMetadata, executor_,
       [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
@@ -210,7 +224,8 @@ void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
   request.set_cluster_id(cluster_id_.ToBytes());
   CallMethod<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
       environment_.transport, image().FindBroker(id)->endpoint, admin_methods::kDescribeBroker,
-      request, {.deadline = executor_.clock().Now() + kAttemptTimeout}, executor_,
+      request, {.deadline = executor_.clock().Now() + kAttemptTimeout, .node = NodeLabel(id)},
+      executor_,
       [id, done = std::move(done)](const absl::StatusOr<v1::DescribeBrokerResponse>& response) {
         // Another broker may answer at a wrong address.
         done(response.ok() && response->broker_id() == id.value());
@@ -236,7 +251,7 @@ v1::RegisterBrokerRequest BrokerNode::Registration(
 void BrokerNode::Shutdown(std::function<void()> done) {
   if (session_ == nullptr || !session_->epoch()) return done();
   shutdown_done_ = std::move(done);
-  session_->RequestShutdown();
+  PrepareHandoverOfAll(shards_, kStopHandoverTimeout, [this] { session_->RequestShutdown(); });
 }
 
 void BrokerNode::Close(std::function<void(const absl::Status&)> done) {
@@ -313,6 +328,16 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
              Responder<v1::DescribeBrokerResponse> respond) {
         DescribeSelf(request, *caller.guard, std::move(respond));
       });
+  table.Unary<v1::DeleteStrayLogRequest, v1::DeleteStrayLogResponse>(
+      admin_methods::kDeleteStrayLog, executor_,
+      [this](const v1::DeleteStrayLogRequest& request, const RequestContext&,
+             Responder<v1::DeleteStrayLogResponse> respond) {
+        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+          return respond(ours);
+        shards_.DeleteStrayLog(request, [respond](const absl::Status& deleted) mutable {
+          deleted.ok() ? respond(v1::DeleteStrayLogResponse()) : respond(deleted);
+        });
+      });
 }
 
 void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissions& permissions,
@@ -320,6 +345,8 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
   absl::Status allowed = permissions.Check(
       request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS : v1::ACL_OPERATION_DESCRIBE,
       v1::RESOURCE_TYPE_CLUSTER, "");
+  if (allowed.ok() && request.with_stray_logs())
+    allowed = permissions.Check(v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, "");
   if (allowed.ok()) allowed = CheckCluster(request.cluster_id());
   if (!allowed.ok()) return respond(allowed);
   const bool sees_state =

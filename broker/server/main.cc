@@ -27,6 +27,7 @@
 #include "common/metrics/node_metrics.h"
 #include "common/metrics/process_metrics.h"
 #include "common/process/process.h"
+#include "common/process/server_log.h"
 #include "common/process/server_main.h"
 #include "common/random/entropy.h"
 #include "common/rpc/request_metrics.h"
@@ -39,9 +40,9 @@
 namespace conclave::broker {
 namespace {
 
-// Equals the default session timeout. If the broker stops without the controller's permission, the
-// controller fences it after this time anyway.
-constexpr Duration kShutdownTimeout = Duration::Seconds(6);
+// Covers the wait for the followers and for the controller. If the broker stops without the
+// controller's permission, the controller fences it anyway.
+constexpr Duration kShutdownTimeout = Duration::Seconds(8);
 
 // Asks the controller to move all leaderships to other brokers, and waits until it has done so, but
 // not longer than kShutdownTimeout.
@@ -128,7 +129,7 @@ absl::StatusOr<std::unique_ptr<security::SecurityRuntime>> StartSecurity(
   const absl::Status written = WriteFileAtomically(fs, JoinPath(directory, kDecommissionedFileName),
                                                    std::string(why.message()) + "\n");
   LOG_IF(ERROR, !written.ok()) << Describe(written);
-  google::FlushLogFiles(google::INFO);
+  FlushServerLog();
   std::_Exit(0);
 }
 
@@ -201,7 +202,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   if (CloseLogs(node) || directories.size() == 1) return absl::OkStatus();
   // A thread that waits for a failed disk may never end, so the process exits without joining its
   // threads.
-  google::FlushLogFiles(google::INFO);
+  FlushServerLog();
   std::_Exit(0);
 }
 

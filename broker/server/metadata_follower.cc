@@ -77,7 +77,15 @@ void MetadataFollower::LeaveController(const absl::Status& why) {
 void MetadataFollower::UpdateBehindTimer() {
   if (image_.position().index >= active_commit_index_) return StopBehindTimer();
   if (behind_timer_ || !watch_.is_open()) return;
-  behind_timer_ = executor_.PostAfter(kMaxTimeBehind, [this] {
+  ArmBehindTimer(TransferMeter(), kMaxTimeBehind / 2);
+}
+
+// On a slow link, the missing metadata may be on its way. Another controller would start again.
+void MetadataFollower::ArmBehindTimer(TransferMeter meter, Duration wait) {
+  behind_timer_ = executor_.PostAfter(wait, [this, meter, wait]() mutable {
+    const bool is_first = !meter.has_sample();
+    if (meter.Sample(watch_.ReceivedFromServer())) return ArmBehindTimer(meter, kSilenceLimit);
+    if (is_first) return ArmBehindTimer(meter, wait);
     LeaveController(MakeError(v1::NETWORK_EXCEPTION,
                               "the controller's metadata is behind that of the active controller"));
   });

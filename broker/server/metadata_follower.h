@@ -14,6 +14,7 @@
 #include "common/random/random.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/reconnecting_stream.h"
+#include "common/rpc/transfer_meter.h"
 #include "common/transport/transport.h"
 #include "common/types/ids.h"
 #include "conclave/v1/controller.pb.h"
@@ -82,6 +83,7 @@ class MetadataFollower : private MetadataWatch::Handler {
   void LeaveController(const absl::Status& why);
   // Starts the timer for kMaxTimeBehind if the image is behind, and stops it if it is not.
   void UpdateBehindTimer();
+  void ArmBehindTimer(TransferMeter meter, Duration wait);
   void StopBehindTimer();
 
   const Options options_;

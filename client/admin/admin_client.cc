@@ -5,9 +5,12 @@
 #include <memory>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "client/admin/leader_offsets.h"
 #include "client/admin/record_deletion.h"
+#include "common/error/error.h"
 #include "common/rpc/admin_methods.h"
+#include "common/rpc/client.h"
 #include "common/rpc/security_methods.h"
 
 namespace conclave::client {
@@ -165,6 +168,26 @@ void AdminClient::DescribeBrokers(v1::DescribeBrokerRequest request, Done<Broker
     AskBrokers(*cluster, std::move(request),
                executor_.clock().Now() + std::min(timeout_, attempt_timeout_), transport_,
                executor_, std::move(done));
+  });
+}
+
+void AdminClient::DeleteStrayLog(v1::DeleteStrayLogRequest request,
+                                 Done<v1::DeleteStrayLogResponse> done) {
+  FindBrokers([this, request = std::move(request), done = std::move(done)](
+                  absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+    if (!cluster.ok()) return done(cluster.status());
+    request.set_cluster_id(cluster->cluster_id());
+    for (const v1::BrokerDescription& broker : cluster->brokers()) {
+      if (broker.broker_id() != request.broker_id()) continue;
+      return CallMethod<v1::DeleteStrayLogRequest, v1::DeleteStrayLogResponse>(
+          transport_, broker.endpoint(), admin_methods::kDeleteStrayLog, request,
+          {.deadline = executor_.clock().Now() + timeout_,
+           .node = NodeLabel(BrokerId(broker.broker_id()))},
+          executor_, std::move(done));
+    }
+    done(MakeError(v1::BROKER_ID_NOT_REGISTERED,
+                   absl::StrCat("there is no active broker ", request.broker_id(),
+                                "; 'conclave broker list' shows all brokers")));
   });
 }
 

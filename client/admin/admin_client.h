@@ -88,6 +88,8 @@ class AdminClient {
   // Asks all active brokers about themselves; see health.proto. A broker that does not answer has
   // an error in the result.
   void DescribeBrokers(v1::DescribeBrokerRequest request, Done<BrokerAnswers> done);
+  // Deletes a log in stray/ of an active broker. The client does not repeat the request.
+  void DeleteStrayLog(v1::DeleteStrayLogRequest request, Done<v1::DeleteStrayLogResponse> done);
   // Finds everything in the cluster that does not work as it should; see health.proto.
   void GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResponse> done);
   void CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResponse> done);

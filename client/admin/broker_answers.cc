@@ -44,7 +44,7 @@ void AskBrokers(const v1::DescribeClusterResponse& cluster, v1::DescribeBrokerRe
     ++survey->open;
     CallMethod<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
         transport, broker.endpoint(), admin_methods::kDescribeBroker, request,
-        {.deadline = deadline}, executor,
+        {.deadline = deadline, .node = NodeLabel(BrokerId(broker.broker_id()))}, executor,
         [survey, id = BrokerId(broker.broker_id()),
          endpoint = broker.endpoint()](absl::StatusOr<v1::DescribeBrokerResponse> answer) {
           survey->answers.emplace(id, CheckId(id, endpoint, std::move(answer)));

@@ -40,12 +40,12 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
   const auto query = std::make_shared<Query>();
   query->topics = std::move(topics);
   query->done = std::move(done);
-  std::map<std::string, std::pair<v1::ListOffsetsRequest, PartitionPointers>> requests;
+  std::map<int32_t, std::pair<v1::ListOffsetsRequest, PartitionPointers>> requests;
   for (v1::TopicDescription& topic : *query->topics.mutable_topics()) {
     for (v1::PartitionDescription& partition : *topic.mutable_partitions()) {
       const auto leader = brokers.find(partition.leader());
       if (leader == brokers.end()) continue;
-      auto& [request, pointers] = requests[leader->second];
+      auto& [request, pointers] = requests[leader->first];
       request.set_with_markers(true);
       v1::ListOffsetsPartition* asked = request.add_partitions();
       asked->set_topic_id(topic.topic_id());
@@ -56,10 +56,10 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
   }
   if (requests.empty()) return query->done(std::move(query->topics));
   query->open = requests.size();
-  for (auto& [endpoint, request] : requests) {
+  for (auto& [leader, request] : requests) {
     CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
-        transport, endpoint, fetch_methods::kListOffsets, request.first, {.deadline = deadline},
-        executor,
+        transport, brokers.at(leader), fetch_methods::kListOffsets, request.first,
+        {.deadline = deadline, .node = NodeLabel(BrokerId(leader))}, executor,
         [query,
          partitions = std::move(request.second)](absl::StatusOr<v1::ListOffsetsResponse> answer) {
           if (answer.ok()) Fill(*answer, partitions);

@@ -99,7 +99,7 @@ void RecordDeletion::AskLeaders(const v1::DescribeTopicsResponse& topics,
   for (const v1::BrokerDescription& broker : cluster.brokers()) {
     endpoints[broker.broker_id()] = broker.endpoint();
   }
-  std::map<std::string, Group> groups;
+  std::map<int32_t, Group> groups;
   for (const int index : std::set(open_)) {
     const v1::PartitionDescription* partition = Find(topics, index);
     if (partition == nullptr) continue;
@@ -112,7 +112,7 @@ void RecordDeletion::AskLeaders(const v1::DescribeTopicsResponse& topics,
                                          "replicas")));
       continue;
     }
-    Group& group = groups[leader->second];
+    Group& group = groups[leader->first];
     v1::DeleteRecordsPartition& sent = *group.request.add_partitions();
     sent = asked;
     sent.set_topic_id(topic_ids_.at(asked.topic()));
@@ -121,7 +121,7 @@ void RecordDeletion::AskLeaders(const v1::DescribeTopicsResponse& topics,
   asking_ = groups.size();
   if (asking_ == 0) return NextRound();
   const MonotonicTime now = executor_.clock().Now();
-  for (auto& [endpoint, group] : groups) {
+  for (auto& [leader, group] : groups) {
     const bool may_repeat = std::ranges::all_of(
         group.request.partitions(), [](const auto& asked) { return asked.before_offset() >= 0; });
     const MonotonicTime until = may_repeat ? std::min(deadline_, now + kAttemptTimeout) : deadline_;
@@ -129,8 +129,8 @@ void RecordDeletion::AskLeaders(const v1::DescribeTopicsResponse& topics,
     group.request.set_timeout_ms(static_cast<int32_t>(
         std::max<int64_t>(1, std::min<int64_t>(left.milliseconds(), INT32_MAX))));
     CallMethod<v1::DeleteRecordsRequest, v1::DeleteRecordsResponse>(
-        transport_, endpoint, admin_methods::kDeleteRecords, group.request, {.deadline = until},
-        executor_,
+        transport_, endpoints.at(leader), admin_methods::kDeleteRecords, group.request,
+        {.deadline = until, .node = NodeLabel(BrokerId(leader))}, executor_,
         [self = shared_from_this(),
          indices = std::move(group.indices)](absl::StatusOr<v1::DeleteRecordsResponse> answer) {
           self->Answered(indices, std::move(answer));

@@ -37,7 +37,9 @@ void Consumer::AddCheck(const TopicPartition& name, Partition& partition, Leader
 void Consumer::SendCheck(const std::string& endpoint, Check check) {
   CallMethod<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
       transport_, endpoint, fetch_methods::kOffsetsForLeaderEpoch, check.request,
-      {.deadline = executor_.clock().Now() + kCheckAttemptTimeout}, executor_,
+      {.deadline = executor_.clock().Now() + kCheckAttemptTimeout,
+       .node = NodeLabel(metadata_.BrokerAt(endpoint))},
+      executor_,
       lifetime_.Guard([this, endpoint, members = std::move(check.members)](
                           const absl::StatusOr<v1::OffsetsForLeaderEpochResponse>& answer) {
         if (!answer.ok()) metadata_.Failed(endpoint);

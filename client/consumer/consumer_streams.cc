@@ -97,7 +97,7 @@ void Consumer::OpenStream(FetchConnection& connection, const FetchConnection::Me
     asked->set_leader_epoch(member.epoch.value());
     asked->set_max_bytes(static_cast<int32_t>(options_.partition_fetch_bytes));
   }
-  connection.Open(request, members);
+  connection.Open(metadata_.BrokerAt(connection.endpoint()), request, members);
   Throttle(connection);
 }
 

@@ -25,13 +25,13 @@ bool FetchConnection::has_follower() const {
   return std::ranges::any_of(members_, [](const auto& entry) { return entry.second.is_follower; });
 }
 
-void FetchConnection::Open(const v1::FetchRequest& request, Members members) {
+void FetchConnection::Open(BrokerId broker, const v1::FetchRequest& request, Members members) {
   CHECK(may_open());
   members_ = std::move(members);
   reading_ = true;
   has_partition_error_ = false;
   if (!unanswered_since_) unanswered_since_ = executor_.clock().Now();
-  stream_.Open(endpoint_);
+  stream_.Open(endpoint_, NodeLabel(broker));
   stream_.Send(request);
   stream_.HalfClose();
 }

@@ -69,8 +69,8 @@ class FetchConnection
   std::optional<MonotonicTime> unanswered_since() const { return unanswered_since_; }
 
   // Opens a stream and replaces the current one. `request` must contain the same partitions as
-  // `members`.
-  void Open(const v1::FetchRequest& request, Members members);
+  // `members`. `broker` is expected at the endpoint; kNoBroker if any broker may answer.
+  void Open(BrokerId broker, const v1::FetchRequest& request, Members members);
   void Close();
   // Stops or resumes reading from the stream. Open() resumes it.
   void SetReading(bool reading);

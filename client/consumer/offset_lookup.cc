@@ -111,7 +111,8 @@ void OffsetLookup::Step() {
     group.request.set_read_committed(read_committed_);
     CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
         transport_, endpoint, fetch_methods::kListOffsets, group.request,
-        {.deadline = now + kLookupAttemptTimeout}, executor_,
+        {.deadline = now + kLookupAttemptTimeout, .node = NodeLabel(metadata_.BrokerAt(endpoint))},
+        executor_,
         lifetime_.Guard([this, asked = endpoint, entries = std::move(group.entries)](
                             absl::StatusOr<v1::ListOffsetsResponse> answer) {
           if (!answer.ok()) metadata_.Failed(asked);

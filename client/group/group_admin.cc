@@ -175,7 +175,7 @@ void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
     ++listing->open;
     CallMethod<v1::ListGroupsRequest, v1::ListGroupsResponse>(
         transport_, broker.endpoint(), group_methods::kListGroups, listing->request,
-        {.deadline = until}, executor_,
+        {.deadline = until, .node = NodeLabel(BrokerId(broker.broker_id()))}, executor_,
         lifetime_.Guard([this, listing, id = broker.broker_id()](
                             const absl::StatusOr<v1::ListGroupsResponse>& response) {
           if (response.ok()) {

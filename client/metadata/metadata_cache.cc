@@ -238,6 +238,16 @@ const MetadataCache::Broker* MetadataCache::FindBroker(BrokerId id) const {
   return found == brokers_.end() ? nullptr : &found->second;
 }
 
+BrokerId MetadataCache::BrokerAt(const std::string& endpoint) const {
+  BrokerId found = kNoBroker;
+  for (const auto& [id, broker] : brokers_) {
+    if (broker.endpoint != endpoint) continue;
+    if (found != kNoBroker) return kNoBroker;
+    found = id;
+  }
+  return found;
+}
+
 std::optional<MetadataCache::Leader> MetadataCache::LeaderOf(
     const TopicPartition& partition) const {
   const Partition* known = FindPartition(partition);

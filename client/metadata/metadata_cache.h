@@ -109,6 +109,8 @@ class MetadataCache {
   const Partition* FindPartition(const TopicPartition& partition) const;
   // Returns nullptr if the broker is unknown or down.
   const Broker* FindBroker(BrokerId id) const;
+  // Returns the broker that has this address; kNoBroker unless there is exactly one.
+  BrokerId BrokerAt(const std::string& endpoint) const;
   // Returns nullopt if the topic, its leader or the leader's address is unknown.
   std::optional<Leader> LeaderOf(const TopicPartition& partition) const;
   // Returns the denial of the last refresh, if it refused the client's login or this topic.

@@ -18,6 +18,9 @@ constexpr size_t kMaxPendingBytes = size_t{4} << 20;
 
 // How much longer than the request timeout the producer waits for an answer.
 constexpr Duration kAnswerGrace = Duration::Seconds(5);
+// The broker's timeout begins when the whole request has arrived. The producer allows for a link of
+// 1 Mbit/s, because a repeated request would start from nothing.
+constexpr size_t kSlowLinkBytesPerSecond = 128 << 10;
 
 }  // namespace
 
@@ -41,7 +44,7 @@ void ProduceConnection::Send(std::vector<Item> items) {
   CHECK(HasRoom() && !items.empty());
   if (!stream_.is_open()) {
     answered_at_.reset();
-    stream_.Open(options_.endpoint);
+    stream_.Open(options_.endpoint, NodeLabel(options_.broker));
   }
   produce_methods::ProduceRequest request;
   request.message.set_correlation_id(++last_id_);
@@ -150,8 +153,9 @@ void ProduceConnection::Break(const absl::Status& status, bool unknown) {
 // others are not overdue.
 MonotonicTime ProduceConnection::OverdueAt() const {
   const MonotonicTime sent_at = requests_.begin()->second.sent_at;
+  const size_t transfer_seconds = requests_.begin()->second.bytes / kSlowLinkBytesPerSecond;
   return std::max(sent_at, answered_at_.value_or(sent_at)) + options_.request_timeout +
-         kAnswerGrace;
+         kAnswerGrace + Duration::Seconds(static_cast<int64_t>(transfer_seconds));
 }
 
 // Sets one timer for the oldest request. If that request was answered meanwhile, the timer is set

@@ -38,6 +38,8 @@ class ProduceConnection
 
   struct Options {
     std::string endpoint;
+    // The broker that is expected at `endpoint`.
+    BrokerId broker = kNoBroker;
     v1::Acks acks = v1::ACKS_ALL;
     // How long a broker may wait for its replicas. If it answers no request for this time plus
     // five seconds, the connection counts as broken.

@@ -432,8 +432,9 @@ ProduceConnection& Producer::Core::ConnectionTo(const MetadataCache::Leader& lea
   // breaks or the requests are answered.
   if (connection == nullptr || (connection->endpoint() != leader.endpoint && connection->idle())) {
     connection = std::make_unique<ProduceConnection>(
-        ProduceConnection::Options{leader.endpoint, options_.acks, options_.request_timeout,
-                                   options_.max_in_flight, transactional_id_},
+        ProduceConnection::Options{leader.endpoint, leader.broker, options_.acks,
+                                   options_.request_timeout, options_.max_in_flight,
+                                   transactional_id_},
         transport_, executor_, random_.Fork(leader.endpoint),
         static_cast<ProduceConnection::Owner&>(*this));
   }

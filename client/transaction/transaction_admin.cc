@@ -82,7 +82,8 @@ void TransactionAdmin::TryListing(const std::shared_ptr<Listing>& listing) {
           ++listing->unanswered;
           CallMethod<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
               transport_, broker.endpoint(), transaction_methods::kListTransactions,
-              listing->request, {.deadline = until}, executor_,
+              listing->request,
+              {.deadline = until, .node = NodeLabel(BrokerId(broker.broker_id()))}, executor_,
               lifetime_.Guard([this, listing, id = broker.broker_id()](
                                   const absl::StatusOr<v1::ListTransactionsResponse>& response) {
                 if (response.ok()) {

@@ -86,9 +86,9 @@ const SettingsSchema& ControllerSettings() {
                               1000, 31536000000,
                               "The balancer replaces the replicas of a broker that has been down, "
                               "or of a directory that has been offline, for this long."),
-          IntegerSetting(
-              "balance.disk.max.percent", BalanceConfig().max_disk_percent, 10, 100,
-              "The balancer fills no disk above this, and moves replicas away from fuller disks."),
+          IntegerSetting("balance.disk.max.percent", BalanceConfig().max_disk_percent, 10, 100,
+                         "The balancer fills no disk above this, and moves replicas away from "
+                         "fuller disks. Only the repair of a missing replica may go up to 95."),
       }));
   return *kSchema;
 }

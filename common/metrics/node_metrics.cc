@@ -8,7 +8,7 @@
 
 #include "common/config/endpoint.h"
 #include "common/feature/release.h"
-#include "common/metrics/open_descriptors.h"
+#include "common/process/open_descriptors.h"
 
 namespace conclave {
 namespace {

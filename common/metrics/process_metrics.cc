@@ -9,7 +9,8 @@
 #include <sstream>
 #include <string>
 
-#include "common/metrics/open_descriptors.h"
+#include "common/process/open_descriptors.h"
+#include "common/process/server_log.h"
 
 namespace conclave {
 namespace {
@@ -34,8 +35,12 @@ constexpr Metric kSync{
     "The time that a sync to disk took, in seconds, by log: partition or raft. A slow disk shows "
     "here first."};
 
+constexpr Metric kDroppedLogLines{
+    "conclave_log_lines_dropped_total", MetricType::kCounter,
+    "The log lines that are lost, because the standard error of the process did not take them."};
+
 constexpr const Metric* kProcessMetrics[] = {&kCpu,   &kMemory,    &kOpenFiles, &kMaxFiles,
-                                             &kStart, &kThreadCpu, &kSync};
+                                             &kStart, &kThreadCpu, &kSync,      &kDroppedLogLines};
 
 struct Stat {
   std::string name;
@@ -113,6 +118,7 @@ void AddProcessMetrics(MetricSamples& samples) {
   if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
     samples.Add(kMaxFiles, static_cast<double>(limit.rlim_cur));
   }
+  samples.Add(kDroppedLogLines, static_cast<double>(DroppedLogLines()));
   AddThreads(samples);
 }
 

@@ -5,16 +5,14 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <iostream>
-
 #include "common/error/error.h"
+#include "common/process/server_log.h"
 
 namespace conclave {
 
 void InitLogging(const char* program) {
-  FLAGS_logtostderr = true;
-  FLAGS_log_utc_time = true;
   google::InitGoogleLogging(program);
+  StartServerLog();
 }
 
 // Runs before sanitizers are set up. It is therefore not instrumented and uses plain system calls.
@@ -59,13 +57,13 @@ int TerminationSignals::Wait() const {
 
 int ExitCodeOf(const absl::Status& status) {
   if (status.ok()) return 0;
-  std::cerr << Describe(status) << std::endl;
+  PrintServerError(Describe(status));
   return 1;
 }
 
 void EndProcess(const absl::Status& why) {
-  std::cerr << "fatal error, the process ends: " << Describe(why) << std::endl;
-  google::FlushLogFiles(google::INFO);
+  PrintServerError("fatal error, the process ends: " + Describe(why));
+  FlushServerLog();
   _exit(1);
 }
 

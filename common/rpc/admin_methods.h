@@ -50,6 +50,8 @@ inline constexpr Method<v1::CheckStopRequest, v1::CheckStopResponse> kCheckStop{
 // Served by each broker about itself.
 inline constexpr Method<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse> kDescribeBroker{
     "/conclave.v1.AdminService/DescribeBroker"};
+inline constexpr Method<v1::DeleteStrayLogRequest, v1::DeleteStrayLogResponse> kDeleteStrayLog{
+    "/conclave.v1.AdminService/DeleteStrayLog"};
 // Served by the brokers that lead the partitions, not by controllers.
 inline constexpr Method<v1::DeleteRecordsRequest, v1::DeleteRecordsResponse> kDeleteRecords{
     "/conclave.v1.AdminService/DeleteRecords"};

@@ -75,6 +75,7 @@ class TypedClientStream : private StreamHandler {
   void HalfClose() { stream_->HalfClose(); }
   void SetReading(bool reading) { stream_->SetReading(reading); }
   size_t pending_bytes() const { return stream_->pending_bytes(); }
+  uint64_t ReceivedFromServer() const { return stream_->ReceivedFromServer(); }
 
  private:
   void OnMessage(Buffer bytes) override {

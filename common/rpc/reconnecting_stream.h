@@ -14,6 +14,7 @@
 #include "common/rpc/backoff.h"
 #include "common/rpc/client.h"
 #include "common/rpc/method.h"
+#include "common/rpc/transfer_meter.h"
 #include "common/transport/transport.h"
 #include "common/types/time.h"
 
@@ -40,7 +41,8 @@ class ReconnectingStream : private MessageHandler<In> {
   struct Options {
     Duration first_pause = Duration::Milliseconds(20);
     Duration longest_pause = Duration::Milliseconds(500);
-    // If no message arrives for this time, the stream ends with REQUEST_TIMED_OUT.
+    // If no message arrives for this time, the stream ends with REQUEST_TIMED_OUT. It waits longer
+    // while data arrives from the server, because a large message may be crossing a slow link.
     Duration silence_limit = Duration::Infinite();
     // True if every message proves that the peer works, so that the next pause is the first one
     // again. Otherwise the owner calls ResetPause().
@@ -61,14 +63,16 @@ class ReconnectingStream : private MessageHandler<In> {
 
   ~ReconnectingStream() override { CancelTimers(); }
 
-  // Opens a stream to `endpoint` and replaces the current one. This ends the pause.
-  void Open(const std::string& endpoint) {
+  // Opens a stream to `endpoint` and replaces the current one. This ends the pause. See
+  // CallOptions for `node`.
+  void Open(const std::string& endpoint, std::string node = "") {
     Close();
     endpoint_ = endpoint;
-    last_message_at_ = executor_.clock().Now();
-    stream_ = std::make_unique<TypedClientStream<Out, In>>(transport_, endpoint, method_,
-                                                           options_.call, executor_,
-                                                           static_cast<MessageHandler<In>*>(this));
+    RestartSilence();
+    CallOptions call = options_.call;
+    call.node = std::move(node);
+    stream_ = std::make_unique<TypedClientStream<Out, In>>(
+        transport_, endpoint, method_, call, executor_, static_cast<MessageHandler<In>*>(this));
     ArmSilenceTimer();
   }
 
@@ -97,6 +101,8 @@ class ReconnectingStream : private MessageHandler<In> {
   bool is_open() const { return stream_ != nullptr; }
   // Returns true between the end of a stream and OnMayOpen().
   bool is_pausing() const { return pausing_; }
+  // Returns true if a message is overdue, but data is still arriving.
+  bool is_transferring() const { return is_transferring_; }
   // The endpoint of the last Open().
   const std::string& endpoint() const { return endpoint_; }
 
@@ -105,10 +111,14 @@ class ReconnectingStream : private MessageHandler<In> {
   void HalfClose() { stream_->HalfClose(); }
   void SetReading(bool reading) { stream_->SetReading(reading); }
   size_t pending_bytes() const { return stream_->pending_bytes(); }
+  uint64_t ReceivedFromServer() const { return stream_->ReceivedFromServer(); }
 
  private:
+  // The data may belong to other calls, so it does not excuse a silent stream for ever.
+  static constexpr Duration kLongestTransfer = Duration::Seconds(600);
+
   void OnMessage(In message) override {
-    last_message_at_ = executor_.clock().Now();
+    RestartSilence();
     if (options_.message_resets_pause) ResetPause();
     handler_.OnMessage(std::move(message));
   }
@@ -119,11 +129,23 @@ class ReconnectingStream : private MessageHandler<In> {
     handler_.OnClosed(std::move(status));
   }
 
+  void RestartSilence() {
+    last_message_at_ = executor_.clock().Now();
+    meter_ = {};
+    is_transferring_ = false;
+  }
+
+  // The first check comes after half of the limit, and takes the sample that the second one needs.
   void ArmSilenceTimer() {
-    const MonotonicTime limit = last_message_at_ + options_.silence_limit;
-    if (limit == MonotonicTime::Never()) return;
-    silence_timer_ = executor_.PostAt(limit, [this, limit] {
-      if (last_message_at_ + options_.silence_limit > limit) return ArmSilenceTimer();
+    if (options_.silence_limit == Duration::Infinite()) return;
+    const MonotonicTime from = meter_.has_sample() ? executor_.clock().Now() : last_message_at_;
+    const Duration wait = is_transferring_ ? options_.silence_limit : options_.silence_limit / 2;
+    silence_timer_ = executor_.PostAt(from + wait, [this, heard_at = last_message_at_] {
+      if (last_message_at_ > heard_at) return ArmSilenceTimer();
+      const Duration silence = executor_.clock().Now() - last_message_at_;
+      const bool is_first = !meter_.has_sample();
+      is_transferring_ = meter_.Sample(ReceivedFromServer()) && silence < kLongestTransfer;
+      if (is_first || is_transferring_) return ArmSilenceTimer();
       OnClosed(MakeError(v1::REQUEST_TIMED_OUT,
                          absl::StrCat(endpoint_, " has sent nothing for ",
                                       options_.silence_limit.milliseconds(), " ms")));
@@ -145,6 +167,8 @@ class ReconnectingStream : private MessageHandler<In> {
   std::unique_ptr<TypedClientStream<Out, In>> stream_;
   std::string endpoint_;
   MonotonicTime last_message_at_;
+  TransferMeter meter_;
+  bool is_transferring_ = false;
   bool pausing_ = false;
   TimerId pause_timer_;
   TimerId silence_timer_;

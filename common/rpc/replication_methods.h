@@ -23,6 +23,8 @@ using LeaderMessage = WithPayloads<v1::LeaderMessage>;
 
 inline constexpr Method<v1::FollowerMessage, LeaderMessage> kReplicate{
     "/conclave.v1.ReplicationService/Replicate"};
+inline constexpr Method<v1::PrepareHandoverRequest, v1::PrepareHandoverResponse> kPrepareHandover{
+    "/conclave.v1.ReplicationService/PrepareHandover"};
 
 }  // namespace conclave::replication_methods
 

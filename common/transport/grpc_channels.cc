@@ -6,8 +6,13 @@
 #include <grpcpp/security/credentials.h>
 
 #include <algorithm>
+#include <optional>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "common/bytes/printable.h"
+#include "common/config/endpoint.h"
+#include "common/config/ip_address.h"
 #include "common/error/error.h"
 #include "common/tls/tls_files.h"
 #include "common/tls/tls_material.h"
@@ -32,6 +37,25 @@ void AddPrintableHeader(grpc::ClientContext& context, const char* name, std::str
   context.AddMetadata(name, value);
 }
 
+// Limits how often the channels to one endpoint are replaced.
+constexpr std::chrono::seconds kMinChannelAge(1);
+
+// Returns the host of an endpoint if it is a name whose address can change.
+std::optional<std::string> HostNameOf(const std::string& endpoint) {
+  const auto parsed = ParseEndpoint(endpoint);
+  if (!parsed.ok() || parsed->host == "localhost" || CanonicalIpAddress(parsed->host))
+    return std::nullopt;
+  return parsed->host;
+}
+
+// Returns true if the answer shows that a node of another cluster or role has the address, or if a
+// node has referred the caller to the very endpoint that it has called.
+bool SuggestsWrongNode(const std::string& endpoint, const absl::Status& error) {
+  const v1::Error answer = ErrorFromStatus(error);
+  return answer.code() == v1::INCONSISTENT_CLUSTER_ID || answer.code() == v1::UNSUPPORTED_VERSION ||
+         answer.hint().endpoint() == endpoint;
+}
+
 }  // namespace
 
 Channels::Routes& Channels::RouteOf(const std::string& endpoint) {
@@ -47,6 +71,7 @@ Route Channels::Get(const std::string& endpoint, int connection) {
   const uint64_t version = security_.tls == nullptr ? 0 : security_.tls->version();
   if (std::exchange(tls_version_, version) != version) old_routes.swap(routes_);
   Routes& route = RouteOf(endpoint);
+  if (route.is_outdated) old_routes.emplace(endpoint, std::exchange(route, Routes{route.kind}));
   std::shared_ptr<grpc::Channel>& channel = route.channels[connection];
   if (channel == nullptr) {
     channel = grpc::CreateCustomChannel(endpoint,
@@ -77,7 +102,42 @@ void Channels::ChangeKind(const std::string& endpoint, Route::Kind from, Route::
   if (Routes& route = RouteOf(endpoint); route.kind == from && from != to) std::swap(route, other);
 }
 
+void Channels::ResolveAgain(const std::string& endpoint) {
+  const MutexLock lock(mutex_);
+  Routes& route = RouteOf(endpoint);
+  route.is_outdated = std::chrono::steady_clock::now() - route.created_at >= kMinChannelAge;
+}
+
+absl::Status Channels::OnWrongNode(const std::string& endpoint, const absl::Status& error) {
+  std::string message = absl::StrCat(endpoint, ": ", error.message());
+  if (const auto name = HostNameOf(endpoint)) {
+    ResolveAgain(endpoint);
+    absl::StrAppend(&message, ". If this lasts, correct the address of the name ", *name,
+                    " in DNS or /etc/hosts");
+    LOG_EVERY_T(WARNING, 10) << Printable(message);
+  }
+  return MarkNotSent(absl::UnavailableError(message));
+}
+
+// gRPC keeps a working connection for ever. After a failed lookup, it waits up to two minutes.
+absl::Status Channels::CheckName(const std::string& endpoint, absl::Status error) {
+  const auto name = HostNameOf(endpoint);
+  if (!name) return error;
+  const bool cannot_connect = WasNotSent(error) && absl::IsUnavailable(error);
+  if (cannot_connect || SuggestsWrongNode(endpoint, error)) ResolveAgain(endpoint);
+  if (cannot_connect && absl::StrContains(error.message(), "DNS resolution failed")) {
+    return MarkNotSent(absl::UnavailableError(absl::StrCat(
+        endpoint, ": cannot resolve the name ", *name,
+        ". Check its spelling, DNS and /etc/hosts, for example with 'getent hosts ", *name, "'")));
+  }
+  if (!WasNotSent(error) || !absl::IsDeadlineExceeded(error)) return error;
+  return MarkNotSent(absl::DeadlineExceededError(
+      absl::StrCat(endpoint, ": no connection in time. Either the lookup of the name ", *name,
+                   " or that host does not answer")));
+}
+
 absl::Status Channels::OnFailed(const std::string& endpoint, Route::Kind kind, absl::Status error) {
+  error = CheckName(endpoint, std::move(error));
   if (kind != Route::Kind::kTls && error.message() == kNeedsTlsMessage) {
     const std::string message = absl::StrCat(endpoint, ": ", kNeedsTlsMessage);
     if (!may_change_kind()) return MakeError(v1::AUTHENTICATION_FAILED, message);

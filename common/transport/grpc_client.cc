@@ -10,12 +10,17 @@
 
 #include <optional>
 #include <utility>
+#include <vector>
 
+#include "common/config/ip_address.h"
+#include "common/process/open_descriptors.h"
 #include "common/transport/completion.h"
 #include "common/transport/grpc_convert.h"
 #include "common/transport/grpc_options.h"
 #include "common/transport/grpc_stream_end.h"
+#include "common/transport/listening_sockets.h"
 #include "common/transport/not_sent.h"
+#include "common/transport/socket_reference.h"
 
 namespace conclave::grpc_transport {
 
@@ -50,6 +55,7 @@ void SetOptions(grpc::ClientContext& context, const CallPath& path, const CallOp
                 const Clock& clock) {
   path.channels.AddHeaders(path.route.kind, context);
   if (!options.caller.empty()) context.AddMetadata(kCallerMetadata, options.caller);
+  if (!options.node.empty()) context.AddMetadata(kNodeMetadata, options.node);
   if (options.shard) context.AddMetadata(kShardMetadata, std::to_string(*options.shard));
   if (options.deadline == MonotonicTime::Never()) return;
   const Duration left = options.deadline - clock.Now();
@@ -66,12 +72,28 @@ bool WasGivenToConnection(const grpc::ClientContext& context) {
   return peer.rfind("ipv4:", 0) == 0 || peer.rfind("ipv6:", 0) == 0 || peer.rfind("unix", 0) == 0;
 }
 
+// gRPC reports neither the progress of a message nor its sockets, so this asks the kernel.
+uint64_t BytesReceivedFrom(const std::string& peer) {
+  if (peer.empty()) return 0;
+  const std::string host = HostOfPeer(peer);
+  const std::string port = peer.substr(peer.rfind(':'));
+  uint64_t bytes = 0;
+  for (const int descriptor : OpenDescriptors().value_or(std::vector<int>())) {
+    const std::string other = PeerOf(descriptor);
+    if (other.ends_with(port) && HostOfPeer(other) == host)
+      bytes += SocketReference(descriptor).ReceivedBytes();
+  }
+  return bytes;
+}
+
 // Converts the result of a call that has ended. MarkNotSent() marks an error if the server cannot
 // have received the call.
 absl::Status ResultOf(const grpc::Status& status, const CallPath& path,
                       const grpc::ClientContext& context) {
   absl::Status result = FromGrpcStatus(status, path.endpoint);
   if (result.ok()) return result;
+  if (context.GetServerTrailingMetadata().contains(kNodeMetadata))
+    return path.channels.OnWrongNode(path.endpoint, result);
   if (!WasGivenToConnection(context)) result = MarkNotSent(std::move(result));
   return path.channels.OnFailed(path.endpoint, path.route.kind, std::move(result));
 }
@@ -127,6 +149,13 @@ class ClientEnd : public StreamEnd {
     if (!CanWrite()) return;
     half_closed_ = true;
     Advance();
+  }
+
+  // Returns the server's address in gRPC's form; empty if the call has no connection.
+  std::string Peer() const {
+    const MutexLock lock(mutex_);
+    if (!sending_ || ending_ || !WasGivenToConnection(call_->context())) return "";
+    return call_->context().peer();
   }
 
   void Abandon() {
@@ -231,6 +260,7 @@ class GrpcClientStream : public ClientStream {
   size_t pending_bytes() const override { return end_->pending_bytes(); }
   void SetReading(bool reading) override { end_->SetReading(reading); }
   void HalfClose() override { end_->HalfClose(); }
+  uint64_t ReceivedFromServer() const override { return BytesReceivedFrom(end_->Peer()); }
 
  private:
   const std::shared_ptr<ClientEnd> end_;

@@ -82,13 +82,20 @@ std::string AddressOf(const std::string& peer) {
 }  // namespace
 
 ListenerSecurity::ListenerSecurity(const ServerOptions& options)
-    : tls_(options.tls), pending_(PendingLogins::For(options, kMaxPendingGrpcLogins)) {}
+    : tls_(options.tls),
+      pending_(PendingLogins::For(options, kMaxPendingGrpcLogins)),
+      node_(options.node) {}
 
 std::shared_ptr<grpc::ServerCredentials> ListenerSecurity::TlsCredentials() const {
   return std::make_shared<ReloadingCredentials>(tls_);
 }
 
-absl::StatusOr<PeerProof> ListenerSecurity::ProofOf(const grpc::ServerContext& context) const {
+absl::StatusOr<PeerProof> ListenerSecurity::ProofOf(grpc::ServerContext& context) const {
+  if (const std::string wanted = HeaderOf(context, kNodeMetadata);
+      !wanted.empty() && !node_.empty() && wanted != node_) {
+    context.AddTrailingMetadata(kNodeMetadata, node_);
+    return MakeError(v1::NOT_READY, node_ + " answers there, but the call is for another node");
+  }
   PeerProof proof{.authorization = HeaderOf(context, kAuthorizationMetadata),
                   .client_id = HeaderOf(context, kClientIdMetadata)};
   if (!has_tls()) return proof;

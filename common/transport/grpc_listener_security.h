@@ -31,7 +31,8 @@ class ListenerSecurity {
 
   // Returns what the client of a call has presented, or AUTHENTICATION_FAILED if it must use TLS. A
   // connection in plain text gets this far so that its client can show that error.
-  absl::StatusOr<PeerProof> ProofOf(const grpc::ServerContext& context) const;
+  // If the call is meant for another node, it sets the trailer for that and returns NOT_READY.
+  absl::StatusOr<PeerProof> ProofOf(grpc::ServerContext& context) const;
 
   // `peer` has gRPC's form, such as "ipv4:10.0.0.1:5000".
   void MarkLoggedIn(const std::string& peer) const;
@@ -41,6 +42,7 @@ class ListenerSecurity {
   const std::shared_ptr<TlsFiles> tls_;
   // It is nullptr if the listener also serves clients without a login.
   const std::shared_ptr<PendingLogins> pending_;
+  const std::string node_;
 };
 
 }  // namespace conclave::grpc_transport

@@ -6,6 +6,8 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <cstdlib>
+
 namespace conclave::grpc_transport {
 namespace {
 
@@ -19,6 +21,13 @@ constexpr int kKeepaliveTimeoutMs = 5'000;
 // the data has left the processor's fast caches before it is checked and written
 // (docs/decisions/0015).
 constexpr int kMaxReadBytes = 256 << 10;
+
+// Host names must work as in every other program, so gRPC uses the resolver of the system. Its own
+// resolver waits for the name server even if /etc/hosts has the name. The environment is the only
+// way to choose, and it is safe to change only before the program has threads.
+__attribute__((constructor)) void UseResolverOfSystem() {
+  setenv("GRPC_DNS_RESOLVER", "native", /*overwrite=*/0);
+}
 
 }  // namespace
 

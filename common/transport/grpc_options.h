@@ -15,6 +15,9 @@ namespace conclave::grpc_transport {
 inline constexpr char kCallerMetadata[] = "conclave-caller-bin";
 // The header with CallOptions::shard.
 inline constexpr char kShardMetadata[] = "conclave-shard";
+// The header with CallOptions::node. Another node refuses the call, and puts its own label into a
+// trailer with the same key.
+inline constexpr char kNodeMetadata[] = "conclave-node";
 inline constexpr char kAuthorizationMetadata[] = "authorization";
 inline constexpr char kClientIdMetadata[] = "conclave-client-id";
 // A node sends this header when it has fallen back to plain text. A server that has TLS then

@@ -15,6 +15,7 @@
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
 #include "common/transport/peer_proof.h"
+#include "common/types/ids.h"
 #include "common/types/time.h"
 
 // The network interface of all nodes: calls and streams of byte payloads, addressed by method name.
@@ -72,6 +73,11 @@ class ClientStream : public Stream {
  public:
   // Ends the client's side of the stream after all queued messages. The client can still receive.
   virtual void HalfClose() = 0;
+
+  // Returns how many bytes have arrived on this process's open connections to the server. Unlike
+  // OnMessage(), it counts incomplete messages, and also those of other calls. Returns 0 if the
+  // number is unknown. It may need a system call for each open file, so call it rarely.
+  virtual uint64_t ReceivedFromServer() const { return 0; }
 };
 
 class ServerStream : public Stream {
@@ -133,6 +139,8 @@ struct ServerOptions {
   // Returns an acceptor that passes only the streams of logged-in clients to `accept`, which runs
   // on the executor. The server uses it for reflection. Empty: no login is needed.
   std::function<StreamAcceptor(StreamAcceptor accept, Executor&)> require_login = nullptr;
+  // The server refuses calls whose CallOptions::node differs from this. Empty: it accepts all.
+  std::string node = {};
 };
 
 // A server that listens on an address. Destroying it stops the server and closes its open streams.
@@ -156,7 +164,16 @@ struct CallOptions {
   std::optional<uint32_t> shard = {};
   // Calls with different numbers use different connections, so that several threads can serve them.
   int connection = 0;
+  // The node for which the call is meant; see NodeLabel(). Empty: any node. If another node has the
+  // address, the call fails without effect, and a later call resolves the host name again.
+  std::string node = {};
 };
+
+// Return the value of CallOptions::node for a broker or a controller. It is empty for kNoBroker.
+inline std::string NodeLabel(BrokerId id) {
+  return id == kNoBroker ? "" : "broker " + std::to_string(id.value());
+}
+inline std::string NodeLabel(NodeId id) { return "controller " + std::to_string(id.value()); }
 
 class Transport {
  public:

@@ -48,6 +48,7 @@ void ClusterModel::AddNode(const Broker& broker, size_t rack, const BalanceState
     node.disks.push_back(disk_of_[directory.id] = disks_.size());
     Disk& disk = disks_.emplace_back();
     disk.id = directory.id;
+    disk.is_down = broker.fenced || directory.offline;
     disk.node = nodes_.size() - 1;
     disk.space = spaces_.size();
     spaces_.emplace_back();
@@ -154,8 +155,9 @@ bool ClusterModel::IsSettled(const Item& item, size_t position) const {
 }
 
 bool ClusterModel::HasRoom(const Disk& disk, double bytes, Fill fill) const {
-  const double limit = std::min(limit_ * disk.capacity, disk.capacity - disk.reserved);
-  const double margin = fill == Fill::kToLimit ? 0 : kFillMargin * disk.capacity;
+  const double share = fill == Fill::kForRepair ? std::max(limit_, kRepairPercent / 100.0) : limit_;
+  const double limit = std::min(share * disk.capacity, disk.capacity - disk.reserved);
+  const double margin = fill == Fill::kWithMargin ? kFillMargin * disk.capacity : 0;
   return disk.accepts && (disk.capacity == 0 || SpaceOf(disk).used + bytes <= limit - margin);
 }
 

@@ -50,6 +50,8 @@ class ClusterModel {
     bool accepts = false;
     // Set if the disk must be emptied.
     std::optional<v1::MoveReason> must_leave;
+    // True if the broker is fenced or the directory is offline.
+    bool is_down = false;
     // 0 if it is unknown. Such a disk has room for everything.
     double capacity = 0;
     // The broker copies nothing while fewer bytes are free.
@@ -117,8 +119,10 @@ class ClusterModel {
   }
 
   // How full a move may make a disk. A move that is not needed for safety leaves a margin, so that
-  // the growth of the logs does not cause the next move at once.
-  enum class Fill { kToLimit, kWithMargin };
+  // the growth of the logs does not cause the next move at once. A missing replica is worse than
+  // a full disk, so its repair may go up to kRepairPercent.
+  enum class Fill { kToLimit, kWithMargin, kForRepair };
+  static constexpr int kRepairPercent = 95;
   bool HasRoom(const Disk& disk, double bytes, Fill fill) const;
   // Returns how many bytes must leave the disk to bring it down to the limit; negative if none.
   double ExcessOf(const Disk& disk) const;

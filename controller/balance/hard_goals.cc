@@ -50,6 +50,20 @@ std::optional<size_t> FindOtherDirectory(const ClusterModel& model, const Item& 
   return model.MayChangeDirectory(item, node) ? model.BestDisk(node, item, fill) : std::nullopt;
 }
 
+// A missing replica goes to a disk above the limit only if no other disk has room.
+std::optional<size_t> FindReplacement(const ClusterModel& model, const Item& item, size_t position,
+                                      bool within_broker) {
+  for (const Fill fill : {Fill::kToLimit, Fill::kForRepair}) {
+    if (fill == Fill::kForRepair && !model.disks()[item.disks[position]].is_down) break;
+    if (within_broker) {
+      if (const auto disk = FindOtherDirectory(model, item, position, fill)) return disk;
+    }
+    const auto disk = FindOtherBroker(model, item, position, std::numeric_limits<int>::max(), fill);
+    if (disk) return within_broker ? std::nullopt : disk;
+  }
+  return std::nullopt;
+}
+
 Cause WhyNoTarget(const ClusterModel& model, const Item& item, size_t position) {
   if ((item.reason || item.state->IsMoving()) &&
       model.BestDisk(model.disks()[item.disks[position]].node, item, Fill::kToLimit))
@@ -76,10 +90,7 @@ void Evacuate(ClusterModel& model, size_t index, Obstacles& obstacles) {
       const auto reason = model.disks()[item.disks[position]].must_leave;
       if (!reason) continue;
       const BrokerId broker = model.NodeAt(item, position).id;
-      const auto disk = within_broker
-                            ? FindOtherDirectory(model, item, position, Fill::kToLimit)
-                            : FindOtherBroker(model, item, position,
-                                              std::numeric_limits<int>::max(), Fill::kToLimit);
+      const auto disk = FindReplacement(model, item, position, within_broker);
       std::optional<Cause> cause;
       if (!disk) {
         cause = WhyNoTarget(model, item, position);

@@ -105,6 +105,28 @@ TEST_F(HardGoalsTest, ADecommissionedDirectoryIsEmptiedWithinItsBroker) {
   EXPECT_EQ(BytesByDisk()[Disk(1, 1)], 4 * kGiB);
 }
 
+TEST_F(HardGoalsTest, OnlyAMissingReplicaMayFillADiskAboveTheLimit) {
+  AddBrokers({"", ""});
+  AddBroker(3, "", 1, 100 * kGiB);
+  AddPartitions(1, {1, 3}, 82 * kGiB);
+  AddPartitions(2, {1, 2}, 10 * kGiB);
+  Decommission(2);
+  EXPECT_TRUE(Plan().moves.empty());
+  Stop(2, /*is_gone=*/true);
+  EXPECT_EQ(Plan().moves.size(), 1u);
+  EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_DECOMMISSION), HasSubstr("limit of 95 %"));
+}
+
+TEST_F(HardGoalsTest, ARepairUsesAFullDiskOnlyIfNoOtherHasRoom) {
+  AddBrokers({"", ""});
+  AddBroker(3, "", 1, 100 * kGiB);
+  AddPartitions(1, {1, 2}, 85 * kGiB);
+  Stop(2, /*is_gone=*/true);
+  EXPECT_EQ(Plan().moves.at(0).copies.at(0).broker, BrokerId(3));
+  AddBroker(4);
+  EXPECT_EQ(Plan().moves.at(0).copies.at(0).broker, BrokerId(4));
+}
+
 }  // namespace
 
 }  // namespace conclave::controller

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "controller/balance/cluster_model.h"
 
 namespace conclave::controller {
 
@@ -41,7 +42,11 @@ Texts TextsOfMissing(const Broker& broker, const BalanceConfig& config) {
           kSeeHealth};
 }
 
-std::string DiskLimitText(v1::MoveReason reason, const BalanceConfig& config) {
+std::string DiskLimitText(v1::MoveReason reason, const Broker& subject,
+                          const BalanceConfig& config) {
+  if (reason == v1::MOVE_REASON_REPAIR ||
+      (reason == v1::MOVE_REASON_DECOMMISSION && subject.fenced))
+    return absl::StrCat(std::max(config.max_disk_percent, ClusterModel::kRepairPercent), " %");
   const bool leaves_margin = reason == v1::MOVE_REASON_FULL_DISK ||
                              reason == v1::MOVE_REASON_LEADERS || reason == v1::MOVE_REASON_LOAD;
   if (!leaves_margin) return absl::StrCat(config.max_disk_percent, " %");
@@ -76,7 +81,7 @@ Texts TextsOf(v1::MoveReason reason, Obstacles::Cause cause, const Broker& subje
               "TOPIC --replicas N'"};
     case Cause::kNoRoom:
       return {absl::StrCat("no suitable disk has room below the limit of ",
-                           DiskLimitText(reason, config),
+                           DiskLimitText(reason, subject, config),
                            ", with four times log.dir.free.bytes.min left free"),
               "Add a broker or a disk, delete records, or raise balance.disk.max.percent"};
     case Cause::kBrokerMissing:

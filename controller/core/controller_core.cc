@@ -338,15 +338,18 @@ Batches ControllerCore::Tick(Now now) {
     const Broker* broker = speculative_.FindBroker(e.broker);
     return broker == nullptr || broker->epoch != e.epoch || broker->fenced;
   });
-  // The controller fences these brokers first. If the leaders must be balanced, too, the next call
-  // of Tick() does that without the fenced brokers.
-  if (!ended.empty()) return Fence(ended, now);
-  return BalanceLeaders(now);
+  return ended.empty() ? Batches() : Fence(ended, now);
 }
 
-Batches ControllerCore::BalanceLeaders(Now now) {
+std::vector<PartitionId> ControllerCore::TakeDueElections(Now now) {
+  return balance_.FindDue(speculative_, now.time);
+}
+
+Batches ControllerCore::ElectPreferred(const std::vector<PartitionId>& ids, Now now) const {
   LeadershipPlan plan(speculative_, reports_);
-  for (const PartitionId& id : balance_.FindDue(speculative_, now.time)) plan.ElectPreferred(id);
+  for (const PartitionId& id : ids) {
+    if (speculative_.FindPartition(id) != nullptr) plan.ElectPreferred(id);
+  }
   BatchBuilder builder(now.wall);
   plan.AddRecords(builder);
   return builder.Take();

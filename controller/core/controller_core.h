@@ -40,7 +40,7 @@ namespace conclave::controller {
 // - Send a reply once the last batch of its change is committed, after CompleteResponse(). If the
 //   change has no batches, send it once everything that was appended before is committed and the
 //   leadership is confirmed. Send the replies to heartbeats at once.
-// - Call Tick() when NextDeadline() is reached.
+// - Call Tick() and TakeDueElections() when NextDeadline() is reached.
 //
 // Requests to an inactive core return NOT_CONTROLLER.
 class ControllerCore {
@@ -110,8 +110,13 @@ class ControllerCore {
   // batch.
   absl::StatusOr<Change<v1::BrokerHeartbeatReply>> Heartbeat(const v1::BrokerHeartbeat& heartbeat,
                                                              Now now);
-  // Fences brokers whose sessions have expired, and makes preferred replicas leaders again.
+  // Fences brokers whose sessions have expired.
   Batches Tick(Now now);
+  // Returns the partitions that should return to their preferred leaders now, each only once in an
+  // interval. Call it after the batches of Tick() were appended.
+  std::vector<PartitionId> TakeDueElections(Now now);
+  // Elects the preferred replicas of those partitions in which that is possible.
+  Batches ElectPreferred(const std::vector<PartitionId>& ids, Now now) const;
   // Returns the time of the next call of Tick(); Never() if the core is not active.
   MonotonicTime NextDeadline() const;
 
@@ -156,7 +161,6 @@ class ControllerCore {
   // Adds the changes of partitions to `plan`, and those of the broker to `builder`.
   void PlanForReports(const Broker& broker, LeadershipPlan& plan) const;
   Batches GrowOffsetsTopicIfDue(Now now);
-  Batches BalanceLeaders(Now now);
   Batches BeginStop(const Broker& broker, Now now) const;
   bool MayStop(const Broker& broker) const;
 

@@ -110,6 +110,7 @@ class CoreHarness {
   void Break(int broker) { core.StreamBroken(BrokerId(broker), EpochOf(broker), now); }
   void Tick() {
     Append(core.Tick(now));
+    Append(core.ElectPreferred(core.TakeDueElections(now), now));
     Commit();
   }
 

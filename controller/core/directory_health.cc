@@ -38,6 +38,21 @@ v1::HealthFinding FullDisk(const MetadataImage& image, const Broker& broker,
       directory.problem(), FullDiskAdvice(image, broker.id));
 }
 
+v1::HealthFinding StrayLogsFinding(const Broker& broker,
+                                   const v1::DirectoryDescription& directory) {
+  const int count = directory.stray_log_count();
+  v1::HealthFinding finding = DiskFinding(
+      broker,
+      absl::StrCat("keeps ", count, count == 1 ? " unused log" : " unused logs", " in ",
+                   directory.path(), "/stray"),
+      "such a log may have the only copy of some records, so the broker never deletes it",
+      "Run 'conclave broker list-stray'. Restore what you need ('Stray logs' in "
+      "docs/emergencies.md), and delete the rest with 'conclave broker delete-stray'");
+  finding.set_problem(v1::HEALTH_PROBLEM_STRAY_LOGS);
+  finding.set_is_warning(true);
+  return finding;
+}
+
 }  // namespace
 
 std::vector<v1::HealthFinding> FindHangingDisks(const Broker& broker,
@@ -60,6 +75,7 @@ std::vector<v1::HealthFinding> FindDirectoryProblems(const MetadataImage& image,
                                                      const v1::DescribeBrokerResponse& answer) {
   std::vector<v1::HealthFinding> findings;
   for (const v1::DirectoryDescription& directory : answer.directories()) {
+    if (directory.stray_log_count() > 0) findings.push_back(StrayLogsFinding(broker, directory));
     if (directory.state() == v1::DIRECTORY_STATE_FULL) {
       findings.push_back(FullDisk(image, broker, directory));
     } else if (directory.state() == v1::DIRECTORY_STATE_WRITES_FAIL) {

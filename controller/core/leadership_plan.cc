@@ -57,8 +57,8 @@ std::string LostNote(BrokerId broker, DirectoryId directory) {
   return absl::StrCat(
       "possible loss of acknowledged records: broker ", broker.value(),
       " returned without directory ", directory.ToString(),
-      ", which had the last in-sync replica. To continue with the records of the other replicas, "
-      "or "
+      ", which had the last in-sync replica. First check whether 'conclave broker list-stray' "
+      "shows an older copy. To continue with the records of the other replicas, or "
       "with an empty partition if there are none, use 'conclave topic elect-leader --unclean'");
 }
 

@@ -291,8 +291,9 @@ class World {
     const MonotonicTime due = active().NextDeadline();
     const Batches batches = active().Tick(now_);
     EXPECT_TRUE(batches.empty() || due <= now_.time);
+    const std::vector<PartitionId> elections = active().TakeDueElections(now_);
     EXPECT_GT(active().NextDeadline(), now_.time);
-    Append(batches);
+    Append(batches.empty() ? active().ElectPreferred(elections, now_) : batches);
   }
 
   std::string Name() { return "t" + std::to_string(random_.Below(12)); }

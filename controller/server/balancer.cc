@@ -11,6 +11,7 @@
 #include "controller/balance/decommissions.h"
 #include "controller/balance/move_records.h"
 #include "controller/balance/move_selection.h"
+#include "controller/server/handovers.h"
 #include "controller/server/survey.h"
 
 namespace conclave::controller {
@@ -116,7 +117,7 @@ void Balancer::StartRound() {
     environment_.planning_executor.Post([this, round] {
       Plan(*round);
       environment_.executor.Post([this, round] {
-        if (round == running_) FinishRound(*round);
+        if (round == running_) PrepareLeaders(round);
       });
     });
   };
@@ -135,6 +136,26 @@ void Balancer::Plan(Round& round) const {
   round.to_cancel = std::move(plan.stuck);
   // While this copy exists, each change of a topic must copy the topic.
   round.metadata.topics = {};
+}
+
+void Balancer::PrepareLeaders(const std::shared_ptr<Round>& round) {
+  if (config_.interval == Duration() || !round->absences.pause.empty()) return FinishRound(*round);
+  const ControllerCore& core = environment_.core;
+  const auto records = [&core, round] {
+    BatchBuilder builder{WallTime()};
+    CancelMoves(core.speculative(), round->to_cancel, builder);
+    StartMoves(core.speculative(), core.reports(), round->to_start, builder);
+    return builder.Take();
+  };
+  const auto finish = [this, &core, round, records](const Handovers& handovers) {
+    if (round != running_) return;
+    const auto unready = handovers.Unready(core.speculative(), records());
+    for (std::vector<PlannedMove>* moves : {&round->to_start, &round->to_cancel})
+      std::erase_if(*moves, [&](const PlannedMove& move) { return unready.contains(move.id); });
+    FinishRound(*round);
+  };
+  Handovers::Prepare(core.speculative(), records(), environment_.transport, environment_.executor,
+                     finish);
 }
 
 void Balancer::FinishRound(Round& round) {

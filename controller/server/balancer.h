@@ -68,6 +68,9 @@ class Balancer {
   void StartRound();
   // Runs on the planning executor.
   void Plan(Round& round) const;
+  // Prepares the leaders that the round replaces, drops the moves of those that are not ready, and
+  // then finishes the round.
+  void PrepareLeaders(const std::shared_ptr<Round>& round);
   void FinishRound(Round& round);
   void Apply(Round& round);
 

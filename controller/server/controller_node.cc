@@ -10,6 +10,7 @@
 #include "common/error/status_macros.h"
 #include "common/feature/level_gate.h"
 #include "common/metrics/node_metrics.h"
+#include "controller/server/handovers.h"
 #include "controller/server/metadata_log.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/upgrade/batch_gate.h"
@@ -19,6 +20,9 @@ namespace {
 
 // See raft::Config::first_election_wait.
 constexpr Duration kFirstElectionWait = Duration::Seconds(10);
+// Heartbeats wait behind an append or a chunk of a snapshot. This size crosses a link of 2 Mbit/s
+// within the shortest default election timeout.
+constexpr size_t kMaxAppendBytes = 64 << 10;
 
 raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identity& identity) {
   raft::RaftNode::Options options;
@@ -29,6 +33,7 @@ raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identi
   options.config.election_timeout_min = config.election_timeout_min;
   options.config.election_timeout_max = config.election_timeout_max;
   options.config.first_election_wait = kFirstElectionWait;
+  options.config.max_append_bytes = kMaxAppendBytes;
   options.config.retained_entries = config.retained_entries;
   options.snapshot_limits = {config.snapshot_bytes, config.snapshot_interval};
   for (const BootstrapController& controller : config.bootstrap) {
@@ -389,8 +394,22 @@ void ControllerNode::ArmCoreTimer() {
   core_timer_ = executor_.PostAt(deadline, [this] {
     core_timer_.reset();
     if (!core_.active()) return;
-    if (Append(core_.Tick(Now()))) ArmCoreTimer();
+    if (!Append(core_.Tick(Now()))) return;
+    BalanceLeaders();
+    ArmCoreTimer();
   });
+}
+
+void ControllerNode::BalanceLeaders() {
+  std::vector<PartitionId> due = core_.TakeDueElections(Now());
+  const auto elect = [this, due](const Handovers& handovers) mutable {
+    if (!core_.active()) return;
+    const auto unready = handovers.Unready(core_.speculative(), core_.ElectPreferred(due, Now()));
+    std::erase_if(due, [&](const PartitionId& id) { return unready.contains(id); });
+    Append(core_.ElectPreferred(due, Now()));
+  };
+  Handovers::Prepare(core_.speculative(), core_.ElectPreferred(due, Now()), environment_.transport,
+                     executor_, elect);
 }
 
 void ControllerNode::OnWatchTimer() {

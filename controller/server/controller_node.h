@@ -140,6 +140,11 @@ class ControllerNode : private raft::RaftListener {
   // majority has confirmed that this controller is still the leader.
   template <class Response>
   void Answer(absl::StatusOr<Change<Response>> change, Responder<Response> respond);
+  // Like Answer(), but first prepares the leaders that the change replaces. It may call `plan`
+  // twice.
+  template <class Response>
+  void AnswerAfterHandovers(std::function<absl::StatusOr<Change<Response>>()> plan,
+                            Responder<Response> respond);
   // Adds a method that changes metadata. `handle` is called only if this controller is active and
   // fewer than kMaxPendingRequests requests are waiting.
   template <class Request, class Response>
@@ -180,6 +185,7 @@ class ControllerNode : private raft::RaftListener {
   bool FollowLevel();
   controller::Now Now() const;
   void ArmCoreTimer();
+  void BalanceLeaders();
   void OnWatchTimer();
   void Fail(const absl::Status& why);
 

@@ -2,6 +2,7 @@
 // its answer may be sent.
 #include <algorithm>
 #include <set>
+#include <type_traits>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -27,6 +28,7 @@
 #include "controller/security/security_health.h"
 #include "controller/security/user_changes.h"
 #include "controller/server/controller_node.h"
+#include "controller/server/handovers.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/server/survey.h"
 #include "controller/server/topic_permissions.h"
@@ -43,6 +45,11 @@ v1::BrokerHistory HistoryOf(const RequestContext& context) {
   if (!history.ParseFromString(context.broker_history)) history.Clear();
   return history;
 }
+
+// True for the requests that can replace a working leader without its knowledge.
+template <class Request>
+constexpr bool kPlansElections = std::is_same_v<Request, v1::ElectLeadersRequest> ||
+                                 std::is_same_v<Request, v1::ReassignPartitionsRequest>;
 
 }  // namespace
 
@@ -87,6 +94,25 @@ void ControllerNode::Answer(absl::StatusOr<Change<Response>> change, Responder<R
   ArmCoreTimer();
 }
 
+template <class Response>
+void ControllerNode::AnswerAfterHandovers(std::function<absl::StatusOr<Change<Response>>()> plan,
+                                          Responder<Response> respond) {
+  absl::StatusOr<Change<Response>> first = plan();
+  if (!first.ok() || Handovers::Find(core_.speculative(), first->batches).empty())
+    return Answer(std::move(first), std::move(respond));
+  const auto finish = [this, plan, respond](const Handovers& handovers) {
+    if (!core_.active()) return Answer<Response>(NotController(), respond);
+    absl::StatusOr<Change<Response>> change = plan();
+    const absl::Status ready =
+        change.ok() ? handovers.CheckForOperator(core_.speculative(), change->batches)
+                    : change.status();
+    if (!ready.ok()) change = ready;
+    Answer(std::move(change), respond);
+  };
+  Handovers::Prepare(core_.speculative(), first->batches, environment_.transport, executor_,
+                     finish);
+}
+
 absl::Status ControllerNode::CheckCluster(const std::string& bytes) const {
   return bytes.empty() ? absl::OkStatus() : CheckClusterId(identity_.cluster_id, bytes);
 }
@@ -121,14 +147,22 @@ void ControllerNode::AddChangeMethod(
               absl::StrCat("controller ", config_.node_id.value(), " has ", kMaxPendingRequests,
                            " changes waiting to be committed; retry in a moment")));
         }
-        Screened<Response> screened;
-        if constexpr (requires { ScreenTopics(core_.speculative(), *context.guard, request); }) {
-          screened = ScreenTopics(core_.speculative(), *context.guard, request);
+        const auto plan = [this, handle, guard = context.guard](Request asked) {
+          Screened<Response> screened;
+          if constexpr (requires { ScreenTopics(core_.speculative(), *guard, asked); }) {
+            screened = ScreenTopics(core_.speculative(), *guard, asked);
+          }
+          absl::StatusOr<Change<Response>> change =
+              screened.denies_all ? Change<Response>() : handle(asked, Now());
+          if (change.ok() && screened.add_denials) screened.add_denials(change->response);
+          return change;
+        };
+        if constexpr (kPlansElections<Request>) {
+          AnswerAfterHandovers<Response>([plan, request] { return plan(request); },
+                                         std::move(respond));
+        } else {
+          Answer(plan(std::move(request)), std::move(respond));
         }
-        absl::StatusOr<Change<Response>> change =
-            screened.denies_all ? Change<Response>() : handle(request, Now());
-        if (change.ok() && screened.add_denials) screened.add_denials(change->response);
-        Answer(std::move(change), std::move(respond));
       });
 }
 
@@ -332,7 +366,12 @@ void ControllerNode::DecommissionBroker(const v1::DecommissionBrokerRequest& req
   const MetadataImage& image = core_.speculative();
   const absl::StatusOr<Decommission> goal = ReadDecommission(image, request);
   if (goal.ok() && request.cancel())
-    return Answer<Response>(CancelDecommission(image, *goal, Now()), respond);
+    return AnswerAfterHandovers<Response>(
+        [this, request]() -> absl::StatusOr<Change<Response>> {
+          ASSIGN_OR_RETURN(const auto current, ReadDecommission(core_.speculative(), request));
+          return CancelDecommission(core_.speculative(), current, Now());
+        },
+        respond);
   const auto begin = [this, respond](const absl::StatusOr<Decommission>& checked) {
     if (!checked.ok()) return Answer<Response>(checked.status(), respond);
     if (!core_.active()) return Answer<Response>(NotController(), respond);

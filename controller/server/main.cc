@@ -101,6 +101,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   MethodTable methods;
   (*node)->AddMethods(methods);
   ServerOptions options = tls->OptionsFor(kDefaultListener);
+  options.node = NodeLabel(config.node_id);
   options.require_login = std::bind_front(&MethodTable::RequireLogin, &methods);
   ASSIGN_OR_RETURN(auto server,
                    transport.Listen(ToString(config.listener), methods.ServerMethods(), options));

@@ -3,6 +3,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "common/rpc/admin_methods.h"
@@ -22,8 +23,10 @@ void Ask(const std::map<Key, std::string>& endpoints, const Method<Request, Resp
   const auto answers = std::make_shared<std::map<Key, absl::StatusOr<Response>>>();
   const MonotonicTime deadline = executor.clock().Now() + kSurveyTimeout;
   for (const auto& [key, endpoint] : endpoints) {
+    CallOptions options{.deadline = deadline};
+    if constexpr (std::is_same_v<Key, BrokerId>) options.node = NodeLabel(key);
     CallMethod<Request, Response>(
-        transport, endpoint, method, request, {.deadline = deadline}, executor,
+        transport, endpoint, method, request, options, executor,
         [answers, key = key, count = endpoints.size(), done](absl::StatusOr<Response> answer) {
           answers->emplace(key, std::move(answer));
           if (answers->size() == count) done(std::move(*answers));

@@ -38,7 +38,8 @@ class RaftTransport::Outbound : public MessageHandler<v1::RaftStreamClosed> {
       if (now < retry_at_) return;
       opened_at_ = now;
       stream_ = std::make_unique<TypedClientStream<v1::RaftMessage, v1::RaftStreamClosed>>(
-          transport_, endpoint_, raft_methods::kMessages, CallOptions{}, executor_, this);
+          transport_, endpoint_, raft_methods::kMessages,
+          CallOptions{.node = NodeLabel(NodeId(message.to().node_id()))}, executor_, this);
     }
     if (stream_->pending_bytes() > kMaxPendingBytes) return;
     stream_->Send(message);
@@ -116,7 +117,7 @@ void RaftTransport::AddMethods(MethodTable& table) {
 }
 
 void RaftTransport::Send(const std::string& endpoint, const v1::RaftMessage& message) {
-  auto& peer = outbound_[endpoint];
+  auto& peer = outbound_[{endpoint, NodeId(message.to().node_id())}];
   if (peer == nullptr) {
     peer = std::make_unique<Outbound>(transport_, executor_, random_.Fork(endpoint), endpoint);
   }

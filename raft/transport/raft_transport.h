@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "common/executor/executor.h"
 #include "common/random/random.h"
@@ -52,7 +53,7 @@ class RaftTransport : public MessagePort {
   Executor& executor_;
   const Random random_;
   Receiver receiver_;
-  std::map<std::string, std::unique_ptr<Outbound>> outbound_;
+  std::map<std::pair<std::string, NodeId>, std::unique_ptr<Outbound>> outbound_;
   std::map<Inbound*, std::unique_ptr<Inbound>> inbound_;
   // The latest incoming stream from each peer.
   std::map<ReplicaKey, Inbound*> newest_;

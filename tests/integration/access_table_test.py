@@ -40,11 +40,12 @@ KAFKA_RULES = {
     ("cluster", "alter-configs"): "AlterClientQuotas",
     None: "DescribeCluster ListConfigResources",
 }
-# The permissions of the gRPC methods that control the balancer and the limits of moves.
-BALANCE_RULES = {
+# The permissions of the gRPC methods that control the balancer, moves and stray logs.
+CLUSTER_RULES = {
     "GetBalance": ("cluster", "describe"),
     "AlterBalance": ("cluster", "alter"),
     "DecommissionBroker": ("cluster", "alter"),
+    "DeleteStrayLog": ("cluster", "alter"),
     "AlterBrokerConfigs": ("cluster", "alter-configs"),
 }
 BEFORE_LOGIN = {"ApiVersions", "SaslHandshake", "SaslAuthenticate"}
@@ -209,7 +210,7 @@ class AccessTableTest(unittest.TestCase):
             if status == "PERMISSION_DENIED":
                 return f"on {resource}" in text.replace("the ", "") or method.name == "InitProducerId"
             return f"{resource.upper().replace('-', '_')}_AUTHORIZATION_FAILED" in errors
-        self.assertEqual((resource, operation), BALANCE_RULES.get(method.name, (resource, operation)))
+        self.assertEqual((resource, operation), CLUSTER_RULES.get(method.name, (resource, operation)))
         self.assertEqual([is_denied(client) for client in
                           ("nobody", f"lacks-{resource}-{operation}", f"has-{resource}-{operation}")], [True, True, False])
 
@@ -239,7 +240,7 @@ class AccessTableTest(unittest.TestCase):
                 with self.subTest(node=node.role, method=method.name):
                     self.check_method(node, method, server.message_class)
         self.assertEqual(self.tried, known)
-        self.assertLessEqual(set(BALANCE_RULES), known)
+        self.assertLessEqual(set(CLUSTER_RULES), known)
         self.assertGreater(len(known), 50)
 
     def test_reflection_needs_a_login_but_health_does_not(self):

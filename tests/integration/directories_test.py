@@ -100,6 +100,47 @@ class DirectoriesTest(unittest.TestCase):
             wait_until(lambda: self.logs_in(second, "last") == [], "the log is moved away")
             self.assertEqual(len(os.listdir(os.path.join(second, "stray"))), 1)
 
+            [log] = wait_until(lambda: cluster.json("broker", "list-stray")["logs"], "the log is listed")
+            self.assertEqual((log["broker"], log["topic"], log["partition"]), (1, "last", partition))
+            self.assertIn("keeps 1 unused log", cluster.must("cluster", "health", "--wait"))
+            with urllib.request.urlopen(f"http://{cluster.node('broker-1')['http']}/metrics") as page:
+                self.assertIn(f'conclave_directory_stray_bytes{{directory="{second}"}} {log["size_bytes"]}\n',
+                              page.read().decode())
+            for broker, path in (2, log["path"]), (1, f"{second}/stray/.."), (1, f"{second}/stray/"):
+                self.assertIn("no such stray log", cluster.cli("broker", "delete-stray", broker, path).stderr)
+            cluster.must("broker", "delete-stray", 1, log["path"])
+            self.assertEqual(os.listdir(os.path.join(second, "stray")), [])
+            self.assertNotIn("unused log", cluster.must("cluster", "health"))
+
+    def test_the_old_log_of_a_move_is_kept_only_if_the_target_fails(self):
+        with Cluster(controllers=1, brokers=1, data_dirs=2) as cluster:
+            def restart_after(change):
+                cluster.must("cluster", "kill", "broker-1", "--dir", cluster.dir)
+                change()
+                cluster.must("cluster", "restart", "broker-1", "--dir", cluster.dir)
+
+            cluster.must("topic", "create", "only", "--partitions", 2)
+            old, new = cluster.node("broker-1")["data_dirs"]
+            [partition] = self.logs_in(old, "only")
+            place = f"{old}/only-{partition}"
+            cluster.must("produce", "only", "--partition", partition, stdin="precious\n")
+            cluster.must("topic", "reassign", "only", "--partition", partition, "--directory", f"1:{new}")
+            [name] = wait_until(lambda: os.listdir(f"{old}/deleted"), "the move has ended")
+            # A power loss can undo the last step of the move.
+            restart_after(lambda: os.rename(f"{old}/deleted/{name}", place))
+            wait_until(lambda: not os.path.exists(place), "the old log is moved away")
+            self.assertEqual((os.listdir(f"{old}/deleted"), os.listdir(f"{old}/stray")), ([name], []))
+
+            restart_after(lambda: cluster.configure("broker-1", ', "data-2"]', "]"))
+            [log] = wait_until(lambda: cluster.json("broker", "list-stray")["logs"], "the log is kept")
+            self.assertIn("list-stray", cluster.must("topic", "describe", "only"))
+            # These are the steps of docs/emergencies.md.
+            wait_until(lambda: os.path.exists(place), "the broker has an empty log")
+            restart_after(lambda: (shutil.rmtree(place), os.rename(log["path"], place)))
+            cluster.must("topic", "elect-leader", "only", "--partition", partition, "--unclean")
+            self.assertEqual(cluster.must("consume", "only", "--partition", partition,
+                                          "--from-beginning", "--exit-at-end"), "precious\n")
+
     def test_a_directory_that_is_not_mounted_returns_with_its_records(self):
         self.create("single", replicas=1)
         node = self.cluster.node("broker-2")

@@ -34,6 +34,15 @@ bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
   return now.unix_millis() - since >= log.config.segment_age.milliseconds();
 }
 
+bool ExceedsSegmentSpan(const LogConfig& config, int64_t first_ms, int64_t timestamp_ms,
+                        WallTime now) {
+  if (!config.retention_age || first_ms < kMinPlausibleMs || timestamp_ms < first_ms) return false;
+  // The clock of a producer may be a little ahead.
+  const int64_t time_ms = std::min(timestamp_ms, now.unix_millis());
+  return time_ms - first_ms >= config.segment_age.milliseconds() &&
+         now.unix_millis() - time_ms <= config.retention_age->milliseconds();
+}
+
 Offset RetentionStart(const LogFiles& log, WallTime now, Offset high_watermark) {
   if (log.unfinished_reset) return log.log_start();
   uint64_t bytes = 0;

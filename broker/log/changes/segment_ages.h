@@ -20,6 +20,13 @@ namespace conclave::log {
 // Returns true if the newest segment has records and has reached the age `segment.ms`.
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now);
 
+// Returns true if a batch with `timestamp_ms` must not join a segment that begins at `first_ms`,
+// because it is at least `segment.ms` younger (KIP-33). Otherwise a copy of a log would keep its
+// oldest records as long as its newest ones. Only timestamps within the retention time count, which
+// limits the number of segments that a producer can cause.
+bool ExceedsSegmentSpan(const LogConfig& config, int64_t first_ms, int64_t timestamp_ms,
+                        WallTime now);
+
 // Returns the log start offset that the retention settings require: the end of the oldest segments
 // that are too old, or without which the log is still too large. Only segments that end at or below
 // `high_watermark` count.

@@ -392,6 +392,35 @@ absl::Status DataDirectory::RemoveFromQuarantine(Quarantine folder, const std::s
   return RemoveTree(fs_, JoinPath(JoinPath(path_, NameOf(folder)), name));
 }
 
+absl::StatusOr<std::string> DataDirectory::KeepDeletedLog(const std::string& name) const {
+  ASSIGN_OR_RETURN(auto to, MoveInto(kStray, JoinPath(JoinPath(path_, kDeleted), name), name));
+  RETURN_IF_ERROR(SyncQuarantine(Quarantine::kStray));
+  RETURN_IF_ERROR(SyncQuarantine(Quarantine::kDeleted));
+  return to;
+}
+
+absl::StatusOr<std::vector<std::string>> DataDirectory::ListStrayLogs() const {
+  std::vector<std::string> names;
+  const auto entries = fs_.List(JoinPath(path_, kStray));
+  if (absl::IsNotFound(entries.status())) return names;
+  RETURN_IF_ERROR(entries.status());
+  for (const DirectoryEntry& entry : *entries) {
+    if (entry.is_directory) names.push_back(entry.name);
+  }
+  return names;
+}
+
+absl::StatusOr<DataDirectory::StrayLog> DataDirectory::DescribeStrayLog(
+    const std::string& name) const {
+  const std::string directory = JoinPath(JoinPath(path_, kStray), name);
+  ASSIGN_OR_RETURN(const auto files, fs_.List(directory));
+  StrayLog stray{name, std::nullopt, 0};
+  for (const DirectoryEntry& file : files) stray.bytes += file.size;
+  if (auto identity = log::ReadPartitionFile(fs_, directory); identity.ok())
+    stray.identity = *std::move(identity);
+  return stray;
+}
+
 absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> DataDirectory::ReadOldJournal()
     const {
   const MutexLock lock(start_mutex_);

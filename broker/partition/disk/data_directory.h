@@ -34,8 +34,8 @@ namespace conclave::broker {
 //               deleted afterwards. "given-up.<id>.<copy>" has segments that an operator has
 //               accepted as lost; the broker never deletes them.
 //   stray/      directories of unknown partitions, and logs that may have the last copy of some
-//               records, for example because the metadata does not know their topic; the broker
-//               never deletes them
+//               records, for example because the metadata does not know their topic; only an
+//               operator deletes them
 //   set-aside/  records that a follower has truncated although they may have been acknowledged; see
 //               SetAsideStore
 //   journal/    records that are not yet synced in the logs; see Journal
@@ -76,6 +76,8 @@ class DataDirectory {
 
   const std::vector<Found>& found() const { return found_; }
   const std::vector<Missing>& missing() const { return missing_; }
+  // Returns the partitions whose logs the broker itself has put here; see PartitionList.
+  std::vector<log::PartitionIdentity> ListedPartitions() const { return list_.partitions(); }
   // Stores that these partitions have a log now. If their directories get lost, missing() reports
   // them after the next start.
   absl::Status AddPartitions(std::span<const log::PartitionIdentity> partitions) {
@@ -138,6 +140,18 @@ class DataDirectory {
   // Lists the logs in a folder. Ignores names that MoveToQuarantine() does not use.
   absl::StatusOr<std::vector<QuarantinedLog>> ListQuarantine(Quarantine folder) const;
   absl::Status RemoveFromQuarantine(Quarantine folder, const std::string& name) const;
+  // Moves the log `name` from deleted/ to stray/, durably. Returns its new path.
+  absl::StatusOr<std::string> KeepDeletedLog(const std::string& name) const;
+  struct StrayLog {
+    // The name of the directory within stray/.
+    std::string name;
+    // It is nullopt if the log's partition.json cannot be read.
+    std::optional<log::PartitionIdentity> identity;
+    uint64_t bytes = 0;
+  };
+  // Returns the names of all directories in stray/.
+  absl::StatusOr<std::vector<std::string>> ListStrayLogs() const;
+  absl::StatusOr<StrayLog> DescribeStrayLog(const std::string& name) const;
 
   // Returns a new path under damaged/ for segments of a partition that are accepted as lost. The
   // broker never deletes them.

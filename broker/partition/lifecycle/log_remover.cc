@@ -10,7 +10,7 @@ namespace conclave::broker {
 absl::Status LogRemover::FindQuarantinedLogs(const ShardScope& shard) {
   ASSIGN_OR_RETURN(const auto deleted, directory_->ListQuarantine(Folder::kDeleted));
   for (const DataDirectory::QuarantinedLog& log : deleted) {
-    if (shard.Owns(log.id)) DeleteAfter(deletion_delay_, Folder::kDeleted, log.name);
+    if (shard.Owns(log.id)) AddDeleted(log.id, log.name);
   }
   ASSIGN_OR_RETURN(const auto damaged, directory_->ListQuarantine(Folder::kDamaged));
   for (const DataDirectory::QuarantinedLog& log : damaged) {
@@ -46,6 +46,7 @@ void LogRemover::Moved(const PartitionId& id, const std::string& from, const std
   const std::string name = to.substr(ParentPath(to).size() + 1);
   switch (folder) {
     case Folder::kDeleted:
+      return delete_now ? DeleteAfter(Duration(), folder, name) : AddDeleted(id, name);
     case Folder::kNotCreated:
       return DeleteAfter(delete_now ? Duration() : deletion_delay_, folder, name);
     case Folder::kDamaged:
@@ -59,8 +60,8 @@ void LogRemover::Moved(const PartitionId& id, const std::string& from, const std
           << ", because it may contain records that the cluster does not have: the "
              "metadata does not know its topic or is older than its records, the directory was "
              "offline or lost, or the log is "
-             "damaged and the leader may lack some of its records. Delete it if you do not "
-             "need the records";
+             "damaged and the leader may lack some of its records. If you do not need the "
+             "records, use 'conclave broker delete-stray'";
       return;
   }
 }
@@ -97,6 +98,34 @@ void LogRemover::DeleteReplacedLogs(const std::function<bool(const PartitionId&)
 
 void LogRemover::DeleteUnfinishedLog(const PartitionId& id) {
   DeleteAfter(Duration(), Folder::kNotCreated, ToString(id));
+}
+
+void LogRemover::AddDeleted(const PartitionId& id, const std::string& name) {
+  deleted_[name] = {id, executor_.clock().Now() + deletion_delay_};
+  executor_.PostAfter(deletion_delay_, [this, name] { Review(name); });
+}
+
+void LogRemover::ReviewDeletedLogs() {
+  for (auto it = deleted_.begin(); it != deleted_.end();) Review((it++)->first);
+}
+
+void LogRemover::Review(const std::string& name) {
+  const auto found = deleted_.find(name);
+  if (found == deleted_.end() || !run_state_.IsRunning()) return;
+  const auto& [id, due_at] = found->second;
+  const Fate fate = judge_(id, executor_.clock().Now() >= due_at);
+  if (fate == Fate::kWait) return;
+  if (fate == Fate::kDelete) {
+    DeleteAfter(Duration(), Folder::kDeleted, name);
+  } else {
+    background_.Post([directory = directory_, name] {
+      const auto kept = directory->KeepDeletedLog(name);
+      LOG_IF(ERROR, !kept.ok()) << "cannot move an old log to stray/: " << Describe(kept.status());
+      LOG_IF(WARNING, kept.ok()) << "the broker keeps the old log of a moved replica as " << *kept
+                                 << ", because its partition has no leader now";
+    });
+  }
+  deleted_.erase(found);
 }
 
 void LogRemover::DeleteAfter(Duration delay, Folder folder, const std::string& name) {

@@ -55,6 +55,14 @@ class LogRemover {
   // `callback` is called when IsMoving() has become false.
   void SetOnMoved(std::function<void()> callback) { on_moved_ = std::move(callback); }
 
+  // What happens to a log in deleted/. kKeep moves it to stray/.
+  enum class Fate { kWait, kDelete, kKeep };
+  using Judge = std::function<Fate(const PartitionId&, bool is_due)>;
+  // Without a judge, each log is deleted when its delay has passed.
+  void SetJudge(Judge judge) { judge_ = std::move(judge); }
+  // Asks the judge about each waiting log. Call this about once a second.
+  void ReviewDeletedLogs();
+
   // Deletes a damaged log if `is_replaced` returns true: this broker has a complete new copy of it,
   // or has no replica of the partition any more.
   void DeleteReplacedLogs(const std::function<bool(const PartitionId&)>& is_replaced);
@@ -68,6 +76,8 @@ class LogRemover {
              bool delete_now);
   // After the last move, syncs the folder of deleted logs once for all of them.
   void FinishMove();
+  void AddDeleted(const PartitionId& id, const std::string& name);
+  void Review(const std::string& name);
   void DeleteAfter(Duration delay, Folder folder, const std::string& name);
   // Deletes one log after the other, so that other background tasks, such as checkpoints, can run
   // in between. After a restart the broker deletes the rest.
@@ -81,6 +91,11 @@ class LogRemover {
   Executor& background_;
   // The directory names of the damaged logs in quarantine, by partition.
   std::multimap<PartitionId, std::string> damaged_;
+  // The logs in deleted/ by their names, with the ends of their delays.
+  std::map<std::string, std::pair<PartitionId, MonotonicTime>> deleted_;
+  Judge judge_ = [](const PartitionId&, bool is_due) {
+    return is_due ? Fate::kDelete : Fate::kWait;
+  };
   std::deque<std::pair<Folder, std::string>> due_;
   bool deleting_ = false;
   size_t moving_ = 0;

@@ -79,5 +79,18 @@ TEST_F(LogRemoverTest, TheNextProcessContinues) {
   EXPECT_EQ(CountIn("damaged"), 0u);
 }
 
+TEST_F(LogRemoverTest, KeepsADeletedLogThatIsNeededAgain) {
+  LogRemover::Fate fate = LogRemover::Fate::kWait;
+  remover_.SetJudge([&](const PartitionId&, bool) { return fate; });
+  MoveAway(0, Folder::kDeleted);
+  world_.RunFor(kDelay * 2);
+  EXPECT_EQ(CountIn("deleted"), 1u);
+  fate = LogRemover::Fate::kKeep;
+  remover_.ReviewDeletedLogs();
+  world_.RunFor(kDelay * 2);
+  EXPECT_EQ(CountIn("deleted"), 0u);
+  EXPECT_EQ(CountIn("stray"), 1u);
+}
+
 }  // namespace
 }  // namespace conclave::broker

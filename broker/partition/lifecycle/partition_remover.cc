@@ -1,5 +1,6 @@
 #include "broker/partition/lifecycle/partition_remover.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -62,15 +63,32 @@ Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
 // from before the recovery may then be the last copy.
 Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
   const Partition* partition = image_.FindPartition(id);
-  // An operator may have moved the log here by hand from the directory that the metadata names.
-  if (partition != nullptr && (was_away_ || partition->HasReplica(shard_.broker)))
-    return Folder::kStray;
+  // An operator may have moved the log here by hand from the directory that the metadata names. If
+  // that directory has a log, too, a crash has only interrupted the end of a move.
+  const bool is_misplaced = partition != nullptr && partition->HasReplica(shard_.broker) &&
+                            !second_logs_.contains({id, partition->DirectoryOn(shard_.broker)});
+  if (is_misplaced || (partition != nullptr && was_away_)) return Folder::kStray;
   if (partition == nullptr || image_.recovered_from().empty()) return FolderForUnassigned(id);
   const Replica* replica = partitions_.FindReplica(id);
   const int32_t last_epoch = replica == nullptr ? 0 : replica->log().last_epoch().value();
   const bool is_older =
       last_epoch / kRecoveryEpochStep < partition->leader_epoch.value() / kRecoveryEpochStep;
   return is_older ? Folder::kStray : FolderForUnassigned(id);
+}
+
+// If the target of a move fails soon after it, the old log may be the best copy that is left.
+LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_due) const {
+  using Fate = LogRemover::Fate;
+  if (image_.position().index == LogIndex()) return Fate::kWait;
+  const Partition* partition = image_.FindPartition(id);
+  if (partition == nullptr || partition->leader != kNoBroker)
+    return is_due ? Fate::kDelete : Fate::kWait;
+  const bool may_return = std::ranges::any_of(partition->replicas, [&](const auto& replica) {
+    const Broker* broker = image_.FindBroker(replica.broker);
+    return partition->IsElectable(replica.broker) && broker != nullptr &&
+           broker->IsOnline(replica.directory);
+  });
+  return may_return && !is_due ? Fate::kWait : Fate::kKeep;
 }
 
 bool PartitionRemover::IsAssigned(const PartitionId& id) const {

@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_PARTITION_LIFECYCLE_PARTITION_REMOVER_H_
 
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "broker/partition/disk/data_directory.h"
@@ -32,6 +33,10 @@ class PartitionRemover {
   // Records that the directory may have been offline or lost. An operator may have given up its
   // records in that time, so the remover keeps the unassigned logs that it finds at the start.
   void SetWasAway() { was_away_ = true; }
+  // See SharedDirectory::second_logs.
+  void SetSecondLogs(std::set<std::pair<PartitionId, DirectoryId>> logs) {
+    second_logs_ = std::move(logs);
+  }
 
   // Ends the role of the partition and moves its log, open or damaged, to `folder`. Does nothing if
   // the partition has no log here.
@@ -46,6 +51,8 @@ class PartitionRemover {
   DataDirectory::Quarantine FolderForUnassigned(const PartitionId& id) const;
   // Returns where to move an unassigned log that the broker has found at its start.
   DataDirectory::Quarantine FolderAtStart(const PartitionId& id) const;
+  // Decides about a log in deleted/. `is_due` is true if its delay has passed.
+  LogRemover::Fate FateOfDeleted(const PartitionId& id, bool is_due) const;
 
  private:
   bool IsAssigned(const PartitionId& id) const;
@@ -58,6 +65,7 @@ class PartitionRemover {
   LogRemover& logs_;
   const std::function<void(const PartitionId&)> stop_following_;
   bool was_away_ = false;
+  std::set<std::pair<PartitionId, DirectoryId>> second_logs_;
 };
 
 }  // namespace conclave::broker

@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_PARTITION_STREAMS_CATCH_UP_WINDOW_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <map>
 #include <vector>
@@ -14,15 +15,24 @@ namespace conclave::broker {
 // Limits how many bytes a leader sends ahead to one follower for replicas outside the ISR, before
 // the follower has synced them. Such a replica may have gigabytes to copy. Without a limit, the
 // follower's disk would always have a long queue, and all its replicas in the ISR would acknowledge
-// slowly. Not thread-safe.
+// slowly.
+//
+// The window grows by what producers append meanwhile. Otherwise a follower would never catch up
+// with a load of more than one window for each sync. Not thread-safe.
 class CatchUpWindow {
  public:
+  // The window grows to at most this many times its size.
+  static constexpr size_t kMaxGrowth = 16;
+
   explicit CatchUpWindow(size_t max_bytes) : max_bytes_(max_bytes) {}
 
   // Returns true if more records may be sent. The last message may exceed the limit.
-  bool HasRoom() const { return unsynced_bytes_ < max_bytes_; }
+  bool HasRoom() const {
+    return counted_bytes_ < max_bytes_ && unsynced_bytes_ < kMaxGrowth * max_bytes_;
+  }
   // Reports that `bytes` bytes of records, which end before offset `end`, were sent.
-  void Sent(const PartitionId& id, Offset end, size_t bytes);
+  // `appended_bytes` is the total that has been appended to the leader's log so far.
+  void Sent(const PartitionId& id, Offset end, size_t bytes, uint64_t appended_bytes = 0);
   // Reports that the follower has synced the partition up to `durable`.
   void Synced(const PartitionId& id, Offset durable);
   // Call this when the fetch session of a partition ends, or when a new one begins.
@@ -37,10 +47,15 @@ class CatchUpWindow {
   struct Part {
     Offset end;
     size_t bytes;
+    // The part of `bytes` that exceeds the appends of producers.
+    size_t counted;
   };
 
   const size_t max_bytes_;
   size_t unsynced_bytes_ = 0;
+  size_t counted_bytes_ = 0;
+  // How many of each partition's appended bytes have been matched by sent bytes.
+  std::map<PartitionId, uint64_t> matched_;
   std::map<PartitionId, std::deque<Part>> unsynced_;
   std::vector<PartitionId> waiting_;
 };

@@ -37,5 +37,18 @@ TEST(CatchUpWindowTest, PartitionsShareTheLimit) {
   EXPECT_TRUE(window.HasRoom());
 }
 
+TEST(CatchUpWindowTest, GrowsByTheAppendsOfProducersUpToALimit) {
+  CatchUpWindow window(100);
+  window.Sent(kFirst, Offset(1), 60, 5000);
+  window.Sent(kFirst, Offset(2), 500, 5500);
+  EXPECT_TRUE(window.HasRoom());
+  window.Sent(kFirst, Offset(3), 40, 5500);
+  EXPECT_FALSE(window.HasRoom());
+  window.Synced(kFirst, Offset(3));
+  EXPECT_TRUE(window.HasRoom());
+  window.Sent(kFirst, Offset(4), 100 * CatchUpWindow::kMaxGrowth, 100'000);
+  EXPECT_FALSE(window.HasRoom());
+}
+
 }  // namespace
 }  // namespace conclave::broker

@@ -87,7 +87,15 @@ void FollowerStream::OnMessage(v1::FollowerMessage message) {
   scheduler_.SetHasReaders(message.has_readers());
   for (const v1::FollowerPosition& position : message.positions()) HandlePosition(position);
   for (const v1::FollowerAck& ack : message.acks()) HandleAcknowledgement(ack);
+  if (message.is_receiving()) ReportReceiving();
   Flush();
+}
+
+void FollowerStream::ReportReceiving() {
+  for (const PartitionId& id : sessions_.Ids()) {
+    const ReplicaHandle replica(context_.pending, context_.partitions.FindReplica(id));
+    if (replica && replica->leader() != nullptr) replica->leader()->Receiving(*follower_, Now());
+  }
 }
 
 void FollowerStream::OnClosed(absl::Status status) {
@@ -326,7 +334,7 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
-    catch_up_.Sent(id, read.next_offset, bytes);
+    catch_up_.Sent(id, read.next_offset, bytes, replica->appended_bytes());
     throttle_.Sent(id, bytes);
     catch_up_left_ -= std::min(catch_up_left_, bytes);
   }
@@ -346,6 +354,7 @@ absl::StatusOr<std::optional<log::LogRead>> FollowerStream::ReadRecords(const Re
   const Offset end = replica.leader()->log_end();
   if (replica.leader()->InIsr(*follower_)) {
     catch_up_reads_.Forget(replica.id());
+    catch_up_.Forget(replica.id());
     return in_sync_reads_.Read(replica, from, max_bytes, end);
   }
   in_sync_reads_.Forget(replica.id());

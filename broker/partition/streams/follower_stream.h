@@ -113,6 +113,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   void Answer(const PartitionId& id, const v1::FollowerPosition& position,
               const replication::LeaderReplica::Answer& answer);
   void HandleAcknowledgement(const v1::FollowerAck& ack);
+  void ReportReceiving();
   void EndSessions();
 
   void AddAnswers(LeaderMessage& message);

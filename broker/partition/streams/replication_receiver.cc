@@ -111,6 +111,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     if (stream_.pending_bytes() > 0) return;
     v1::FollowerMessage ping;
     ping.set_ping(true);
+    ping.set_is_receiving(stream_.is_transferring());
     Send(ping);
   }
 
@@ -162,7 +163,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     const auto address = owner_.brokers_.find(leader_);
     // SetBrokers() calls Reopen() as soon as the leader's address is known.
     if (address == owner_.brokers_.end()) return;
-    stream_.Open(address->second.endpoint);
+    stream_.Open(address->second.endpoint, NodeLabel(leader_));
     v1::FollowerMessage message;
     v1::FollowerHello* hello = message.mutable_hello();
     hello->set_cluster_id(owner_.options_.cluster_id.ToBytes());

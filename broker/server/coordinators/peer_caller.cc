@@ -27,6 +27,16 @@ bool IsVerdict(const absl::Status& status) {
 
 }  // namespace
 
+BrokerId ActiveBrokerAt(const MetadataImage& image, const std::string& endpoint) {
+  BrokerId found = kNoBroker;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.fenced || broker.endpoint != endpoint) continue;
+    if (found != kNoBroker) return kNoBroker;
+    found = id;
+  }
+  return found;
+}
+
 absl::StatusOr<std::string> PeerCaller::LeaderOf(const PartitionId& id) const {
   const Partition* partition = image_.FindPartition(id);
   if (partition == nullptr) return NoSuchTopic("of partition " + ToString(id));

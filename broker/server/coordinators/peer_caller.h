@@ -18,6 +18,9 @@
 
 namespace conclave::broker {
 
+// Returns the unfenced broker that advertises `endpoint`; kNoBroker unless there is exactly one.
+BrokerId ActiveBrokerAt(const MetadataImage& image, const std::string& endpoint);
+
 // Calls the broker that leads a partition or coordinates a key, which may be this broker. It does
 // not repeat a call.
 //
@@ -48,8 +51,9 @@ class PeerCaller {
     if (!endpoint.ok()) return executor_.Post([done, why = endpoint.status()] { done(why); });
     request.set_cluster_id(cluster_id_.ToBytes());
     CallMethod<Request, Response>(transport_, *endpoint, method, request,
-                                  {.deadline = executor_.clock().Now() + kTimeout}, executor_,
-                                  std::move(done));
+                                  {.deadline = executor_.clock().Now() + kTimeout,
+                                   .node = NodeLabel(ActiveBrokerAt(image_, *endpoint))},
+                                  executor_, std::move(done));
   }
 
   // Asks the transaction coordinator. Every temporary error becomes COORDINATOR_NOT_AVAILABLE.

@@ -42,6 +42,7 @@ absl::Status Listeners::Start() {
 
 ServerOptions Listeners::GrpcOptions(const std::string& listener) const {
   ServerOptions options = tls_.OptionsFor(listener);
+  options.node = NodeLabel(config_.broker_id);
   options.require_login = std::bind_front(&MethodTable::RequireLogin, &methods_);
   return options;
 }

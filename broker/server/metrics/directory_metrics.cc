@@ -28,13 +28,18 @@ constexpr Metric kDirectoryFree{"conclave_directory_free_bytes", MetricType::kGa
 constexpr Metric kDirectoryLogs{
     "conclave_directory_log_bytes", MetricType::kGauge,
     "The size of all logs in a data directory, in bytes, by directory."};
+constexpr Metric kStrayLogs{
+    "conclave_directory_stray_logs", MetricType::kGauge,
+    "The logs in stray/ that wait for the decision of an operator, by directory."};
+constexpr Metric kStrayBytes{"conclave_directory_stray_bytes", MetricType::kGauge,
+                             "The size of the logs in stray/, in bytes, by directory."};
 constexpr Metric kShardBusy{"conclave_shard_busy_seconds_total", MetricType::kCounter,
                             "The time for which the thread of a shard has worked, in seconds, by "
                             "shard. It includes waits for a CPU or the disk. A rate near 1 "
                             "means that the shard limits the throughput of its partitions."};
-constexpr const Metric* kDirectoryMetrics[] = {&kFull,           &kHangs,          &kWritesFail,
-                                               &kDirectoryState, &kDirectoryTotal, &kDirectoryFree,
-                                               &kDirectoryLogs,  &kShardBusy};
+constexpr const Metric* kDirectoryMetrics[] = {
+    &kFull,          &kHangs,         &kWritesFail, &kDirectoryState, &kDirectoryTotal,
+    &kDirectoryFree, &kDirectoryLogs, &kStrayLogs,  &kStrayBytes,     &kShardBusy};
 
 void AddDirectory(const v1::DirectoryDescription& directory, MetricSamples& samples) {
   for (int state = v1::DirectoryState_MIN; state <= v1::DirectoryState_MAX; ++state) {
@@ -48,6 +53,8 @@ void AddDirectory(const v1::DirectoryDescription& directory, MetricSamples& samp
   samples.Add(kDirectoryTotal, static_cast<double>(directory.total_bytes()), labels);
   samples.Add(kDirectoryFree, static_cast<double>(directory.free_bytes()), labels);
   samples.Add(kDirectoryLogs, static_cast<double>(directory.log_bytes()), labels);
+  samples.Add(kStrayLogs, directory.stray_log_count(), labels);
+  samples.Add(kStrayBytes, static_cast<double>(directory.stray_bytes()), labels);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "broker/partition/replica/replica.h"
+#include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/metrics/topic_lag.h"
 #include "common/rpc/client.h"
 #include "common/rpc/fetch_methods.h"
@@ -177,7 +178,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     const MonotonicTime deadline = executor_.clock().Now() + kTimeout;
     for (const auto& [endpoint, request] : requests) {
       CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
-          transport_, endpoint, fetch_methods::kListOffsets, request, {.deadline = deadline},
+          transport_, endpoint, fetch_methods::kListOffsets, request,
+          {.deadline = deadline, .node = NodeLabel(ActiveBrokerAt(replicas_.image(), endpoint))},
           executor_,
           [self = shared_from_this(), asked = request,
            next](const absl::StatusOr<v1::ListOffsetsResponse>& response) {

@@ -294,7 +294,7 @@ absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
 
 void ProduceCall::Appended(Replica& replica, int index, Offset base, Offset end) {
   if (request_.acks() == v1::ACKS_NONE) return;
-  if (request_.acks() == v1::ACKS_LEADER && !replica.leader()->AcknowledgesOnlyCommitted()) {
+  if (request_.acks() == v1::ACKS_LEADER && replica.leader()->TryAcknowledgeEarly(end)) {
     response_.mutable_partitions(index)->set_base_offset(base.value());
     return;
   }

@@ -42,11 +42,24 @@ absl::Status ServedDirectory::Open(const journal::Journal::Options& journal,
   store_.emplace(image_, *setup_.fs, setup_.path, executor_, *setup_.shards.front().background);
   RETURN_IF_ERROR(store_->Load());
   shared_.emplace(std::move(data), shards);
+  stray_logs_.emplace(shared_->data, AbsolutePath(setup_), executor_,
+                      *setup_.shards.front().background);
   recovering_ = shards;
   // After an unclean stop, the registration must report whether the journal is damaged, because the
   // broker replaces the journal as soon as it is registered.
   unread_journals_ = shared_->data->clean_stop() ? 0 : shards;
   return absl::OkStatus();
+}
+
+void ServedDirectory::FindSecondLogs(const ServedDirectory& other) {
+  if (!shared_ || !other.shared_ || &other == this) return;
+  std::set<PartitionId> own;
+  for (const auto& listed : shared_->data->ListedPartitions())
+    own.insert({listed.topic_id, listed.partition});
+  for (const DataDirectory::Found& found : other.shared_->data->found()) {
+    const PartitionId id{found.identity.topic_id, found.identity.partition};
+    if (own.contains(id)) shared_->second_logs.emplace(id, other.id());
+  }
 }
 
 void ServedDirectory::CreateShards(const Shard::Context& context, int first_number) {
@@ -220,6 +233,7 @@ v1::DirectoryDescription ServedDirectory::Describe() const {
   };
   set_problem(v1::DIRECTORY_STATE_OFFLINE, failure_);
   if (!failure_.ok()) return described;
+  stray_logs_->AddTotals(described);
   described.set_total_bytes(setup_.total_bytes);
   described.set_reserved_bytes(setup_.reserved_bytes);
   described.set_file_system(setup_.file_system);

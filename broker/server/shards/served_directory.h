@@ -14,6 +14,7 @@
 #include "broker/server/shards/directory_setup.h"
 #include "broker/server/shards/metadata_store.h"
 #include "broker/server/shards/shard.h"
+#include "broker/server/shards/stray_logs.h"
 #include "common/feature/release.h"
 #include "common/identity/stored_level.h"
 #include "conclave/v1/controller.pb.h"
@@ -64,6 +65,8 @@ class ServedDirectory {
   void SetWasAway() {
     if (shared_) shared_->was_away = true;
   }
+  // Reports another directory of the broker; see SharedDirectory::second_logs.
+  void FindSecondLogs(const ServedDirectory& other);
   // Call this once, before all functions below. The shards get the numbers from `first_number` on.
   void CreateShards(const Shard::Context& context, int first_number);
 
@@ -94,8 +97,9 @@ class ServedDirectory {
   const std::deque<Member>& members() const { return members_; }
   // The directory must be online.
   const StoredLevel& stored_level() const { return *level_; }
-  // Returns nullptr if the directory is offline.
+  // These return nullptr if the directory is offline.
   MetadataStore* stored_metadata() { return failure_.ok() ? &*store_ : nullptr; }
+  StrayLogs* stray_logs() { return failure_.ok() ? &*stray_logs_ : nullptr; }
 
   // Adds the directory and its topics to a registration.
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
@@ -115,6 +119,7 @@ class ServedDirectory {
   const Events events_;
   std::optional<SharedDirectory> shared_;
   std::optional<MetadataStore> store_;
+  std::optional<StrayLogs> stray_logs_;
   std::optional<StoredLevel> level_;
   // The broker epoch that has not been passed to the shards yet.
   std::optional<BrokerEpoch> new_epoch_;

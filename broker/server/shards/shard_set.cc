@@ -36,6 +36,7 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& 
   for (ServedDirectory& directory : directories_) {
     if (directories_.size() > 1 && (directory.previous_epoch() < newest || newest == BrokerEpoch()))
       directory.SetWasAway();
+    for (const ServedDirectory& other : directories_) directory.FindSecondLogs(other);
     directory.CreateShards(context, static_cast<int>(shards_.size()));
     for (const ServedDirectory::Member& member : directory.members())
       shards_.push_back(member.shard.get());
@@ -61,6 +62,19 @@ void ShardSet::AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate)
   }
   for (Executor* executor : router_executors_)
     routers_.emplace_back(self_, parts, *executor).AddMethods(table);
+}
+
+void ShardSet::DeleteStrayLog(const v1::DeleteStrayLogRequest& request,
+                              std::function<void(const absl::Status&)> done) {
+  for (ServedDirectory& directory : directories_) {
+    StrayLogs* logs = directory.stray_logs();
+    if (BrokerId(request.broker_id()) == self_ && logs != nullptr && logs->Contains(request.path()))
+      return logs->Delete(request.path(), std::move(done));
+  }
+  done(MakeError(
+      v1::RESOURCE_NOT_FOUND,
+      absl::StrCat("broker ", self_.value(),
+                   " has no such stray log; 'conclave broker list-stray' shows the paths")));
 }
 
 void ShardSet::Start() {
@@ -110,6 +124,11 @@ void ShardSet::CheckFailureReport(const ServedDirectory& directory) {
 
 void ShardSet::EverySecond() {
   executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
+  for (ServedDirectory& directory : directories_) {
+    // The recovery may still copy records from the journal into a stray log.
+    if (directory.failure().ok() && directory.has_recovered())
+      directory.stray_logs()->RefreshIfDue();
+  }
   // A broker with a single directory waits for it, because it has no other partitions to serve.
   if (directories_.size() == 1) return;
   for (ServedDirectory& directory : directories_) WatchHang(directory);

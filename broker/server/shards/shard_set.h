@@ -82,6 +82,9 @@ class ShardSet {
 
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
   void AddReports(v1::BrokerHeartbeat& heartbeat) const;
+  // Returns RESOURCE_NOT_FOUND through `done` unless an online directory has that stray log.
+  void DeleteStrayLog(const v1::DeleteStrayLogRequest& request,
+                      std::function<void(const absl::Status&)> done);
   v1::NodeVersion DescribeVersion() const;
   // Returns the highest level that an online directory requires.
   FeatureLevel HighestStoredLevel() const;

@@ -28,7 +28,7 @@ class FakeBrokers:
         self.follower_error = ErrorCode.NONE
         self.fetches = []
 
-    async def call(self, endpoint, _method, request, _timeout):
+    async def call(self, endpoint, _method, request, _timeout, _broker=None):
         broker = int(endpoint.rpartition(":")[2])
         if broker in self.down:
             raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, "the fake broker is down")

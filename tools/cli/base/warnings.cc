@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/bytes/printable.h"
+#include "common/process/server_log.h"
 
 namespace conclave::tools {
 namespace {
@@ -26,6 +27,9 @@ class MessageSink : public google::LogSink {
   }
 };
 
+// It is never destroyed, because threads may log until the process ends.
+MessageSink* g_message_sink = nullptr;
+
 }  // namespace
 
 void PrintWarningsAsMessages(const char* program) {
@@ -36,9 +40,13 @@ void PrintWarningsAsMessages(const char* program) {
   for (int severity = google::GLOG_INFO; severity < google::NUM_SEVERITIES; ++severity) {
     google::SetLogDestination(severity, "");
   }
-  // Lives as long as the process: threads may log until its end.
-  static auto* const sink = new MessageSink;
-  google::AddLogSink(sink);
+  g_message_sink = new MessageSink;
+  google::AddLogSink(g_message_sink);
+}
+
+void PrintWarningsAsServerLog() {
+  google::RemoveLogSink(g_message_sink);
+  StartServerLog();
 }
 
 }  // namespace conclave::tools

@@ -8,6 +8,9 @@ namespace conclave::tools {
 // threads are started. Failed checks (LOG(FATAL)) keep glog's form, which a bug report needs.
 void PrintWarningsAsMessages(const char* program);
 
+// Replaces that by the log of a server, which never blocks. Call it before threads are started.
+void PrintWarningsAsServerLog();
+
 }  // namespace conclave::tools
 
 #endif  // CONCLAVE_TOOLS_CLI_BASE_WARNINGS_H_

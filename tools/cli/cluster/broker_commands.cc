@@ -252,6 +252,7 @@ void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
   });
   AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
   AddDecommissionCommand(*broker, globals, run);
+  AddStrayCommands(*broker, globals, run);
   Command* unregister = broker->AddCommand(
       "unregister",
       "Remove a broker from the cluster. It must be permanently stopped and have no replicas. "

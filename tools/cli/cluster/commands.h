@@ -12,6 +12,9 @@ namespace conclave::tools {
 void AddClusterCommands(Command& app, const Globals& globals, Run& run);
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run);
 
+// Adds 'list-stray' and 'delete-stray' to the group `broker`.
+void AddStrayCommands(Command& broker, const Globals& globals, Run& run);
+
 // Adds 'health' to the group `cluster`.
 void AddHealthCommand(Command& cluster, const Globals& globals, Run& run);
 // Adds 'prepare' to the group `cluster`.

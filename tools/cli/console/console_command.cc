@@ -7,6 +7,7 @@
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/base/stop_signal.h"
+#include "tools/cli/base/warnings.h"
 #include "tools/cli/console/commands.h"
 #include "tools/cli/console/server/console_server.h"
 #include "tools/cli/session/cluster_access.h"
@@ -37,6 +38,7 @@ int ServeConsole(const Globals& globals, console::ConsoleOptions options) {
   auto cluster = FindClusterWithoutLogin(globals);
   if (!cluster.ok()) return ReportNoCluster(cluster.status());
   options.cluster = *std::move(cluster);
+  PrintWarningsAsServerLog();
   const StopSignal stop;
   const auto server = console::ConsoleServer::Start(std::move(options));
   if (!server.ok()) return Report(server.status());

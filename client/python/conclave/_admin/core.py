@@ -181,7 +181,8 @@ class AdminCore:
             brokers = await self._active_brokers(deadline)
             answers = await asyncio.gather(*(
                 self._channels.call(broker.endpoint, method, request,
-                                    min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
+                                    min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()),
+                                    broker.broker_id)
                 for broker in brokers), return_exceptions=True)
             failed = [(broker, answer) for broker, answer in zip(brokers, answers)
                       if isinstance(answer, BaseException)]

@@ -5,18 +5,23 @@ from __future__ import annotations
 import asyncio
 import ctypes
 import functools
+import os
 import queue
 import threading
 import time
-from typing import Any
+from typing import Any, Callable
 
 import grpc
 
-from conclave._base import messages
+from conclave._base import messages, names
 from conclave._base.credentials import Credentials
 from conclave._base.latch import post_to
 from conclave._base.messages import Method
 from conclave.errors import ConclaveError, ErrorCode
+
+# gRPC's own resolver waits for the name server even if /etc/hosts has the name. gRPC reads this
+# variable when the process creates its first channel.
+os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
 
 # The same settings as in the C++ client (common/transport/grpc_options.cc).
 _OPTIONS = (
@@ -27,6 +32,7 @@ _OPTIONS = (
     ("grpc.max_reconnect_backoff_ms", 500),
     # The timeout of one connection attempt.
     ("grpc.min_reconnect_backoff_ms", 2000),
+    ("grpc.dns_min_time_between_resolutions_ms", 0),
     # Detects nodes that disappeared without closing the connection.
     ("grpc.keepalive_time_ms", 5000),
     ("grpc.keepalive_timeout_ms", 5000),
@@ -43,10 +49,14 @@ NO_RESPONSE = (ErrorCode.NETWORK_EXCEPTION, ErrorCode.REQUEST_TIMED_OUT)
 # The longest request that may block the client's thread while the interpreter exits.
 _BLOCKING_TIMEOUT = 2.0
 
-# How long a connection with old certificates stays open at least, so that its requests can end.
+# How long a replaced connection stays open at least, so that its requests can end.
 _RETIREMENT = 60.0
 
+# Limits how often the connection to one host name is replaced.
+_MIN_CHANNEL_AGE = 1.0
+
 _DETAILS = "grpc-status-details-bin"
+_NODE = "conclave-node"
 
 _NEAREST_CODE = {
     grpc.StatusCode.DEADLINE_EXCEEDED: ErrorCode.REQUEST_TIMED_OUT,
@@ -78,6 +88,8 @@ def raise_if_error(error: Any) -> None:
 
 def error_from_call(call: Any, endpoint: str) -> ConclaveError:
     """Converts the failure of a gRPC call."""
+    if node := dict(call.trailing_metadata() or ()).get(_NODE):
+        return names.wrong_node(endpoint, node)
     for key, value in call.trailing_metadata() or ():
         if key != _DETAILS:
             continue
@@ -85,6 +97,8 @@ def error_from_call(call: Any, endpoint: str) -> ConclaveError:
             if detail.type_url.endswith("/conclave.v1.Error"):
                 return error_from_message(messages.Error.FromString(detail.value))
     text = call.details() or call.code().name
+    if text.startswith(("DNS resolution failed", "errors resolving")):
+        return names.unresolved(endpoint)
     code = _NEAREST_CODE.get(call.code(), ErrorCode.UNKNOWN_SERVER_ERROR)
     # gRPC has no other mark for a request that failed before there was a connection.
     not_sent = (call.code() is grpc.StatusCode.UNAVAILABLE
@@ -110,12 +124,14 @@ class Channels:
         self._certificates = credentials.certificates()
         self._channels: dict[str, grpc.Channel] = {}
         self._callables: dict[tuple[str, str], Any] = {}
-        # The connections with old certificates, and the times at which they were replaced.
+        self._created_at: dict[str, float] = {}
+        # The replaced connections, and the times from which they may be closed.
         self._retired: list[tuple[float, grpc.Channel]] = []
         self._without_threads = False
 
     def _channel(self, endpoint: str) -> grpc.Channel:
         if endpoint not in self._channels:
+            self._created_at[endpoint] = time.monotonic()
             self._channels[endpoint] = (
                 grpc.insecure_channel(endpoint, options=_OPTIONS) if self._certificates is None else
                 grpc.secure_channel(endpoint, grpc.ssl_channel_credentials(*self._certificates),
@@ -128,21 +144,38 @@ class Channels:
         if certificates is self._certificates or self._without_threads:
             return
         self._certificates = certificates
-        now = time.monotonic()
-        while self._retired and now >= self._retired[0][0] + _RETIREMENT:
-            self._retired.pop(0)[1].close()
-        self._retired += [(now, channel) for channel in self._channels.values()]
-        self._channels.clear()
-        self._callables.clear()
+        for endpoint in list(self._channels):
+            self._retire(endpoint, _RETIREMENT)
 
-    async def call(self, endpoint: str, method: Method, request: Any, timeout: float) -> Any:
-        """Sends a request and returns the response. Raises ConclaveError."""
+    def _retire(self, endpoint: str, delay: float) -> None:
+        now = time.monotonic()
+        for until, channel in self._retired:
+            if now >= until:
+                channel.close()
+        self._retired = [old for old in self._retired if now < old[0]]
+        self._retired.append((now + delay, self._channels.pop(endpoint)))
+        self._callables = {key: one for key, one in self._callables.items() if key[0] != endpoint}
+
+    def _failed(self, endpoint: str, error: ConclaveError) -> None:
+        """Lets the next call resolve the host name again, if that may help. gRPC keeps a working
+        connection for ever, and waits up to two minutes after a failed lookup."""
+        if (endpoint in self._channels and not self._without_threads
+                and names.may_have_other_address(endpoint, error)
+                and time.monotonic() >= self._created_at[endpoint] + _MIN_CHANNEL_AGE):
+            self._retire(endpoint, _MIN_CHANNEL_AGE if error.not_sent else _RETIREMENT)
+
+    async def call(self, endpoint: str, method: Method, request: Any, timeout: float,
+                   broker: int | None = None) -> Any:
+        """Sends a request and returns the response. Raises ConclaveError. If `broker` is given,
+        every other node refuses the request."""
         self._follow_certificates()
         key = (endpoint, method.path)
         if key not in self._callables:
             self._callables[key] = self._channel(endpoint).unary_unary(
                 method.path, method.request.SerializeToString, method.response.FromString)
         timeout, headers = max(timeout, 0.001), self._credentials.headers()
+        if broker is not None:
+            headers += ((_NODE, f"broker {broker}"),)
         if self._without_threads:
             return _call_blocking(self._callables[key], endpoint, request, timeout, headers)
         try:
@@ -163,7 +196,9 @@ class Channels:
             call.cancel()
             raise
         if call.code() is not grpc.StatusCode.OK:
-            raise error_from_call(call, endpoint)
+            failure = error_from_call(call, endpoint)
+            self._failed(endpoint, failure)
+            raise failure
         return call.result()
 
     def open_stream(self, endpoint: str, method: Method) -> Stream:
@@ -171,7 +206,8 @@ class Channels:
         self._follow_certificates()
         start = self._channel(endpoint).stream_stream(
             method.path, method.request.SerializeToString, method.response.FromString)
-        return Stream(functools.partial(start, metadata=self._credentials.headers()), endpoint)
+        return Stream(functools.partial(start, metadata=self._credentials.headers()), endpoint,
+                      self._failed)
 
     def never_destroy(self) -> None:
         """Keeps the connections until the process ends. Call this if gRPC lacks its threads: the
@@ -191,7 +227,9 @@ class Channels:
 class Stream:
     """A stream in both directions. Belongs to the thread of the client's loop."""
 
-    def __init__(self, method: Any, endpoint: str) -> None:
+    def __init__(self, method: Any, endpoint: str,
+                 failed: Callable[[str, ConclaveError], None]) -> None:
+        self._failed = failed
         self.endpoint = endpoint
         self._loop = asyncio.get_running_loop()
         self._outgoing: queue.SimpleQueue[Any] = queue.SimpleQueue()
@@ -217,6 +255,7 @@ class Stream:
         Raises ConclaveError if the stream broke."""
         message = await self._incoming.get()
         if isinstance(message, ConclaveError):
+            self._failed(self.endpoint, message)
             raise message
         return message
 

@@ -121,6 +121,11 @@ class MetadataCache:
         """Returns the last known address of a broker."""
         return self._brokers.get(broker)
 
+    def broker_at(self, endpoint: str) -> int | None:
+        """Returns the running broker that has this address; None unless there is exactly one."""
+        found = [broker for broker in self._racks if self._brokers.get(broker) == endpoint]
+        return found[0] if len(found) == 1 else None
+
     def rack_of(self, broker: int) -> str | None:
         """Returns "" if the broker has no rack, and None if the broker is unknown or down."""
         return self._racks.get(broker)

@@ -24,6 +24,9 @@ from conclave.records import TopicPartition
 _PRODUCE = messages.method("ProduceService", "Produce")
 _ACKS_NONE = messages.values("Acks")["ACKS_NONE"]
 
+# The broker's timeout begins when the whole request has arrived. The producer allows for a link of
+# 1 Mbit/s, because a repeated request would start from nothing.
+_SLOW_LINK_BYTES_PER_SECOND = 128 << 10
 # How much longer than the request timeout the producer waits for an answer.
 _ANSWER_GRACE = 5.0
 # If a broker has not answered a request for this long, it may hang. The producer then checks
@@ -246,10 +249,11 @@ class Sender:
             partitions=[messages.ProducePartition(
                 topic=partition.topic, topic_id=topic.id if topic else b"",
                 partition=partition.partition, batch=encoded)])
-        timeout = min(self._options.request_timeout + _ANSWER_GRACE,
+        transfer = len(encoded) // _SLOW_LINK_BYTES_PER_SECOND
+        timeout = min(self._options.request_timeout + _ANSWER_GRACE + transfer,
                       batch.deadline - time.monotonic())
         call = asyncio.ensure_future(
-            self._channels.call(leader.endpoint, _PRODUCE, request, timeout))
+            self._channels.call(leader.endpoint, _PRODUCE, request, timeout, leader.broker))
         try:
             silence = _SILENCE
             while not (await asyncio.wait((call,), timeout=silence))[0]:

@@ -22,8 +22,9 @@ _FETCH = messages.method("FetchService", "Fetch")
 _LONGEST_FETCH = 2.0
 # If the answer takes this much longer, the consumer checks whether the leaders have changed.
 _GRACE = 3.0
-# The deadline of a request. A broker delays the answer if the client is over its quota.
-_FETCH_TIMEOUT = 60.0
+# The deadline of a request. A broker delays the answer if the client is over its quota, and a
+# large batch may need minutes on a slow link.
+_FETCH_TIMEOUT = 600.0
 # A request that has run for this long probably waits for new records.
 _PROMPT_FETCH = 0.05
 _RESPONSE_BYTES = 4 << 20
@@ -139,7 +140,8 @@ class Fetcher:
     async def _call(self, endpoint: str, request: _Request, message: Any) -> Any:
         """Waits for the answer as long as the broker leads the partitions. A broker that hangs
         loses them; one that enforces a quota keeps them. A follower gets no extra time."""
-        call = asyncio.ensure_future(self._channels.call(endpoint, _FETCH, message, _FETCH_TIMEOUT))
+        call = asyncio.ensure_future(self._channels.call(
+            endpoint, _FETCH, message, _FETCH_TIMEOUT, self._metadata.broker_at(endpoint)))
         try:
             patience = _LONGEST_FETCH + _GRACE
             while not (await asyncio.wait((call,), timeout=patience))[0]:

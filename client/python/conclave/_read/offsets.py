@@ -142,7 +142,7 @@ class OffsetLookup:
         try:
             response = await self._channels.call(
                 leader.endpoint, _LIST_OFFSETS, request,
-                min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()))
+                min(_ATTEMPT_TIMEOUT, deadline - time.monotonic()), leader.broker)
         except ConclaveError as error:
             self._metadata.request_failed(leader.endpoint, error)
             raise

@@ -34,7 +34,8 @@ class TruncationCheck:
             current_leader_epoch=leader.epoch)
         response = await self._channels.call(
             leader.endpoint, _EPOCH_ENDS,
-            messages.OffsetsForLeaderEpochRequest(partitions=[query]), _ATTEMPT_TIMEOUT)
+            messages.OffsetsForLeaderEpochRequest(partitions=[query]), _ATTEMPT_TIMEOUT,
+            leader.broker)
         if len(response.partitions) != 1:
             raise ConclaveError(ErrorCode.NETWORK_EXCEPTION,
                                 "the leader's answer lacks this partition")

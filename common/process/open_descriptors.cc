@@ -1,4 +1,4 @@
-#include "common/metrics/open_descriptors.h"
+#include "common/process/open_descriptors.h"
 
 #include <fcntl.h>
 

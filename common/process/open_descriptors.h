@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_COMMON_METRICS_OPEN_DESCRIPTORS_H_
-#define CONCLAVE_COMMON_METRICS_OPEN_DESCRIPTORS_H_
+#ifndef CONCLAVE_COMMON_PROCESS_OPEN_DESCRIPTORS_H_
+#define CONCLAVE_COMMON_PROCESS_OPEN_DESCRIPTORS_H_
 
 #include <optional>
 #include <vector>
@@ -12,4 +12,4 @@ std::optional<std::vector<int>> OpenDescriptors();
 
 }  // namespace conclave
 
-#endif  // CONCLAVE_COMMON_METRICS_OPEN_DESCRIPTORS_H_
+#endif  // CONCLAVE_COMMON_PROCESS_OPEN_DESCRIPTORS_H_

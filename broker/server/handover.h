@@ -1,0 +1,25 @@
+#ifndef CONCLAVE_BROKER_SERVER_HANDOVER_H_
+#define CONCLAVE_BROKER_SERVER_HANDOVER_H_
+
+#include <functional>
+
+#include "broker/server/shards/shard_set.h"
+#include "conclave/v1/replication.pb.h"
+
+namespace conclave::broker {
+
+// These functions prepare the leaders of all shards for planned elections
+// (docs/decisions/0062-planned-handovers.md). Call them on the executor of the node, where `done`
+// runs, too.
+
+// Answers the request of the controller.
+void PrepareHandover(ShardSet& shards, const v1::PrepareHandoverRequest& request,
+                     std::function<void(v1::PrepareHandoverResponse)> done);
+
+// Prepares all present and future leaderships of a broker that stops. Calls `done` when they are
+// ready, or with a warning after `timeout`.
+void PrepareHandoverOfAll(ShardSet& shards, Duration timeout, std::function<void()> done);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_HANDOVER_H_

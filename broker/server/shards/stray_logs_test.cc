@@ -1,0 +1,34 @@
+#include "broker/server/shards/stray_logs.h"
+
+#include <gtest/gtest.h>
+
+#include "broker/partition/testing/partition_world.h"
+
+namespace conclave::broker {
+namespace {
+
+TEST(StrayLogsTest, ListsALogUntilItIsDeleted) {
+  PartitionWorld world;
+  world.Create(3);
+  world.partitions.Erase(PartitionWorld::Id(3));
+  const auto moved = world.directory->MoveToQuarantine("data/t-3", PartitionWorld::Id(3),
+                                                       DataDirectory::Quarantine::kStray);
+  StrayLogs logs(world.directory, "/data", world.executor, world.background);
+  logs.RefreshIfDue();
+  world.RunFor(Duration::Seconds(1));
+  v1::DirectoryDescription described;
+  logs.AddList(described);
+  ASSERT_EQ(described.stray_logs_size(), 1);
+  const v1::StrayLog& listed = described.stray_logs(0);
+  EXPECT_EQ(listed.path(), "/" + *moved);
+  EXPECT_EQ(listed.topic(), "t");
+  EXPECT_EQ(listed.partition(), 3);
+
+  logs.Delete(listed.path(), [](const absl::Status& deleted) { EXPECT_TRUE(deleted.ok()); });
+  world.RunFor(Duration::Seconds(1));
+  EXPECT_FALSE(logs.Contains(listed.path()));
+  EXPECT_FALSE(*world.fs->Exists(*moved));
+}
+
+}  // namespace
+}  // namespace conclave::broker
