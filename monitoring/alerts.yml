@@ -406,6 +406,16 @@ groups:
             that it does not serve. The log of the broker names each client and the cause.
             See 'A Kafka client cannot connect' in docs/operations.md.
 
+      - alert: ConclaveClientLimitReached
+        expr: rate(conclave_client_limit_reached_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing clients at {{ $labels.setting }}"
+          description: >-
+            A client takes more than its share of the memory or the connections of this node.
+            Correct the client, or raise the setting. See 'Memory of a node' in docs/operations.md.
+
       # --- TLS
       - alert: ConclaveCertificateExpires
         # A short-lived certificate is always close to its end, so its last quarter counts.
@@ -499,7 +509,27 @@ groups:
             the cluster answers slowly. If it is healthy, somebody sends very many requests to the
             console.
 
+      - alert: ConclaveStrayLogs
+        expr: conclave_directory_stray_logs > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps unused logs in {{ $labels.directory }}"
+          description: >-
+            They may have the only copy of some records, and use disk space until you delete them.
+            Run 'conclave broker list-stray'. See 'Stray logs' in docs/emergencies.md.
+
       # --- Processes
+      - alert: ConclaveLogLinesDropped
+        expr: increase(conclave_log_lines_dropped_total[10m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} loses log lines"
+          description: >-
+            The node works, but nobody reads its standard error. Check the log collector.
+            See 'Log lines are missing' in docs/operations.md.
+
       - alert: ConclaveUpgradeNotFinished
         expr: min by (job) (conclave_highest_feature_level) > max by (job) (conclave_feature_level)
         for: 1d

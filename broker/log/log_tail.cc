@@ -9,6 +9,8 @@ namespace {
 // Smaller batches are copied. A slice keeps the whole network buffer alive, which may be many times
 // larger than a small batch.
 constexpr size_t kCopiedBelow = 4096;
+constexpr size_t kLeastBytesOfBatch = 64;
+constexpr size_t kLeastTailEntries = 1024;
 
 }  // namespace
 
@@ -20,7 +22,9 @@ uint64_t TailBudget::Register(LogTail* tail) {
 void TailBudget::Add(uint64_t id, uint64_t entry, size_t bytes) {
   used_ += bytes;
   order_.push_back({id, entry});
-  while (used_ > bytes_ && !order_.empty()) {
+  // The entries of deleted logs use no bytes, so their number needs its own limit.
+  const size_t max_entries = std::max(bytes_ / kLeastBytesOfBatch, kLeastTailEntries);
+  while ((used_ > bytes_ || order_.size() > max_entries) && !order_.empty()) {
     const EntryId oldest = order_.front();
     order_.pop_front();
     const auto tail = tails_.find(oldest.tail);

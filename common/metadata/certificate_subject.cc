@@ -11,6 +11,8 @@ namespace {
 struct SubjectAttribute {
   std::string type;
   std::string value;
+  // True if the value has a character that Kafka writes only after a backslash.
+  bool lacks_escape = false;
 };
 
 std::vector<SubjectAttribute> AttributesOf(std::string_view subject) {
@@ -24,6 +26,10 @@ std::vector<SubjectAttribute> AttributesOf(std::string_view subject) {
     } else if (subject[i] == '=' && part == &attributes.back().type) {
       part = &attributes.back().value;
     } else {
+      const bool is_at_edge = part->empty() || i + 1 == subject.size() || subject[i + 1] == ',';
+      if (std::string_view("=;<>\"").find(subject[i]) != std::string_view::npos ||
+          (subject[i] == ' ' && is_at_edge))
+        attributes.back().lacks_escape = true;
       *part += subject[i];
     }
   }
@@ -33,6 +39,7 @@ std::vector<SubjectAttribute> AttributesOf(std::string_view subject) {
 // RFC 2253, sections 2.3 and 2.4.
 bool IsWellFormed(const SubjectAttribute& attribute) {
   constexpr std::string_view kTypes[] = {"CN", "L", "ST", "O", "OU", "C", "STREET", "DC", "UID"};
+  if (attribute.lacks_escape) return false;
   return std::ranges::count(kTypes, attribute.type) > 0 ||
          (attribute.type.find_first_not_of("0123456789.") == std::string::npos &&
           attribute.value.starts_with('#'));

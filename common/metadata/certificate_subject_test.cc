@@ -14,7 +14,8 @@ TEST(CertificateSubjectTest, ASubjectHasACommonName) {
 TEST(CertificateSubjectTest, RefusesFormsThatCannotMatch) {
   for (const char* name : {"a, b", "CN=my app,O=shop", "1.2.840.113549.1.9.1=#160161,CN=app"})
     EXPECT_TRUE(CheckSubject(name).ok()) << name;
-  for (const char* name : {"CN=app, O=shop", "CN = app", "emailAddress=a,CN=app", "CN=app,"})
+  for (const char* name : {"CN=app, O=shop", "CN = app", "emailAddress=a,CN=app", "CN=app,",
+                           "CN= app", "CN=app;O=shop", "CN=a=b"})
     EXPECT_FALSE(CheckSubject(name).ok()) << name;
 }
 

@@ -8,10 +8,12 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
+#include "common/budget/connection_memory.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
 #include "common/executor/mutex.h"
@@ -67,6 +69,10 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
   virtual void StartWrite(const grpc::ByteBuffer& message, void* tag)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
+  // Returns false if the handler must not get this message. The stream must then end.
+  virtual bool AcceptMessage(const grpc::ByteBuffer&) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return true;
+  }
   // Called when no further read can succeed.
   virtual void ReadsEnded() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
   // Starts the operations that end the stream (WritesDone, Finish) when they are due. Called after
@@ -90,6 +96,8 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   bool anything_to_write() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     return write_running_ || !queue_.empty();
   }
+  // Counts the call and its waiting messages for the connection of `peer` from now on.
+  void CountMemoryFor(const std::string& peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Discards all messages that have not been passed to gRPC.
   void DropQueue() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Count the operations that have been passed to gRPC and have not completed.
@@ -132,6 +140,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   void OnRead(bool ok);
   void OnWritten(bool ok);
   void Delivered(size_t size);
+  void UpdateCharge() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   // The number of running operations. It may be negative for a moment, because the completion of an
   // operation may be counted before its start.
@@ -147,6 +156,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   size_t pending_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   mutable bool drain_wanted_ ABSL_GUARDED_BY(mutex_) = false;
   grpc::ByteBuffer write_buffer_ ABSL_GUARDED_BY(mutex_);
+  std::optional<ConnectionMemory::Charge> charge_ ABSL_GUARDED_BY(mutex_);
   MemberCompletion<StreamEnd> read_{this, &StreamEnd::OnRead};
   MemberCompletion<StreamEnd> written_{this, &StreamEnd::OnWritten};
 };

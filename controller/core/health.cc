@@ -200,6 +200,7 @@ class HealthAssessment {
                             absl::StrCat("broker ", description.broker_id(), " answers there"));
     }
     AddCompactionFailures(broker, description);
+    AddTooManyProducers(broker, description.partition_with_too_many_producers());
     for (const v1::OpenTransaction& open : description.transactions()) AddTransaction(broker, open);
     AddFindings(FindDirectoryProblems(in_.image, broker, description));
   }
@@ -219,6 +220,17 @@ class HealthAssessment {
         open.delay(),
         "Repair that partition. The transaction then ends by itself. Until then, its producer and "
         "consumers of committed records wait");
+  }
+
+  void AddTooManyProducers(const Broker& broker, const std::string& partition) {
+    if (partition.empty()) return;
+    Add(broker, v1::HEALTH_PROBLEM_TOO_MANY_PRODUCERS,
+        "forgets idempotent producers before they expire, so a late retry may be stored twice",
+        "it has reached producer.id.max.entries in the last hour. Many producers write to " +
+            partition,
+        "Look for an application that creates a new producer for each record, or raise the "
+        "setting");
+    response_.mutable_findings()->rbegin()->set_is_warning(true);
   }
 
   // Adds one finding for the broker, with the cause of the oldest failure.

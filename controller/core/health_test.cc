@@ -225,5 +225,16 @@ TEST_F(HealthTest, ADeadVoterWithANewDirectoryShouldBeReplaced) {
             std::string::npos);
 }
 
+TEST_F(HealthTest, WarnsOfTooManyProducers) {
+  v1::DescribeBrokerResponse answer;
+  answer.set_broker_id(2);
+  answer.set_partition_with_too_many_producers("t-0");
+  answers_[BrokerId(2)] = answer;
+  const auto health = Health();
+  ASSERT_EQ(health.findings_size(), 1);
+  EXPECT_TRUE(health.findings(0).is_warning());
+  EXPECT_TRUE(health.findings(0).cause().ends_with("t-0"));
+}
+
 }  // namespace
 }  // namespace conclave::controller

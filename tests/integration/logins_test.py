@@ -33,7 +33,7 @@ class LoginsTest(unittest.TestCase):
                      "ssl.ca.location": os.path.join(cluster.authority, "ca.crt")}
         cluster.must("topic", "create", "t")
         cluster.must("acl", "add", "--user", "ada", "--producer", "--consumer", "--topic", "t", "--group", "g")
-        cluster.must("acl", "add", "--user", r"1.2.840.113549.1.9.1=#1603614062,CN=app,O=Zürich\, Inc.", "--operation", "describe", "--cluster")
+        cluster.must("acl", "add", "--principal", r"User:1.2.840.113549.1.9.1=#1603614062,CN=app,O=Zürich\, Inc.", "--operation", "describe", "--cluster")
         cluster.must("user", "add", "ada", "--password-file", cls.write("password", PASSWORD))
         wait_until(lambda: cls.status_of("/metrics", f"ada:{PASSWORD}") == 403, "the broker knows the user")
 

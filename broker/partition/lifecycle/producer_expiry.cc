@@ -27,6 +27,7 @@ size_t CommonLimit(std::vector<size_t> sizes, size_t total) {
 }  // namespace
 
 void ProducerExpiry::Tick(MonotonicTime now) {
+  if (now >= crowded_until_) crowded_partition_.clear();
   if (!position_ && now < next_pass_) return;
   const size_t max_entries = EntriesPerReplica();
   // A shard above the limit must keep up with its clients, however long that takes.
@@ -87,6 +88,8 @@ size_t ProducerExpiry::Expire(Replica& replica, size_t max_entries, MonotonicTim
   };
   if (has_aged) counters_.expired += remove_below(ages.expired.offset());
   if (ProducerCount(replica) > max_entries) {
+    crowded_partition_ = replica.name();
+    crowded_until_ = now + Duration::Seconds(3600);
     counters_.evicted += remove_below(
         std::min(replica.log().producers().OffsetThatKeeps(max_entries), ages.high_watermark));
   }

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include "broker/partition/lifecycle/aged_offset.h"
@@ -49,6 +50,8 @@ class ProducerExpiry {
   // Call this every second while the shard serves. Each call does a limited amount of work.
   void Tick(MonotonicTime now);
   const Counters& counters() const { return counters_; }
+  // The name of the last partition that has lost producers to the limit; empty after an hour.
+  const std::string& crowded_partition() const { return crowded_partition_; }
 
  private:
   struct Ages {
@@ -68,6 +71,8 @@ class ProducerExpiry {
   PartitionStates& partitions_;
   std::map<PartitionId, Ages> ages_;
   Counters counters_;
+  std::string crowded_partition_;
+  MonotonicTime crowded_until_;
   MonotonicTime next_pass_;
   // The last replica that an unfinished pass has visited.
   std::optional<PartitionId> position_;

@@ -67,6 +67,9 @@ TEST_F(ProducerExpiryTest, TheLimitRemovesTheOldestProducersOfTheFullestReplica)
   EXPECT_FALSE(Knows(replica_, 14));
   EXPECT_TRUE(Knows(replica_, 15));
   EXPECT_EQ(expiry_.counters().evicted, 15u);
+  EXPECT_EQ(expiry_.crowded_partition(), "t-0");
+  Pass(3600);
+  EXPECT_EQ(expiry_.crowded_partition(), "");
 }
 
 TEST_F(ProducerExpiryTest, AShardMayUseTheRoomOfOthersAndAlwaysKeepsItsShare) {

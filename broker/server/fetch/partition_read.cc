@@ -1,6 +1,7 @@
 #include "broker/server/fetch/partition_read.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -8,6 +9,7 @@
 #include "common/error/status_macros.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
+#include "common/record/batch_reader.h"
 #include "common/record/record_conversion.h"
 
 namespace conclave::broker {
@@ -59,6 +61,58 @@ absl::Status Decode(const std::string& partition, const Buffer& batches, Offset 
   return absl::OkStatus();
 }
 
+// Returns true if compaction has removed all records from `offset` on from the first of `batches`,
+// which has `header`. Returns false if the batch cannot be decoded; the client then judges it.
+bool EndsBefore(Offset offset, const BatchHeader& header, const Buffer& batches) {
+  if (header.base_offset + header.count > offset) return false;
+  auto reader = BatchReader::Open(batches.Sub(0, static_cast<size_t>(header.size_bytes())),
+                                  kMostDecodedBytes);
+  if (!reader.ok()) return false;
+  for (RecordView record;;) {
+    const auto more = reader->Next(record);
+    if (!more.ok() || !*more) return more.ok();
+    if (record.offset >= offset) return false;
+  }
+}
+
+// Reads whole batches from their start. Buffer::Sub() would search all slices for each batch, and a
+// read from memory can have thousands of both.
+class SliceReader {
+ public:
+  explicit SliceReader(const Buffer& batches) : slice_(batches.slices().data()) {}
+
+  // Calls `take` with the slice, the position and the size of each piece of the next `bytes`.
+  template <class Take>
+  void Read(size_t bytes, Take take) {
+    while (bytes > 0) {
+      const size_t size = std::min(bytes, slice_->size() - at_);
+      take(*slice_, at_, size);
+      bytes -= size;
+      at_ += size;
+      if (at_ < slice_->size()) continue;
+      ++slice_;
+      at_ = 0;
+    }
+  }
+
+  // Returns the header of the next batch.
+  BatchHeader SkipBatch() {
+    char bytes[kBatchHeaderBytes];
+    char* end = bytes;
+    Read(sizeof bytes, [&](const Slice& slice, size_t at, size_t size) {
+      end = std::copy_n(slice.data() + at, size, end);
+    });
+    const BatchHeader header = ParseBatchHeader(std::string_view(bytes, sizeof bytes));
+    Read(static_cast<size_t>(header.size_bytes()) - sizeof bytes,
+         [](const Slice&, size_t, size_t) {});
+    return header;
+  }
+
+ private:
+  const Slice* slice_;
+  size_t at_ = 0;
+};
+
 }  // namespace
 
 void PartitionRead::Append(PartitionRead next) {
@@ -72,6 +126,8 @@ void PartitionRead::Append(PartitionRead next) {
   bytes += next.bytes;
   unpacked_bytes += next.unpacked_bytes;
   error = std::move(next.error);
+  aborted.insert(aborted.end(), next.aborted.begin(), next.aborted.end());
+  last_empty_batch = std::move(next.last_empty_batch);
 }
 
 PartitionRead KeepBatches(log::LogRead read) {
@@ -79,6 +135,35 @@ PartitionRead KeepBatches(log::LogRead read) {
   kept.next_offset = read.next_offset;
   kept.bytes = read.batches.size();
   kept.batches = std::move(read.batches);
+  return kept;
+}
+
+PartitionRead BatchesForKafka(const log::LogRead& read, Offset from,
+                              const log::AbortedTransactions& aborted) {
+  PartitionRead kept;
+  kept.next_offset = read.next_offset;
+  SliceReader unread(read.batches);
+  for (size_t left = read.batches.size(); left > 0;) {
+    // This run of batches with records ends at an empty batch, or at the end of the read.
+    SliceReader run = unread;
+    size_t run_bytes = 0;
+    while (left > 0) {
+      const BatchHeader header = unread.SkipBatch();
+      left -= static_cast<size_t>(header.size_bytes());
+      if (header.count == 0 ||
+          (header.base_offset < from && EndsBefore(from, header, read.batches))) {
+        if (left == 0) kept.last_empty_batch = log::AnonymousEmptyBatch(header);
+        break;
+      }
+      run_bytes += static_cast<size_t>(header.size_bytes());
+      if (const auto first = aborted.FirstOffsetOf(header))
+        kept.aborted.emplace_back(header.producer_id, *first);
+    }
+    run.Read(run_bytes, [&](const Slice& slice, size_t at, size_t size) {
+      kept.batches.Append(slice.Sub(at, size));
+    });
+  }
+  kept.bytes = kept.batches.size();
   return kept;
 }
 

@@ -5,6 +5,7 @@
 
 #include <iostream>
 #include <utility>
+#include <vector>
 
 namespace conclave::cluster_sim {
 namespace {
@@ -113,15 +114,26 @@ constexpr Seldom kSeldom[] = {
     {"reassignments begun", 1, 10},  {"replicas moved away", 1, 10},
 };
 
+std::vector<uint64_t> SeedsOf(uint64_t batch) {
+  std::vector<uint64_t> seeds;
+  for (uint64_t i = 1; i <= kSeedsPerBatch; ++i) seeds.push_back(batch * kSeedsPerBatch + i);
+  // The first batch has few decommissions, so it gets further seeds with the balancer.
+  for (uint64_t i = 1; batch == 0 && i <= 20; ++i) {
+    const uint64_t seed = kBatches * kSeedsPerBatch + i;
+    if (SwarmOf(seed).Has({"balancer"})) seeds.push_back(seed);
+  }
+  return seeds;
+}
+
 TEST_P(ClusterSimulation, LosesNothingAndRecovers) {
   Coverage total;
-  for (uint64_t i = 1; i <= kSeedsPerBatch; ++i) {
-    const uint64_t seed = GetParam() * kSeedsPerBatch + i;
+  const std::vector<uint64_t> seeds = SeedsOf(GetParam());
+  for (const uint64_t seed : seeds) {
     const RunResult result = RunSeed({.seed = seed});
     EXPECT_EQ(result.violation, "") << "seed " << seed << "\nreplay: " << ReplayCommand(seed);
     total += result.coverage;
   }
-  std::cout << kSeedsPerBatch << " seeds: " << total << std::endl;
+  std::cout << seeds.size() << " seeds: " << total << std::endl;
   for (const auto& [what, floor] : kFloors) EXPECT_GE(total[what], floor) << what;
   for (const auto& [what, batch, floor] : kSeldom) {
     if (batch != GetParam()) continue;
