@@ -23,7 +23,7 @@ CHANGES = {
     "DeleteGroup": {"group": "billing"},
     "AbortTransaction": {"transactionalId": "import"},
     "AlterBalance": {"isPaused": True},
-    "SetPassword": {"user": "admin", "password": "stolen"},
+    "SetPassword": {"user": "admin", "password": "long enough"},
     "AlterUsers": {"changes": [{"name": "admin", "removeAll": True}]},
     "CreateAcls": {"acls": [ACL]},
     "DeleteAcls": {"filters": [{}]},

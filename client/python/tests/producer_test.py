@@ -85,8 +85,8 @@ class ProducerTest(ClusterCase):
         """Lets the answer to the next produce request get lost, and calls `then`."""
         call, lost = Channels.call, []
 
-        async def lossy(channels, endpoint, method, request, timeout):
-            response = await call(channels, endpoint, method, request, timeout)
+        async def lossy(channels, endpoint, method, request, timeout, *broker):
+            response = await call(channels, endpoint, method, request, timeout, *broker)
             if method.path.endswith("/Produce") and not lost:
                 lost.append(response)
                 await asyncio.to_thread(then)

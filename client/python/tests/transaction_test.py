@@ -23,9 +23,9 @@ def broken_connection(method, executes, not_sent=False):
     """Lets all requests of a method fail, after or before the broker has executed them."""
     call = Channels.call
 
-    async def fail(channels, endpoint, called, request, timeout):
+    async def fail(channels, endpoint, called, request, timeout, *broker):
         if not called.path.endswith(f"/{method}"):
-            return await call(channels, endpoint, called, request, timeout)
+            return await call(channels, endpoint, called, request, timeout, *broker)
         if executes:
             await call(channels, endpoint, called, request, TIMEOUT_S)
         raise ConclaveError(ErrorCode.NETWORK_EXCEPTION, "the connection broke", not_sent=not_sent)
