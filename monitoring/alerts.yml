@@ -68,7 +68,8 @@ groups:
           summary: "{{ $labels.instance }} forgets idempotent producers before they expire"
           description: >-
             A late retry of such a producer may be stored twice. Look for an application that creates
-            a new producer for each record, or raise producer.id.max.entries.
+            a new producer for each record, or raise producer.id.max.entries. Run
+            'conclave cluster health' to see a partition with many producers.
 
       # --- Consumer groups
       - alert: ConclaveGroupFallsBehind

@@ -110,10 +110,16 @@ TEST_F(HardGoalsTest, OnlyAMissingReplicaMayFillADiskAboveTheLimit) {
   AddBroker(3, "", 1, 100 * kGiB);
   AddPartitions(1, {1, 3}, 82 * kGiB);
   AddPartitions(2, {1, 2}, 10 * kGiB);
+  // The plan also moves a leadership, which copies nothing.
+  const auto copies = [this] {
+    size_t count = 0;
+    for (const auto& move : Plan().moves) count += move.copies.size();
+    return count;
+  };
   Decommission(2);
-  EXPECT_TRUE(Plan().moves.empty());
+  EXPECT_EQ(copies(), 0u);
   Stop(2, /*is_gone=*/true);
-  EXPECT_EQ(Plan().moves.size(), 1u);
+  EXPECT_EQ(copies(), 1u);
   EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_DECOMMISSION), HasSubstr("limit of 95 %"));
 }
 
