@@ -390,6 +390,9 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   v1::UnregisterBrokerRequest alive;
   alive.set_broker_id(broker_);
   TryRefusal(admin_methods::kUnregisterBroker, alive);
+  v1::DeleteStrayLogRequest no_log;
+  no_log.set_broker_id(broker_);
+  TryRefusal(admin_methods::kDeleteStrayLog, no_log);
   // The test must cover all operations except those that brokers call on each other.
   for (const std::string& name : table_.Names()) {
     if (name.find("ReplicationService") != std::string::npos) continue;
