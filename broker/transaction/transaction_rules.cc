@@ -240,6 +240,10 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
     return Step{Decide(*current, request.commit(),
                        request.keeps_epoch() ? std::nullopt : std::optional(v1::EPOCH_CAUSE_END))};
   }
+  // librdkafka aborts the transaction that could not begin. After this error it asks for a new id.
+  if (request.keeps_epoch() && !request.commit() && current->Outcome() != false &&
+      shared_.Contains(current->producer.id))
+    return NotUnique(request.transactional_id());
   if (request.keeps_epoch()) return RepeatEnd(*current, request);
   if (current->IsEnding()) return Step{.must_wait = true};
   if (request.commit()) {
