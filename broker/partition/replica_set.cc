@@ -262,7 +262,10 @@ void ReplicaSet::ApplyAll() {
 
 void ReplicaSet::Apply(const MetadataDelta& delta) {
   if (!delta.brokers.empty()) ApplyBrokers();
-  for (const auto& [topic, name] : delta.deleted_topics) DeletePartitionsOf(topic);
+  for (const auto& [topic, name] : delta.deleted_topics) {
+    DeletePartitionsOf(topic);
+    logs_.ForgetTopic(name, topic);
+  }
   for (const PartitionId& id : delta.partitions) ApplyPartition(id);
   for (const TopicId topic : delta.topic_configs) {
     const Topic* found = image_.FindTopic(topic);

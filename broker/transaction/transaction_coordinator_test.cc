@@ -158,11 +158,12 @@ class SharedIdTest : public TransactionCoordinatorTest {
     coordinator_.Load(image, Offset(0), now_);
     Drive();
   }
-  v1::ErrorCode CommitAsBefore(const std::string& id) {
+  v1::ErrorCode CommitAsBefore(const std::string& id) { return EndAsBefore(id, /*commit=*/true); }
+  v1::ErrorCode EndAsBefore(const std::string& id, bool commit) {
     v1::EndTransactionRequest request;
     request.set_transactional_id(id);
     request.set_producer_id(shared_.id.value());
-    request.set_commit(true);
+    request.set_commit(commit);
     request.set_keeps_epoch(true);
     replies_.clear();
     coordinator_.Handle(++last_request_, TransactionCoordinator::Change(request), now_);
@@ -185,6 +186,12 @@ TEST_F(SharedIdTest, EachGetsANewIdBeforeItsNextTransaction) {
   EXPECT_EQ(replies_, Codes{v1::NONE});
   EXPECT_EQ((std::set{IdOf("id"), IdOf("twin"), shared_.id}).size(), 3u);
   EXPECT_EQ(CommitAsBefore("id"), v1::PRODUCER_FENCED);
+}
+
+TEST_F(SharedIdTest, AnAbortWithoutATransactionMakesTheProducerAskForANewId) {
+  Load(v1::TRANSACTION_STATE_COMPLETE_COMMIT, v1::TRANSACTION_STATE_EMPTY);
+  EXPECT_EQ(EndAsBefore("id", /*commit=*/false), v1::INVALID_PRODUCER_ID_MAPPING);
+  EXPECT_EQ(EndAsBefore("twin", /*commit=*/false), v1::INVALID_PRODUCER_ID_MAPPING);
 }
 
 TEST_F(SharedIdTest, BothDecidedCommitsGetTheirMarkers) {

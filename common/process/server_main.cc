@@ -15,6 +15,13 @@
 #include "common/process/open_files.h"
 #include "common/process/service_manager.h"
 
+// The options of jemalloc. Without its background threads, it returns the free memory of a thread
+// to the system only while that thread keeps allocating. An idle node would then keep its peak
+// size.
+extern "C" {
+const char* malloc_conf = "background_thread:true,max_background_threads:1";
+}
+
 namespace conclave {
 namespace {
 

@@ -88,6 +88,8 @@ class DataDirectory {
   absl::Status KeepPartitions(std::span<const log::PartitionIdentity> partitions) {
     return list_.Keep(partitions);
   }
+  // Takes a deleted topic out of that list.
+  void ForgetTopic(const std::string& name, TopicId id) { list_.ForgetTopic(name, id); }
   // The broker epoch of the last process, if it stopped cleanly; otherwise nullopt.
   std::optional<BrokerEpoch> clean_stop() const { return clean_stop_; }
   // True if the machine has not been restarted since the last process wrote here.

@@ -88,6 +88,12 @@ absl::Status PartitionList::Keep(std::span<const log::PartitionIdentity> partiti
   return Store(std::move(topics));
 }
 
+void PartitionList::ForgetTopic(const std::string& name, TopicId id) {
+  const MutexLock lock(mutex_);
+  const auto found = topics_.find(name);
+  if (found != topics_.end() && found->second.id == id) topics_.erase(found);
+}
+
 absl::Status PartitionList::Store(Topics topics) {
   if (topics == topics_) return absl::OkStatus();
   nlohmann::json stored = nlohmann::json::object();

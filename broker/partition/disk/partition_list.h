@@ -40,6 +40,10 @@ class PartitionList {
   // Forgets all other partitions.
   absl::Status Keep(std::span<const log::PartitionIdentity> partitions);
 
+  // Forgets a topic that has been deleted. The file keeps it until the next change. This function
+  // may wait for the disk, too.
+  void ForgetTopic(const std::string& name, TopicId id);
+
  private:
   struct Topic {
     TopicId id;

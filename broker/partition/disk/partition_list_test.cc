@@ -69,5 +69,13 @@ TEST_F(PartitionListTest, ADamagedFileContainsNothing) {
   EXPECT_EQ(PartitionList(fs_, "data").FindTopic("a"), std::nullopt);
 }
 
+TEST_F(PartitionListTest, ForgetsADeletedTopicButNotItsSuccessor) {
+  PartitionList list(fs_, "data");
+  ASSERT_TRUE(list.Add(kBoth).ok());
+  list.ForgetTopic("a", kFirstTopic);
+  list.ForgetTopic("b", kFirstTopic);
+  EXPECT_EQ(list.partitions(), Partitions{kBoth[1]});
+}
+
 }  // namespace
 }  // namespace conclave::broker

@@ -68,6 +68,8 @@ class LogRemover {
   void DeleteReplacedLogs(const std::function<bool(const PartitionId&)>& is_replaced);
   // Deletes what a failed creation of a log may have left.
   void DeleteUnfinishedLog(const PartitionId& id);
+  // Takes a deleted topic out of the directory's list of partitions.
+  void ForgetTopic(const std::string& name, TopicId id);
 
  private:
   using Folder = DataDirectory::Quarantine;

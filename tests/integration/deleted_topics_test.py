@@ -1,0 +1,33 @@
+"""A running broker forgets deleted topics."""
+
+import itertools
+import pathlib
+import unittest
+
+import test_main
+from tls_cluster import TlsCluster
+from waiting import wait_until
+
+
+class DeletedTopicsTest(unittest.TestCase):
+    def test_the_list_of_partitions_does_not_keep_them(self):
+        cluster = TlsCluster(brokers=1)
+        self.addCleanup(cluster.close)
+        cluster.start()
+        listed = pathlib.Path(cluster.brokers[0].settings["data.dir"], "partitions")
+        for topic in ("kept", "deleted"):
+            cluster.must("topic", "create", topic, "--partitions", 1)
+        wait_until(lambda: listed.exists() and '"deleted"' in listed.read_text(), "the broker lists the topic")
+        cluster.must("topic", "delete", "deleted", "--yes")
+        numbers = itertools.count()
+
+        def is_forgotten():
+            # The broker writes the file when it gets a new partition.
+            cluster.must("topic", "create", f"new-{next(numbers)}", "--partitions", 1)
+            return '"deleted"' not in listed.read_text()
+        wait_until(is_forgotten, "the broker has forgotten the topic")
+        self.assertIn('"kept"', listed.read_text())
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)
