@@ -45,7 +45,6 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
 }
 
 // Replaces the addresses of brokers in a controller's response by those for a client's listener.
-void UseListener(const std::string&, google::protobuf::Message&) {}
 void UseListener(const std::string& name, v1::DescribeClusterResponse& response) {
   if (name.empty() || name == kDefaultListener) return;
   for (v1::BrokerDescription& broker : *response.mutable_brokers()) {
@@ -267,23 +266,21 @@ absl::Status BrokerNode::CheckCluster(const std::string& bytes) const {
                    cluster_id_.ToString(), ", but the request is for another cluster"));
 }
 
-template <class Request, class Response>
-void BrokerNode::Forward(MethodTable& table, const Method<Request, Response>& method,
-                         Repeatable repeatable) {
-  table.Unary<Request, Response>(
+void BrokerNode::Forward(MethodTable& table, const AnyMethod& method, Repeatable repeatable) {
+  table.AnyUnary(
       method, executor_,
-      [this, method, repeatable](Request request, RequestContext context,
-                                 Responder<Response> respond) {
+      [this, method, repeatable](AnyMessage request, RequestContext context, AnyResponder respond) {
         if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
           return respond(ours);
         }
         const MonotonicTime deadline =
             std::min(context.deadline - kForwardMargin, executor_.clock().Now() + kForwardTimeout);
-        controllers_->Call<Request, Response>(
+        controllers_->CallAny(
             method, std::move(request), repeatable, deadline,
             [respond = std::move(respond),
-             listener = context.listener](absl::StatusOr<Response> response) mutable {
-              if (response.ok()) UseListener(listener, *response);
+             listener = context.listener](absl::StatusOr<AnyMessage> response) mutable {
+              auto* cluster = response.ok() ? response->As<v1::DescribeClusterResponse>() : nullptr;
+              if (cluster != nullptr) UseListener(listener, *cluster);
               respond(std::move(response));
             },
             SerializeCaller(context));

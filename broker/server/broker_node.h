@@ -104,8 +104,7 @@ class BrokerNode {
   // id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
   // Adds a method that forwards the requests of clients to the active controller.
-  template <class Request, class Response>
-  void Forward(MethodTable& table, const Method<Request, Response>& method, Repeatable repeatable);
+  void Forward(MethodTable& table, const AnyMethod& method, Repeatable repeatable);
 
   // `history` returns Caller.broker_history, and is called on `executor`.
   std::unique_ptr<FailoverCaller> ControllerCaller(Executor& executor, Duration attempt_timeout,

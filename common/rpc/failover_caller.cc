@@ -123,6 +123,18 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
   Duration pause_ = Duration::Milliseconds(20);
 };
 
+void FailoverCaller::CallAny(const AnyMethod& method, AnyMessage request, Repeatable repeatable,
+                             MonotonicTime deadline, AnyResponder::Done done, std::string caller) {
+  if (request.cluster_id().empty()) request.set_cluster_id(shared_->options.cluster_id);
+  Start(method.name, request.Serialize(), repeatable, deadline, std::move(caller),
+        [method, done = std::move(done)](absl::StatusOr<Buffer> bytes) mutable {
+          if (!bytes.ok()) return done(bytes.status());
+          AnyMessage response(method.response);
+          if (!response.Parse(*bytes)) return done(MalformedMessage(method.name));
+          done(std::move(response));
+        });
+}
+
 void FailoverCaller::Start(const char* method, Buffer request, Repeatable repeatable,
                            MonotonicTime deadline, std::string caller, Done<Buffer> done) {
   auto call = std::make_shared<Pending>(shared_, method, std::move(request), repeatable, deadline,

@@ -11,10 +11,12 @@
 #include "common/buffer/buffer.h"
 #include "common/buffer/message_buffer.h"
 #include "common/error/error.h"
+#include "common/rpc/any_method.h"
 #include "common/rpc/client.h"
 #include "common/rpc/endpoint_chooser.h"
 #include "common/rpc/method.h"
 #include "common/rpc/request_context.h"
+#include "common/rpc/responder.h"
 #include "common/transport/transport.h"
 
 namespace conclave {
@@ -70,6 +72,10 @@ class FailoverCaller {
     Start(method.name, SerializeToBuffer(request), repeatable, deadline, std::move(caller),
           ParsingCallback<Response>(method.name, std::move(done)));
   }
+
+  // Works like Call(), for a request that has a cluster_id field.
+  void CallAny(const AnyMethod& method, AnyMessage request, Repeatable repeatable,
+               MonotonicTime deadline, AnyResponder::Done done, std::string caller);
 
  private:
   struct Shared {

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "common/error/error.h"
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
@@ -29,13 +30,15 @@ TEST(GuardedCallTest, AThrottledProduceRunsOnlyBeforeItsDeadline) {
   SimExecutor executor(scheduler, clock);
   v1::AccessRule rule;
   rule.set_quota(v1::QUOTA_KIND_PRODUCE);
-  const auto handle = [](auto, auto, auto respond) { respond(v1::ProduceResponse()); };
+  const AnyHandler handle = [](auto, auto, auto respond) {
+    respond(AnyMessage::Of(v1::ProduceResponse()));
+  };
   const auto result_with = [&](int64_t timeout_ms) {
     std::optional<v1::ErrorCode> code;
-    RunGuarded(rule, executor, handle, v1::ProduceRequest(),
+    RunGuarded(rule, executor, handle, AnyMessage::Of(v1::ProduceRequest()),
                {.deadline = clock.Now() + Duration::Milliseconds(timeout_ms),
                 .guard = std::make_shared<IndebtedGuard>(clock, Duration::Seconds(3))},
-               Responder<v1::ProduceResponse>(
+               RespondTo<v1::ProduceResponse>(
                    [&](auto response) { code = ErrorCodeOf(response.status()); }));
     scheduler.RunFor(Duration::Seconds(5));
     return code;

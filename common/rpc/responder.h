@@ -6,39 +6,46 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
-#include "common/error/error.h"
+#include "common/rpc/any_message.h"
 
 namespace conclave {
 
 // Sends the response to one request. It can be called once, from any thread. All copies share the
 // same response. If the last copy is destroyed without a call, the client receives NOT_READY.
-template <class Response>
-class Responder {
+class AnyResponder {
  public:
-  using Done = absl::AnyInvocable<void(absl::StatusOr<Response>)>;
+  using Done = absl::AnyInvocable<void(absl::StatusOr<AnyMessage>)>;
 
-  explicit Responder(Done done) : answer_(std::make_shared<Answer>(std::move(done))) {}
+  explicit AnyResponder(Done done);
 
-  void operator()(absl::StatusOr<Response> response) {
-    const std::shared_ptr<Answer> answer = std::exchange(answer_, nullptr);
-    std::exchange(answer->done, nullptr)(std::move(response));
-  }
+  void operator()(absl::StatusOr<AnyMessage> response);
 
  private:
-  struct Answer {
-    explicit Answer(Done d) : done(std::move(d)) {}
-    ~Answer() {
-      if (!done) return;
-      done(MakeError(v1::NOT_READY, "the node is stopping and did not process the request"));
-    }
-    Answer(const Answer&) = delete;
-    Answer& operator=(const Answer&) = delete;
-
-    Done done;
-  };
+  struct Answer;
 
   std::shared_ptr<Answer> answer_;
 };
+
+// An AnyResponder that takes only responses of the right type.
+template <class Response>
+class Responder : public AnyResponder {
+ public:
+  explicit Responder(AnyResponder any) : AnyResponder(std::move(any)) {}
+
+  void operator()(absl::StatusOr<Response> response) {
+    if (!response.ok()) return AnyResponder::operator()(response.status());
+    AnyResponder::operator()(AnyMessage::Of(*std::move(response)));
+  }
+};
+
+// Returns a responder that calls `done` with an absl::StatusOr<Response>.
+template <class Response, class Done>
+Responder<Response> RespondTo(Done done) {
+  return Responder<Response>(
+      AnyResponder([done = std::move(done)](absl::StatusOr<AnyMessage>&& response) mutable {
+        done(TakeResponse<Response>(response));
+      }));
+}
 
 }  // namespace conclave
 

@@ -9,6 +9,100 @@
 #include "common/config/listener.h"
 
 namespace conclave {
+namespace {
+
+// Checks the size of a unary request before it is parsed, and reserves its memory.
+absl::StatusOr<FairBudget::Reservation> ReserveForCall(const std::optional<FairBudget>& budget,
+                                                       const char* method, const Buffer& request,
+                                                       const google::protobuf::Descriptor& type,
+                                                       const RequestContext& client) {
+  constexpr size_t kMaxAdministrativeBytes = size_t{8} << 20;
+  const std::string_view name = method;
+  const bool is_administrative = name.starts_with("/conclave.v1.AdminService/") ||
+                                 name.starts_with("/conclave.v1.SecurityService/") ||
+                                 name.starts_with("/conclave.v1.TransactionService/") ||
+                                 name.starts_with("/conclave.v1.MetadataService/");
+  if (is_administrative && request.size() > kMaxAdministrativeBytes) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("a request to ", method, " may have at most ", kMaxAdministrativeBytes,
+                     " bytes; send several smaller requests"));
+  }
+  if (!budget) return FairBudget::Reservation();
+  return RequestAccount(*budget, client).ReserveForCall(method, request, type);
+}
+
+// Returns a responder that counts the request when its response is sent.
+AnyResponder Counting(const Clock& clock, std::shared_ptr<MethodStatistics> statistics,
+                      AnyResponder respond) {
+  return AnyResponder([&clock, statistics = std::move(statistics), start = clock.Now(),
+                       respond = std::move(respond)](absl::StatusOr<AnyMessage> response) mutable {
+    statistics->Finished(clock.Now() - start, ErrorCodeOf(response.status()));
+    respond(std::move(response));
+  });
+}
+
+AnyResponder AnswerWith(std::shared_ptr<UnaryAnswer> answer,
+                        std::shared_ptr<const HintRewriter> hints, FairBudget::Reservation memory) {
+  return AnyResponder([answer = std::move(answer), hints = std::move(hints),
+                       memory = std::move(memory)](absl::StatusOr<AnyMessage> response) {
+    if (!response.ok()) {
+      return answer->Finish(hints == nullptr ? response.status()
+                                             : hints->Rewritten(response.status()));
+    }
+    if (hints != nullptr) hints->Rewrite(response->proto());
+    answer->Reply(response->Serialize());
+  });
+}
+
+// Returns an acceptor that parses the requests of a listener and passes them to `operation`.
+AdmittedAcceptor ParsingAcceptor(const AnyMethod& method,
+                                 const std::shared_ptr<AnyHandler>& operation,
+                                 const std::optional<FairBudget>& budget,
+                                 const MethodTable::Listener& listener) {
+  return UnaryAcceptor(
+      [method, operation, budget, hints = listener.hints](Buffer bytes, RequestContext context,
+                                                          std::shared_ptr<UnaryAnswer> answer) {
+        AnyMessage request(method.request);
+        auto memory =
+            ReserveForCall(budget, method.name, bytes, *request.proto().GetDescriptor(), context);
+        if (!memory.ok()) return answer->Finish(memory.status());
+        if (!request.Parse(bytes)) return answer->Finish(MalformedMessage(method.name));
+        (*operation)(std::move(request), std::move(context),
+                     AnswerWith(std::move(answer), hints, *std::move(memory)));
+      });
+}
+
+}  // namespace
+
+void MethodTable::AnyUnary(const AnyMethod& method, Executor& executor, AnyHandler handle,
+                           CheckedBy checked_by) {
+  CheckTypes(method.name, method.request.prototype->GetDescriptor(),
+             method.response.prototype->GetDescriptor());
+  const auto rule = RuleOf(method.name, checked_by);
+  const auto operation = std::make_shared<AnyHandler>(
+      [rule, &executor, statistics = StatisticsOf(method.name), handle = std::move(handle)](
+          AnyMessage request, RequestContext context, AnyResponder respond) {
+        RunGuarded(rule->access(), executor, handle, std::move(request), std::move(context),
+                   Counting(executor.clock(), statistics, std::move(respond)));
+      });
+  Add(method.name, {operation, &executor, rule,
+                    std::bind_front(ParsingAcceptor, method, operation, BudgetOf(*rule))});
+}
+
+void MethodTable::CallAny(const char* method, AnyMessage request, RequestContext context,
+                          AnyResponder respond) const {
+  const Entry& entry = FindEntry(method, context);
+  context.guard = gate_->GuardOf(*entry.rule, context);
+  const LendingScope lending(*entry.executor);
+  Executor::Task task = [&operation = OperationOf<AnyHandler>(entry), request = std::move(request),
+                         context = std::move(context), respond]() mutable {
+    operation(std::move(request), std::move(context), std::move(respond));
+  };
+  if (scope_ == Scope::kRequests) return entry.executor->Post(std::move(task));
+  if (!entry.executor->TryPost(std::move(task)))
+    respond(MakeError(v1::OVERLOADED, "too many requests are waiting; try again later"));
+}
 
 void MethodTable::CheckTypes(const std::string& name, const google::protobuf::Descriptor* request,
                              const google::protobuf::Descriptor* response) {
@@ -29,25 +123,6 @@ std::shared_ptr<const MethodRule> MethodTable::RuleOf(const std::string& method,
 std::optional<FairBudget> MethodTable::BudgetOf(const MethodRule& rule) const {
   if (rule.access().callers() != v1::AccessRule::USERS) return std::nullopt;
   return gate_->request_memory();
-}
-
-absl::StatusOr<FairBudget::Reservation> MethodTable::ReserveForCall(
-    const std::optional<FairBudget>& budget, const char* method, const Buffer& request,
-    const google::protobuf::Descriptor& type, const RequestContext& client) {
-  constexpr size_t kMaxAdministrativeBytes = size_t{8} << 20;
-  const std::string_view name = method;
-  const bool is_administrative = name.starts_with("/conclave.v1.AdminService/") ||
-                                 name.starts_with("/conclave.v1.SecurityService/") ||
-                                 name.starts_with("/conclave.v1.TransactionService/") ||
-                                 name.starts_with("/conclave.v1.MetadataService/");
-  if (is_administrative && request.size() > kMaxAdministrativeBytes) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("a request to ", method, " may have at most ", kMaxAdministrativeBytes,
-                     " bytes; send several smaller requests"));
-  }
-  if (!budget) return FairBudget::Reservation();
-  return RequestAccount(*budget, client).ReserveForCall(method, request, type);
 }
 
 StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,

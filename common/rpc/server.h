@@ -15,6 +15,7 @@
 #include "common/clock/clock.h"
 #include "common/error/error.h"
 #include "common/executor/executor.h"
+#include "common/rpc/any_method.h"
 #include "common/rpc/client.h"
 #include "common/rpc/gate.h"
 #include "common/rpc/guarded_call.h"
@@ -50,8 +51,6 @@ namespace conclave {
 // and the servers that use it, only after the executors have stopped.
 class MethodTable {
  public:
-  template <class Request, class Response>
-  using Handler = std::function<void(Request, RequestContext, Responder<Response>)>;
   template <class In, class Out>
   using Acceptor = std::function<void(std::unique_ptr<TypedServerStream<In, Out>>)>;
 
@@ -82,36 +81,18 @@ class MethodTable {
   void SetGate(std::shared_ptr<Gate> gate) { gate_ = std::move(gate); }
   Gate& gate() const { return *gate_; }
 
-  template <class Request, class Response>
-  void Unary(const Method<Request, Response>& method, Executor& executor,
-             Handler<Request, Response> handle, CheckedBy checked_by = CheckedBy::kThisNode) {
-    CheckTypes(method.name, Request::descriptor(), Response::descriptor());
-    const auto rule = RuleOf(method.name, checked_by);
-    Handler<Request, Response> guarded = [rule, &executor, handle = std::move(handle)](
-                                             Request request, RequestContext context,
-                                             Responder<Response> respond) {
-      RunGuarded(rule->access(), executor, handle, std::move(request), std::move(context),
-                 std::move(respond));
-    };
-    auto operation = std::make_shared<Handler<Request, Response>>(
-        Counted(executor.clock(), StatisticsOf(method.name), std::move(guarded)));
-    Add(method.name,
-        {operation, &executor, rule,
-         [operation, name = method.name, budget = BudgetOf(*rule)](const Listener& listener) {
-           return UnaryAcceptor(
-               [operation, name, budget, listener](Buffer bytes, RequestContext context,
-                                                   std::shared_ptr<UnaryAnswer> answer) {
-                 auto memory = ReserveForCall(budget, name, bytes, *Request::descriptor(), context);
-                 if (!memory.ok()) return answer->Finish(memory.status());
-                 Request request;
-                 if (!ParseFromBuffer(bytes, &request))
-                   return answer->Finish(MalformedMessage(name));
-                 (*operation)(
-                     std::move(request), std::move(context),
-                     AnswerWith<Response>(std::move(answer), listener.hints, *std::move(memory)));
-               });
-         }});
+  // Registers a unary method. `handle` takes a Request, a RequestContext and a Responder<Response>.
+  template <class Request, class Response, class Handle>
+  void Unary(const Method<Request, Response>& method, Executor& executor, Handle handle) {
+    AnyUnary(method, executor,
+             [handle = std::move(handle)](AnyMessage&& request, RequestContext&& context,
+                                          AnyResponder&& respond) mutable {
+               handle(request.Take<Request>(), std::move(context),
+                      Responder<Response>(std::move(respond)));
+             });
   }
+  void AnyUnary(const AnyMethod& method, Executor& executor, AnyHandler handle,
+                CheckedBy checked_by = CheckedBy::kThisNode);
 
   template <class In, class Out>
   void Stream(const Method<In, Out>& method, Executor& executor, Acceptor<In, Out> accept) {
@@ -138,22 +119,14 @@ class MethodTable {
   // Executes an operation. `done` is called once, from any thread. The operation may run on the
   // calling thread before this returns (see LendingScope), so the caller must hold no lock. Hints
   // in the response have the addresses of the default listener.
-  template <class Request, class Response>
+  template <class Request, class Response, class Done>
   void Call(const Method<Request, Response>& method, Request request, RequestContext context,
-            typename Responder<Response>::Done done) const {
-    const Entry& entry = FindEntry(method.name, context);
-    auto& operation = OperationOf<Handler<Request, Response>>(entry);
-    context.guard = gate_->GuardOf(*entry.rule, context);
-    const LendingScope lending(*entry.executor);
-    Responder<Response> respond(std::move(done));
-    if (scope_ == Scope::kRequests) {
-      return entry.executor->Post(
-          TaskOf(operation, std::move(request), std::move(context), std::move(respond)));
-    }
-    if (!entry.executor->TryPost(
-            TaskOf(operation, std::move(request), std::move(context), respond)))
-      respond(MakeError(v1::OVERLOADED, "too many requests are waiting; try again later"));
+            Done done) const {
+    CallAny(method.name, AnyMessage::Of(std::move(request)), std::move(context),
+            RespondTo<Response>(std::move(done)));
   }
+  void CallAny(const char* method, AnyMessage request, RequestContext context,
+               AnyResponder respond) const;
 
   // Returns the executor on which the operation of a client's stream runs.
   Executor& ExecutorOf(const char* method, const RequestContext& client) const {
@@ -204,7 +177,7 @@ class MethodTable {
   using StreamOperation =
       std::function<void(std::unique_ptr<TypedServerStream<In, Out>>, RequestContext)>;
   struct Entry {
-    // Holds a std::shared_ptr to a Handler or a StreamOperation.
+    // Holds a std::shared_ptr to an AnyHandler or a StreamOperation.
     std::any operation;
     Executor* executor = nullptr;
     std::shared_ptr<const MethodRule> rule;
@@ -270,57 +243,12 @@ class MethodTable {
     bool is_refused_ = false;
   };
 
-  // Returns a handler that calls `handle` and counts each request when its response is sent.
-  template <class Request, class Response>
-  static Handler<Request, Response> Counted(const Clock& clock,
-                                            std::shared_ptr<MethodStatistics> statistics,
-                                            Handler<Request, Response> handle) {
-    return [&clock, statistics = std::move(statistics), handle = std::move(handle)](
-               Request request, RequestContext context, Responder<Response> respond) {
-      const MonotonicTime start = clock.Now();
-      handle(std::move(request), std::move(context),
-             Responder<Response>([&clock, statistics, start, respond = std::move(respond)](
-                                     absl::StatusOr<Response> response) mutable {
-               statistics->Finished(clock.Now() - start, ErrorCodeOf(response.status()));
-               respond(std::move(response));
-             }));
-    };
-  }
-
   // Returns an acceptor that identifies the client and applies `rule` before any message is read.
   StreamAcceptor Admitting(std::shared_ptr<const MethodRule> rule, const std::string& listener,
                            Executor& executor, AdmittedAcceptor accept) const;
   std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by) const;
   // Returns nullopt for the methods that only nodes call. Clients must not crowd those out.
   std::optional<FairBudget> BudgetOf(const MethodRule& rule) const;
-  // Checks the size of a unary request before it is parsed, and reserves its memory.
-  static absl::StatusOr<FairBudget::Reservation> ReserveForCall(
-      const std::optional<FairBudget>& budget, const char* method, const Buffer& request,
-      const google::protobuf::Descriptor& type, const RequestContext& client);
-
-  template <class Request, class Response>
-  static Executor::Task TaskOf(Handler<Request, Response>& operation, Request request,
-                               RequestContext context, Responder<Response> respond) {
-    return [&operation, request = std::move(request), context = std::move(context),
-            respond = std::move(respond)]() mutable {
-      operation(std::move(request), std::move(context), std::move(respond));
-    };
-  }
-
-  template <class Response>
-  static Responder<Response> AnswerWith(std::shared_ptr<UnaryAnswer> answer,
-                                        std::shared_ptr<const HintRewriter> hints,
-                                        FairBudget::Reservation memory) {
-    return Responder<Response>([answer = std::move(answer), hints = std::move(hints),
-                                memory = std::move(memory)](absl::StatusOr<Response> response) {
-      if (!response.ok()) {
-        return answer->Finish(hints == nullptr ? response.status()
-                                               : hints->Rewritten(response.status()));
-      }
-      if (hints != nullptr) hints->Rewrite(*response);
-      answer->Reply(SerializeToBuffer(*response));
-    });
-  }
 
   // Ends the process if the method constant has other message types than the service in the .proto
   // file.

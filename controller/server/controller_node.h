@@ -135,26 +135,29 @@ class ControllerNode : private raft::RaftListener {
   // controller does not continue.
   absl::Status CheckCaller(const std::string& cluster_id, const RequestContext& context) const;
 
+  using AnyChange = absl::StatusOr<Change<AnyMessage>>;
+
   // Appends the batches of a change and answers the request once they are committed. If `change` is
   // an error or has no batches, the answer waits until all earlier entries are committed and a
   // majority has confirmed that this controller is still the leader.
-  template <class Response>
-  void Answer(absl::StatusOr<Change<Response>> change, Responder<Response> respond);
+  void Answer(AnyChange change, AnyResponder respond);
   // Like Answer(), but first prepares the leaders that the change replaces. It may call `plan`
   // twice.
-  template <class Response>
-  void AnswerAfterHandovers(std::function<absl::StatusOr<Change<Response>>()> plan,
-                            Responder<Response> respond);
+  void AnswerAfterHandovers(std::function<AnyChange()> plan, AnyResponder respond);
   // Adds a method that changes metadata. `handle` is called only if this controller is active and
   // fewer than kMaxPendingRequests requests are waiting.
-  template <class Request, class Response>
-  void AddChangeMethod(MethodTable& table, const Method<Request, Response>& method,
-                       std::function<absl::StatusOr<Change<Response>>(const Request&, Now)> handle);
+  // It takes the request and the time, and returns an absl::StatusOr<Change<Response>>.
+  template <class Request, class Response, class Handle>
+  void AddChangeMethod(MethodTable& table, const Method<Request, Response>& method, Handle handle);
+  void AddAnyChangeMethod(MethodTable& table, const AnyMethod& method,
+                          std::function<AnyChange(AnyMessage, Permissions&)> plan);
   // Adds a method that reads committed metadata. The controller answers only after a majority has
   // confirmed that it is still the leader, so the answer is never outdated.
-  template <class Request, class Response>
-  void AddReadMethod(MethodTable& table, const Method<Request, Response>& method,
-                     std::function<absl::StatusOr<Response>(const Request&)> read);
+  // `read` takes the request, and returns an absl::StatusOr<Response>.
+  template <class Request, class Response, class Read>
+  void AddReadMethod(MethodTable& table, const Method<Request, Response>& method, Read read);
+  void AddAnyReadMethod(MethodTable& table, const AnyMethod& method,
+                        std::function<absl::StatusOr<AnyMessage>(AnyMessage, Permissions&)> read);
 
   // Adds a method of quorum_requests.h. It runs one heartbeat after the request has arrived, so
   // that it notices a controller that has just died.

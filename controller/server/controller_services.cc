@@ -2,7 +2,6 @@
 // its answer may be sent.
 #include <algorithm>
 #include <set>
-#include <type_traits>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -46,15 +45,22 @@ v1::BrokerHistory HistoryOf(const RequestContext& context) {
   return history;
 }
 
-// True for the requests that can replace a working leader without its knowledge.
-template <class Request>
-constexpr bool kPlansElections = std::is_same_v<Request, v1::ElectLeadersRequest> ||
-                                 std::is_same_v<Request, v1::ReassignPartitionsRequest>;
+// Returns true if the request can replace a working leader without its knowledge.
+bool PlansElections(AnyMessage& request) {
+  return request.As<v1::ElectLeadersRequest>() != nullptr ||
+         request.As<v1::ReassignPartitionsRequest>() != nullptr;
+}
+
+template <class Response>
+absl::StatusOr<Change<AnyMessage>> ToAnyChange(absl::StatusOr<Change<Response>> change) {
+  if (!change.ok()) return change.status();
+  return Change<AnyMessage>{std::move(change->batches),
+                            AnyMessage::Of(std::move(change->response))};
+}
 
 }  // namespace
 
-template <class Response>
-void ControllerNode::Answer(absl::StatusOr<Change<Response>> change, Responder<Response> respond) {
+void ControllerNode::Answer(AnyChange change, AnyResponder respond) {
   if (!core_.active()) return respond(NotController());
   // A client may ask for something that the feature level does not allow yet.
   if (const absl::Status admitted =
@@ -69,7 +75,8 @@ void ControllerNode::Answer(absl::StatusOr<Change<Response>> change, Responder<R
   }
   const MetadataPosition newest = LastPosition();
   const bool changes = change.ok() && !change->batches.empty();
-  if (changes) CompleteResponse(newest.index, change->response);
+  if (auto* registered = changes ? change->response.As<v1::RegisterBrokerResponse>() : nullptr)
+    CompleteResponse(newest.index, *registered);
   PendingReplies::Release release = [change = std::move(change),
                                      respond = std::move(respond)](absl::Status committed) mutable {
     if (!committed.ok()) return respond(committed);
@@ -94,15 +101,13 @@ void ControllerNode::Answer(absl::StatusOr<Change<Response>> change, Responder<R
   ArmCoreTimer();
 }
 
-template <class Response>
-void ControllerNode::AnswerAfterHandovers(std::function<absl::StatusOr<Change<Response>>()> plan,
-                                          Responder<Response> respond) {
-  absl::StatusOr<Change<Response>> first = plan();
+void ControllerNode::AnswerAfterHandovers(std::function<AnyChange()> plan, AnyResponder respond) {
+  AnyChange first = plan();
   if (!first.ok() || Handovers::Find(core_.speculative(), first->batches).empty())
     return Answer(std::move(first), std::move(respond));
   const auto finish = [this, plan, respond](const Handovers& handovers) {
-    if (!core_.active()) return Answer<Response>(NotController(), respond);
-    absl::StatusOr<Change<Response>> change = plan();
+    if (!core_.active()) return Answer(NotController(), respond);
+    AnyChange change = plan();
     const absl::Status ready =
         change.ok() ? handovers.CheckForOperator(core_.speculative(), change->batches)
                     : change.status();
@@ -130,14 +135,12 @@ absl::Status ControllerNode::CheckCaller(const std::string& cluster_id,
   return CheckSameHistory(core_.committed(), HistoryOf(context));
 }
 
-template <class Request, class Response>
-void ControllerNode::AddChangeMethod(
-    MethodTable& table, const Method<Request, Response>& method,
-    std::function<absl::StatusOr<Change<Response>>(const Request&, controller::Now)> handle) {
-  table.Unary<Request, Response>(
+void ControllerNode::AddAnyChangeMethod(MethodTable& table, const AnyMethod& method,
+                                        std::function<AnyChange(AnyMessage, Permissions&)> plan) {
+  table.AnyUnary(
       method, executor_,
-      [this, handle = std::move(handle)](Request request, RequestContext context,
-                                         Responder<Response> respond) {
+      [this, plan = std::move(plan)](AnyMessage request, RequestContext context,
+                                     AnyResponder respond) {
         if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
@@ -147,97 +150,107 @@ void ControllerNode::AddChangeMethod(
               absl::StrCat("controller ", config_.node_id.value(), " has ", kMaxPendingRequests,
                            " changes waiting to be committed; retry in a moment")));
         }
-        const auto plan = [this, handle, guard = context.guard](Request asked) {
-          Screened<Response> screened;
-          if constexpr (requires { ScreenTopics(core_.speculative(), *guard, asked); }) {
-            screened = ScreenTopics(core_.speculative(), *guard, asked);
-          }
-          absl::StatusOr<Change<Response>> change =
-              screened.denies_all ? Change<Response>() : handle(asked, Now());
-          if (change.ok() && screened.add_denials) screened.add_denials(change->response);
-          return change;
-        };
-        if constexpr (kPlansElections<Request>) {
-          AnswerAfterHandovers<Response>([plan, request] { return plan(request); },
-                                         std::move(respond));
-        } else {
-          Answer(plan(std::move(request)), std::move(respond));
-        }
+        if (!PlansElections(request))
+          return Answer(plan(std::move(request), *context.guard), std::move(respond));
+        AnswerAfterHandovers(
+            [plan, request, guard = context.guard] { return plan(request, *guard); },
+            std::move(respond));
       });
 }
 
-template <class Request, class Response>
-void ControllerNode::AddReadMethod(MethodTable& table, const Method<Request, Response>& method,
-                                   std::function<absl::StatusOr<Response>(const Request&)> read) {
-  table.Unary<Request, Response>(
+template <class Request, class Response, class Handle>
+void ControllerNode::AddChangeMethod(MethodTable& table, const Method<Request, Response>& method,
+                                     Handle handle) {
+  AddAnyChangeMethod(table, method, [this, handle](AnyMessage message, Permissions& permissions) {
+    Request request = message.Take<Request>();
+    if constexpr (requires { ScreenTopics(core_.speculative(), permissions, request); }) {
+      const Screened<Response> screened = ScreenTopics(core_.speculative(), permissions, request);
+      absl::StatusOr<Change<Response>> change = Change<Response>();
+      if (!screened.denies_all) change = handle(request, Now());
+      if (change.ok() && screened.add_denials) screened.add_denials(change->response);
+      return ToAnyChange(std::move(change));
+    } else {
+      return ToAnyChange<Response>(handle(request, Now()));
+    }
+  });
+}
+
+void ControllerNode::AddAnyReadMethod(
+    MethodTable& table, const AnyMethod& method,
+    std::function<absl::StatusOr<AnyMessage>(AnyMessage, Permissions&)> read) {
+  table.AnyUnary(
       method, executor_,
-      [this, read = std::move(read)](Request request, RequestContext context,
-                                     Responder<Response> respond) {
+      [this, read = std::move(read)](AnyMessage request, RequestContext context,
+                                     AnyResponder respond) {
         if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok()) {
           return respond(ours);
         }
         ReleaseOnceConfirmed([read, request = std::move(request), guard = context.guard,
                               respond = std::move(respond)](absl::Status current) mutable {
           if (!current.ok()) return respond(current);
-          absl::StatusOr<Response> response = read(request);
-          if constexpr (requires { HideTopics(*guard, request, *response); }) {
-            if (response.ok()) HideTopics(*guard, request, *response);
-          }
-          respond(std::move(response));
+          respond(read(std::move(request), *guard));
         });
       });
 }
 
+template <class Request, class Response, class Read>
+void ControllerNode::AddReadMethod(MethodTable& table, const Method<Request, Response>& method,
+                                   Read read) {
+  AddAnyReadMethod(
+      table, method,
+      [read](AnyMessage message, Permissions& permissions) -> absl::StatusOr<AnyMessage> {
+        const Request request = message.Take<Request>();
+        absl::StatusOr<Response> response = read(request);
+        if (!response.ok()) return response.status();
+        if constexpr (requires { HideTopics(permissions, request, *response); })
+          HideTopics(permissions, request, *response);
+        return AnyMessage::Of(*std::move(response));
+      });
+}
+
 void ControllerNode::AddAdminMethods(MethodTable& table) {
-  AddChangeMethod<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
-      table, admin_methods::kCreateTopics,
-      [this](const v1::CreateTopicsRequest& request, controller::Now now) {
-        return core_.CreateTopics(request, Requester::kUser, now);
-      });
-  AddChangeMethod<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
-      table, controller_methods::kCreateInternalTopics,
-      [this](const v1::CreateTopicsRequest& request, controller::Now now) {
-        return core_.CreateTopics(request, Requester::kCluster, now);
-      });
-  AddChangeMethod<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      table, admin_methods::kDeleteTopics,
-      [this](const v1::DeleteTopicsRequest& request, controller::Now now) {
-        return core_.DeleteTopics(request, Requester::kUser, now);
-      });
-  AddChangeMethod<v1::CreatePartitionsRequest, v1::CreatePartitionsResponse>(
-      table, admin_methods::kCreatePartitions,
-      [this](const v1::CreatePartitionsRequest& request, controller::Now now) {
-        return core_.CreatePartitions(request, now);
-      });
-  AddChangeMethod<v1::ReassignPartitionsRequest, v1::ReassignPartitionsResponse>(
-      table, admin_methods::kReassignPartitions,
-      [this](const v1::ReassignPartitionsRequest& request, controller::Now now) {
-        return core_.ReassignPartitions(request, now);
-      });
-  AddChangeMethod<v1::UnregisterBrokerRequest, v1::UnregisterBrokerResponse>(
+  AddChangeMethod(table, admin_methods::kCreateTopics,
+                  [this](const v1::CreateTopicsRequest& request, controller::Now now) {
+                    return core_.CreateTopics(request, Requester::kUser, now);
+                  });
+  AddChangeMethod(table, controller_methods::kCreateInternalTopics,
+                  [this](const v1::CreateTopicsRequest& request, controller::Now now) {
+                    return core_.CreateTopics(request, Requester::kCluster, now);
+                  });
+  AddChangeMethod(table, admin_methods::kDeleteTopics,
+                  [this](const v1::DeleteTopicsRequest& request, controller::Now now) {
+                    return core_.DeleteTopics(request, Requester::kUser, now);
+                  });
+  AddChangeMethod(table, admin_methods::kCreatePartitions,
+                  [this](const v1::CreatePartitionsRequest& request, controller::Now now) {
+                    return core_.CreatePartitions(request, now);
+                  });
+  AddChangeMethod(table, admin_methods::kReassignPartitions,
+                  [this](const v1::ReassignPartitionsRequest& request, controller::Now now) {
+                    return core_.ReassignPartitions(request, now);
+                  });
+  AddChangeMethod(
       table, admin_methods::kUnregisterBroker,
       [this](const v1::UnregisterBrokerRequest& request,
              controller::Now now) -> absl::StatusOr<Change<v1::UnregisterBrokerResponse>> {
         ASSIGN_OR_RETURN(auto change, core_.UnregisterBroker(BrokerId(request.broker_id()), now));
         return Change<v1::UnregisterBrokerResponse>{std::move(change.batches), {}};
       });
-  AddChangeMethod<v1::AlterConfigsRequest, v1::AlterConfigsResponse>(
-      table, admin_methods::kAlterConfigs,
-      [this](const v1::AlterConfigsRequest& request, controller::Now now) {
-        return core_.AlterConfigs(request, now);
-      });
-  AddChangeMethod<v1::ElectLeadersRequest, v1::ElectLeadersResponse>(
-      table, admin_methods::kElectLeaders,
-      [this](const v1::ElectLeadersRequest& request, controller::Now now) {
-        return core_.ElectLeaders(request, now);
-      });
-  AddReadMethod<v1::DescribeTopicsRequest, v1::DescribeTopicsResponse>(
-      table, admin_methods::kDescribeTopics, [this](const v1::DescribeTopicsRequest& request) {
-        return DescribeTopics(core_.committed(), request, core_.reports());
-      });
-  AddReadMethod<v1::DescribeClusterRequest, v1::DescribeClusterResponse>(
-      table, admin_methods::kDescribeCluster,
-      [this](const v1::DescribeClusterRequest&) { return DescribeCluster(core_.committed()); });
+  AddChangeMethod(table, admin_methods::kAlterConfigs,
+                  [this](const v1::AlterConfigsRequest& request, controller::Now now) {
+                    return core_.AlterConfigs(request, now);
+                  });
+  AddChangeMethod(table, admin_methods::kElectLeaders,
+                  [this](const v1::ElectLeadersRequest& request, controller::Now now) {
+                    return core_.ElectLeaders(request, now);
+                  });
+  AddReadMethod(table, admin_methods::kDescribeTopics,
+                [this](const v1::DescribeTopicsRequest& request) {
+                  return DescribeTopics(core_.committed(), request, core_.reports());
+                });
+  AddReadMethod(table, admin_methods::kDescribeCluster, [this](const v1::DescribeClusterRequest&) {
+    return DescribeCluster(core_.committed());
+  });
 }
 
 template <class Request, class Response>
@@ -288,56 +301,49 @@ void ControllerNode::AddQuorumMethods(MethodTable& table) {
 void ControllerNode::AddSecurityMethods(MethodTable& table) {
   const auto next = [this] { return core_.speculative().security(); };
   const auto committed = [this] { return core_.committed().security(); };
-  AddChangeMethod<v1::AlterUsersRequest, v1::AlterUsersResponse>(
-      table, security_methods::kAlterUsers,
-      [next](const v1::AlterUsersRequest& request, controller::Now now) {
-        return AlterUsers(*next().users, request, security::CredentialOf, now);
-      });
-  AddChangeMethod<v1::CreateAclsRequest, v1::CreateAclsResponse>(
-      table, security_methods::kCreateAcls,
-      [next](const v1::CreateAclsRequest& request, controller::Now now) {
-        return CreateAcls(*next().acls, request, now);
-      });
-  AddChangeMethod<v1::DeleteAclsRequest, v1::DeleteAclsResponse>(
-      table, security_methods::kDeleteAcls,
-      [next](const v1::DeleteAclsRequest& request, controller::Now now) {
-        return DeleteAcls(*next().acls, request, now);
-      });
-  AddChangeMethod<v1::AlterQuotasRequest, v1::AlterQuotasResponse>(
-      table, security_methods::kAlterQuotas,
-      [next](const v1::AlterQuotasRequest& request, controller::Now now) {
-        return AlterQuotas(*next().quotas, request, now);
-      });
-  AddReadMethod<v1::DescribeUsersRequest, v1::DescribeUsersResponse>(
+  AddChangeMethod(table, security_methods::kAlterUsers,
+                  [next](const v1::AlterUsersRequest& request, controller::Now now) {
+                    return AlterUsers(*next().users, request, security::CredentialOf, now);
+                  });
+  AddChangeMethod(table, security_methods::kCreateAcls,
+                  [next](const v1::CreateAclsRequest& request, controller::Now now) {
+                    return CreateAcls(*next().acls, request, now);
+                  });
+  AddChangeMethod(table, security_methods::kDeleteAcls,
+                  [next](const v1::DeleteAclsRequest& request, controller::Now now) {
+                    return DeleteAcls(*next().acls, request, now);
+                  });
+  AddChangeMethod(table, security_methods::kAlterQuotas,
+                  [next](const v1::AlterQuotasRequest& request, controller::Now now) {
+                    return AlterQuotas(*next().quotas, request, now);
+                  });
+  AddReadMethod(
       table, security_methods::kDescribeUsers,
       [committed](const v1::DescribeUsersRequest&) { return DescribeUsers(*committed().users); });
-  AddReadMethod<v1::DescribeAclsRequest, v1::DescribeAclsResponse>(
-      table, security_methods::kDescribeAcls, [committed](const v1::DescribeAclsRequest& request) {
-        return DescribeAcls(*committed().acls, request);
-      });
-  AddReadMethod<v1::ExplainAccessRequest, v1::ExplainAccessResponse>(
-      table, security_methods::kExplainAccess,
-      [committed](const v1::ExplainAccessRequest& request) {
-        return ExplainAccess(*committed().acls, request);
-      });
-  AddReadMethod<v1::DescribeQuotasRequest, v1::DescribeQuotasResponse>(
-      table, security_methods::kDescribeQuotas, [committed](const v1::DescribeQuotasRequest&) {
-        return DescribeQuotas(*committed().quotas);
-      });
+  AddReadMethod(table, security_methods::kDescribeAcls,
+                [committed](const v1::DescribeAclsRequest& request) {
+                  return DescribeAcls(*committed().acls, request);
+                });
+  AddReadMethod(table, security_methods::kExplainAccess,
+                [committed](const v1::ExplainAccessRequest& request) {
+                  return ExplainAccess(*committed().acls, request);
+                });
+  AddReadMethod(table, security_methods::kDescribeQuotas,
+                [committed](const v1::DescribeQuotasRequest&) {
+                  return DescribeQuotas(*committed().quotas);
+                });
 }
 
 void ControllerNode::AddBalanceMethods(MethodTable& table) {
-  AddChangeMethod<v1::AlterConfigsRequest, v1::AlterConfigsResponse>(
-      table, admin_methods::kAlterBrokerConfigs,
-      [this](const v1::AlterConfigsRequest& request, controller::Now now) {
-        return AlterBrokerConfigs(core_.speculative(), request, now);
-      });
-  AddChangeMethod<v1::AlterBalanceRequest, v1::AlterBalanceResponse>(
-      table, admin_methods::kAlterBalance,
-      [this](const v1::AlterBalanceRequest& request, controller::Now now) {
-        balancer_.Wake();
-        return AlterBalance(core_.speculative(), request, now);
-      });
+  AddChangeMethod(table, admin_methods::kAlterBrokerConfigs,
+                  [this](const v1::AlterConfigsRequest& request, controller::Now now) {
+                    return AlterBrokerConfigs(core_.speculative(), request, now);
+                  });
+  AddChangeMethod(table, admin_methods::kAlterBalance,
+                  [this](const v1::AlterBalanceRequest& request, controller::Now now) {
+                    balancer_.Wake();
+                    return AlterBalance(core_.speculative(), request, now);
+                  });
   table.Unary<v1::GetBalanceRequest, v1::GetBalanceResponse>(
       admin_methods::kGetBalance, executor_,
       [this](const v1::GetBalanceRequest& request, const RequestContext& context,
@@ -345,9 +351,8 @@ void ControllerNode::AddBalanceMethods(MethodTable& table) {
         if (absl::Status ours = CheckCaller(request.cluster_id(), context); !ours.ok())
           return respond(ours);
         balancer_.Describe([this, respond](absl::StatusOr<v1::GetBalanceResponse> status) {
-          if (!status.ok()) return Answer<v1::GetBalanceResponse>(status.status(), respond);
-          Answer<v1::GetBalanceResponse>(Change<v1::GetBalanceResponse>{{}, *std::move(status)},
-                                         respond);
+          if (!status.ok()) return Answer(status.status(), respond);
+          Answer(Change<AnyMessage>{{}, AnyMessage::Of(*std::move(status))}, respond);
         });
       });
   table.Unary<v1::DecommissionBrokerRequest, v1::DecommissionBrokerResponse>(
@@ -362,21 +367,21 @@ void ControllerNode::AddBalanceMethods(MethodTable& table) {
 
 void ControllerNode::DecommissionBroker(const v1::DecommissionBrokerRequest& request,
                                         Responder<v1::DecommissionBrokerResponse> respond) {
-  using Response = v1::DecommissionBrokerResponse;
   const MetadataImage& image = core_.speculative();
   const absl::StatusOr<Decommission> goal = ReadDecommission(image, request);
   if (goal.ok() && request.cancel())
-    return AnswerAfterHandovers<Response>(
-        [this, request]() -> absl::StatusOr<Change<Response>> {
+    return AnswerAfterHandovers(
+        [this, request]() -> AnyChange {
           ASSIGN_OR_RETURN(const auto current, ReadDecommission(core_.speculative(), request));
-          return CancelDecommission(core_.speculative(), current, Now());
+          return ToAnyChange<v1::DecommissionBrokerResponse>(
+              CancelDecommission(core_.speculative(), current, Now()));
         },
         respond);
   const auto begin = [this, respond](const absl::StatusOr<Decommission>& checked) {
-    if (!checked.ok()) return Answer<Response>(checked.status(), respond);
-    if (!core_.active()) return Answer<Response>(NotController(), respond);
+    if (!checked.ok()) return Answer(checked.status(), respond);
+    if (!core_.active()) return Answer(NotController(), respond);
     balancer_.Wake();
-    Answer(BeginDecommission(core_.speculative(), *checked, Now()), respond);
+    Answer(ToAnyChange(BeginDecommission(core_.speculative(), *checked, Now())), respond);
   };
   if (!goal.ok() || image.balance().IsDecommissioned(goal->broker, goal->directory))
     return begin(goal);
@@ -460,10 +465,10 @@ void ControllerNode::UpgradeCluster(const v1::UpgradeClusterRequest& request,
                                                 const ControllerAnswers& controllers) mutable {
                 if (!core_.active()) return respond(NotController());
                 const MetadataImage& image = core_.speculative();
-                Answer(
-                    PlanUpgradeStep(image, ListNodeVersions(image, members(), brokers, controllers),
-                                    request, Now()),
-                    std::move(respond));
+                Answer(ToAnyChange(PlanUpgradeStep(
+                           image, ListNodeVersions(image, members(), brokers, controllers), request,
+                           Now())),
+                       std::move(respond));
               });
 }
 
@@ -520,21 +525,18 @@ void ControllerNode::CheckStop(const v1::CheckStopRequest& request,
 }
 
 void ControllerNode::AddControllerMethods(MethodTable& table) {
-  AddChangeMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
-      table, controller_methods::kRegisterBroker,
-      [this](const v1::RegisterBrokerRequest& request, controller::Now now) {
-        return core_.RegisterBroker(request, now);
-      });
-  AddChangeMethod<v1::AlterPartitionRequest, v1::AlterPartitionResponse>(
-      table, controller_methods::kAlterPartition,
-      [this](const v1::AlterPartitionRequest& request, controller::Now now) {
-        return core_.AlterPartition(request, now);
-      });
-  AddChangeMethod<v1::AllocateProducerIdsRequest, v1::AllocateProducerIdsResponse>(
-      table, controller_methods::kAllocateProducerIds,
-      [this](const v1::AllocateProducerIdsRequest& request, controller::Now now) {
-        return core_.AllocateProducerIds(request, now);
-      });
+  AddChangeMethod(table, controller_methods::kRegisterBroker,
+                  [this](const v1::RegisterBrokerRequest& request, controller::Now now) {
+                    return core_.RegisterBroker(request, now);
+                  });
+  AddChangeMethod(table, controller_methods::kAlterPartition,
+                  [this](const v1::AlterPartitionRequest& request, controller::Now now) {
+                    return core_.AlterPartition(request, now);
+                  });
+  AddChangeMethod(table, controller_methods::kAllocateProducerIds,
+                  [this](const v1::AllocateProducerIdsRequest& request, controller::Now now) {
+                    return core_.AllocateProducerIds(request, now);
+                  });
   table.Stream<v1::BrokerHeartbeat, v1::BrokerHeartbeatReply>(
       controller_methods::kBrokerSession, executor_,
       [this](std::unique_ptr<BrokerSessions::Stream> stream) {

@@ -7,6 +7,20 @@
 
 namespace conclave::kafka {
 
+void Exchange::CallAny(const char* method, AnyMessage request, Duration timeout,
+                       AnyResponder::Done done) {
+  Executor& executor = environment().executor;
+  RequestContext context = TakeContext();
+  context.deadline = executor.clock().Now() + timeout;
+  AnyResponder respond([&executor, done = std::move(done),
+                        memory = memory_](absl::StatusOr<AnyMessage> response) mutable {
+    executor.Post([done = std::move(done), response = std::move(response)]() mutable {
+      done(std::move(response));
+    });
+  });
+  environment().methods.CallAny(method, std::move(request), std::move(context), std::move(respond));
+}
+
 Future<bool> Exchange::Pause(Duration duration) {
   const Future<bool>::Promise over;
   environment().executor.PostAfter(duration, [over] { over.Set(true); });

@@ -23,6 +23,7 @@
 #include "common/kafka/error_code.h"
 #include "common/rpc/method.h"
 #include "common/rpc/request_context.h"
+#include "common/rpc/responder.h"
 #include "common/types/time.h"
 #include "conclave/v1/errors.pb.h"
 
@@ -77,16 +78,10 @@ class Exchange {
   Future<absl::StatusOr<Response>> Call(const Method<Request, Response>& method, Request request,
                                         Duration timeout = kDefaultTimeout) {
     const typename Future<absl::StatusOr<Response>>::Promise promise;
-    Executor& executor = environment().executor;
-    RequestContext context = TakeContext();
-    context.deadline = executor.clock().Now() + timeout;
-    environment().methods.Call(
-        method, std::move(request), std::move(context),
-        [&executor, promise, memory = memory_](absl::StatusOr<Response> response) {
-          executor.Post([promise, response = std::move(response)]() mutable {
-            promise.Set(std::move(response));
-          });
-        });
+    CallAny(method.name, AnyMessage::Of(std::move(request)), timeout,
+            [promise](absl::StatusOr<AnyMessage>&& response) {
+              promise.Set(TakeResponse<Response>(response));
+            });
     return promise.future();
   }
   // Returns the context for an operation. The first one also gets the request's share of memory.
@@ -132,6 +127,9 @@ class Exchange {
   const absl::Status& close_reason() const { return close_reason_; }
 
  private:
+  // `done` is called on the executor of the connection.
+  void CallAny(const char* method, AnyMessage request, Duration timeout, AnyResponder::Done done);
+
   ConnectionState& connection_;
   RequestContext context_;
   const int16_t version_;

@@ -15,8 +15,7 @@ namespace conclave::kafka {
 // Future<T>. Such a coroutine starts at once, and can wait for other futures with `co_await`.
 // Destroying the future destroys its coroutine, which must not be running then.
 //
-// Take the arguments of a coroutine by value, unless its caller awaits it at once. Do not write
-// braced initializers or lambdas inside a `co_await` expression: GCC 12 destroys them twice.
+// Take the arguments of a coroutine by value, unless its caller awaits it at once.
 //
 // Not thread-safe; use a future and its promise on one executor.
 template <class T>
@@ -67,9 +66,7 @@ class [[nodiscard]] Future {
     Future* future;
 
     bool await_ready() const { return future->is_ready(); }
-    void await_suspend(std::coroutine_handle<> waiting) {
-      future->OnReady([waiting] { waiting.resume(); });
-    }
+    void await_suspend(std::coroutine_handle<> waiting) { future->OnReady(waiting); }
     T await_resume() { return future->Take(); }
   };
   Awaiter operator co_await() { return Awaiter{this}; }

@@ -25,7 +25,7 @@ class OffsetListingTest : public FetchTest {
     request.add_partitions()->set_timestamp_ms(timestamp_ms);
     listing_ =
         std::make_unique<OffsetListing>(context_, request, RequestContext(),
-                                        Responder<v1::ListOffsetsResponse>([this](auto response) {
+                                        RespondTo<v1::ListOffsetsResponse>([this](auto response) {
                                           if (response.ok()) result_ = response->partitions(0);
                                         }),
                                         [this] { listing_.reset(); });

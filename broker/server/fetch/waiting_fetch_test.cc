@@ -24,7 +24,7 @@ class WaitingFetchTest : public FetchTest, public testing::WithParamInterface<si
     response_.reset();
     fetch_ = std::make_unique<WaitingFetch>(
         context_, std::move(request), RequestContext{.deadline = world_.clock.Now() + time_limit},
-        first_, Responder<fetch_methods::FetchResponse>([this](auto response) {
+        first_, RespondTo<fetch_methods::FetchResponse>([this](auto response) {
           if (response.ok()) response_ = *std::move(response);
         }),
         [this] { fetch_.reset(); });

@@ -1,5 +1,8 @@
 #include "broker/server/routing/router.h"
 
+#include <glog/logging.h>
+#include <google/protobuf/descriptor.h>
+
 #include <utility>
 
 #include "broker/server/routing/fetch_limits.h"
@@ -18,22 +21,22 @@ namespace conclave::broker {
 
 namespace {
 
-template <class Response>
-auto PassTo(const Responder<Response>& responder) {
-  return [respond = responder](absl::StatusOr<Response> response) mutable {
-    respond(std::move(response));
-  };
+// Returns the field of a request that says which coordinator must get it.
+const google::protobuf::FieldDescriptor& CoordinatorKeyOf(const AnyMethod& method) {
+  const google::protobuf::Descriptor& request = *method.request.prototype->GetDescriptor();
+  for (const char* name : {"group", "transactional_id", "producer_id"}) {
+    if (const auto* field = request.FindFieldByName(name)) return *field;
+  }
+  LOG(FATAL) << "the request of " << method.name << " names no group and no transaction";
 }
 
-template <class Request>
-int ShardOfCoordinator(const ShardFinder& finder, const Request& request) {
-  if constexpr (requires { request.group(); }) {
-    return finder.ShardOf(request.group());
-  } else if constexpr (requires { request.transactional_id(); }) {
-    return finder.ShardOfTransaction(request.transactional_id());
-  } else {
-    return finder.ShardOfTransaction(ProducerId(request.producer_id()));
-  }
+int ShardOfCoordinator(const ShardFinder& finder, const google::protobuf::Message& request,
+                       const google::protobuf::FieldDescriptor& key) {
+  const google::protobuf::Reflection& reflection = *request.GetReflection();
+  if (key.name() == "producer_id")
+    return finder.ShardOfTransaction(ProducerId(reflection.GetInt64(request, &key)));
+  const std::string name = reflection.GetString(request, &key);
+  return key.name() == "group" ? finder.ShardOf(name) : finder.ShardOfTransaction(name);
 }
 
 }  // namespace
@@ -74,26 +77,25 @@ void Router::Fetch(v1::FetchRequest request, RequestContext caller,
 
 // An incomplete list would look like a complete one, so the error of one shard fails the request.
 // The coordinators of a stuck shard are moving to other brokers.
-template <class Request, class Response>
-void Router::AddList(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary<Request, Response>(
-      method, executor(),
-      [this, method](const Request& request, const RequestContext& caller,
-                     Responder<Response> respond) {
-        const auto joined = std::make_shared<absl::StatusOr<Response>>(Response());
-        const auto unanswered = std::make_shared<int>(0);
-        for (int shard = 0; shard < shards_.count(); ++shard) {
-          if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
-          ++*unanswered;
-          shards_.Call<Request, Response>(
-              shard, method, request, caller,
-              [joined, unanswered, respond](const absl::StatusOr<Response>& part) mutable {
-                if (!part.ok()) *joined = part;
-                if (joined->ok()) (*joined)->MergeFrom(*part);
-                if (--*unanswered == 0) respond(std::move(*joined));
-              });
-        }
-      });
+void Router::AddList(MethodTable& table, const AnyMethod& method) {
+  table.AnyUnary(method, executor(),
+                 [this, method](const AnyMessage& request, const RequestContext& caller,
+                                AnyResponder respond) {
+                   const auto joined =
+                       std::make_shared<absl::StatusOr<AnyMessage>>(AnyMessage(method.response));
+                   const auto unanswered = std::make_shared<int>(0);
+                   for (int shard = 0; shard < shards_.count(); ++shard) {
+                     if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
+                     ++*unanswered;
+                     shards_.Call(shard, method.name, request, caller,
+                                  [joined, unanswered,
+                                   respond](const absl::StatusOr<AnyMessage>& part) mutable {
+                                    if (!part.ok()) *joined = part.status();
+                                    if (joined->ok()) (*joined)->proto().MergeFrom(part->proto());
+                                    if (--*unanswered == 0) respond(std::move(*joined));
+                                  });
+                   }
+                 });
 }
 
 template <class Request, class Response>
@@ -103,22 +105,21 @@ void Router::AddSplit(MethodTable& table, const Method<Request, Response>& metho
       [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
         // Any shard can answer an invalid request with the right error.
         if (ItemsOf(request).empty() || ItemsOf(request).size() > kMostPartitionsPerRequest) {
-          return shards_.Call<Request, Response>(finder_.AnyShard(), method, std::move(request),
-                                                 caller, PassTo(respond));
+          return shards_.Call(finder_.AnyShard(), method.name, AnyMessage::Of(std::move(request)),
+                              caller, static_cast<AnyResponder&>(respond));
         }
         SplitRequest<Request, Response>(std::move(request), finder_)
-            .Send(shards_, method, caller, PassTo(respond));
+            .Send(shards_, method, caller, respond);
       });
 }
 
-template <class Request, class Response>
-void Router::AddForCoordinator(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary<Request, Response>(
-      method, executor(),
-      [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
-        const int shard = ShardOfCoordinator(finder_, request);
-        shards_.Call<Request, Response>(shard, method, std::move(request), caller, PassTo(respond));
-      });
+void Router::AddForCoordinator(MethodTable& table, const AnyMethod& method) {
+  table.AnyUnary(method, executor(),
+                 [this, method, &key = CoordinatorKeyOf(method)](
+                     AnyMessage request, const RequestContext& caller, AnyResponder respond) {
+                   const int shard = ShardOfCoordinator(finder_, request.proto(), key);
+                   shards_.Call(shard, method.name, std::move(request), caller, std::move(respond));
+                 });
 }
 
 template <class Routed, class In, class Out>

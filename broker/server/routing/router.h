@@ -42,10 +42,8 @@ class Router {
   // method that joins the lists of all shards, and a stream.
   template <class Request, class Response>
   void AddSplit(MethodTable& table, const Method<Request, Response>& method);
-  template <class Request, class Response>
-  void AddForCoordinator(MethodTable& table, const Method<Request, Response>& method);
-  template <class Request, class Response>
-  void AddList(MethodTable& table, const Method<Request, Response>& method);
+  void AddForCoordinator(MethodTable& table, const AnyMethod& method);
+  void AddList(MethodTable& table, const AnyMethod& method);
   template <class Routed, class In, class Out>
   void AddStream(MethodTable& table, const Method<In, Out>& method);
 

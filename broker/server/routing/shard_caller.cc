@@ -9,6 +9,20 @@ uint64_t ShardCaller::Watch(int shard, OnStuck on_stuck) {
   return last_watch_;
 }
 
+void ShardCaller::Call(int shard, const char* method, AnyMessage request,
+                       const RequestContext& caller,
+                       std::function<void(absl::StatusOr<AnyMessage>)> done) {
+  const uint64_t watch = Watch(shard, done);
+  AnyResponder respond([this, &executor = executor_, watch,
+                        done = std::move(done)](absl::StatusOr<AnyMessage> response) mutable {
+    const LendingScope lending(executor);
+    executor.Post([this, watch, done = std::move(done), response = std::move(response)]() mutable {
+      if (Unwatch(watch)) done(std::move(response));
+    });
+  });
+  MethodsOf(shard).CallAny(method, std::move(request), caller, std::move(respond));
+}
+
 void ShardCaller::SetStuck(int shard, bool is_stuck) {
   is_stuck_[static_cast<size_t>(shard)] = is_stuck;
   if (!is_stuck) return;

@@ -39,20 +39,8 @@ class ShardCaller {
   bool Unwatch(uint64_t watch) { return watches_.erase(watch) > 0; }
 
   // A shard executes the calls in their order. `done` is called once, in a later task.
-  template <class Request, class Response>
-  void Call(int shard, const Method<Request, Response>& method, Request request,
-            const RequestContext& caller, std::function<void(absl::StatusOr<Response>)> done) {
-    const uint64_t watch = Watch(shard, done);
-    MethodsOf(shard).Call(method, std::move(request), caller,
-                          [this, &executor = executor_, watch,
-                           done = std::move(done)](absl::StatusOr<Response> response) mutable {
-                            const LendingScope lending(executor);
-                            executor.Post([this, watch, done = std::move(done),
-                                           response = std::move(response)]() mutable {
-                              if (Unwatch(watch)) done(std::move(response));
-                            });
-                          });
-  }
+  void Call(int shard, const char* method, AnyMessage request, const RequestContext& caller,
+            std::function<void(absl::StatusOr<AnyMessage>)> done);
 
  private:
   const std::vector<const MethodTable*> shards_;

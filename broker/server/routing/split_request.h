@@ -46,18 +46,18 @@ class SplitRequest {
     if (parts_.empty()) return done(std::move(join_->response));
     join_->done = std::move(done);
     for (auto& [shard, part] : parts_) {
-      shards.Call<Request, Response>(
-          shard, method, std::move(part), caller,
-          [join = join_, shard = shard](absl::StatusOr<Response> response) {
-            join->Take(shard, response);
-            if (++join->answered == join->places.size()) join->done(std::move(join->response));
-          });
+      shards.Call(shard, method.name, AnyMessage::Of(std::move(part)), caller,
+                  [join = join_, shard = shard](absl::StatusOr<AnyMessage> response) {
+                    join->Take(shard, TakeResponse<Response>(response));
+                    if (++join->answered == join->places.size())
+                      join->done(std::move(join->response));
+                  });
     }
   }
 
  private:
   struct Join {
-    void Take(int shard, absl::StatusOr<Response>& part) {
+    void Take(int shard, absl::StatusOr<Response> part) {
       int index = 0;
       for (const int place : places.at(shard)) {
         auto& result = ItemsOf(response)[place];

@@ -25,7 +25,7 @@ class ProducerIdsTest : public ::testing::Test {
  protected:
   // Adds the result to `results_` when it arrives.
   void Request(const v1::InitProducerIdRequest& request = {}) {
-    ids_.Init(request, Responder<v1::InitProducerIdResponse>(
+    ids_.Init(request, RespondTo<v1::InitProducerIdResponse>(
                            [this](Result result) { results_.push_back(std::move(result)); }));
   }
 
