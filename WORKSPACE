@@ -45,6 +45,23 @@ abseil_flags(
     ],
 )
 
+load("//third_party/bazel:installed_versions.bzl", "installed_versions")
+
+# A precompiled header is valid only for the compiler and the headers from which it was made.
+installed_versions(
+    name = "installed",
+    packages = [
+        "clang-19",
+        "libabsl-dev",
+        "libc6-dev",
+        "libgoogle-glog-dev",
+        "libgtest-dev",
+        "libprotobuf-dev",
+        "libstdc++-*-dev",
+        "linux-libc-dev",
+    ],
+)
+
 # Debian's libraries. Their headers are on the compiler's default path, so the targets contain only
 # linker flags.
 new_local_repository(

@@ -52,7 +52,7 @@ def describe(directory, root):
         "memory": f"{_memory_gib():.0f} GiB",
         "kernel": platform.release(),
         "filesystem": _filesystem(directory),
-        "compiler": _first_line("g++", "--version"),
+        "compiler": _first_line("clang-19", "--version"),
         "grpc": _package("libgrpc++1.51"),
         "conclave": (commit or "unknown") + (" with changes" if changed else ""),
     }

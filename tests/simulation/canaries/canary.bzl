@@ -25,11 +25,8 @@ def _faulty_library(name, source, main):
         kind = "cold",
         # A bug may leave code unused.
         copts = ["-Wno-error"],
-        # The copy includes headers that its library may include, but not this one.
-        features = ["-layering_check"],
-        # The check with clang reads the original file.
-        tags = ["canary"],
-        deps = main,
+        # //common/rpc selects the largest precompiled header.
+        deps = main + ["//common/rpc"],
         alwayslink = True,
     )
 

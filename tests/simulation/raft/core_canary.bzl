@@ -31,10 +31,6 @@ def core_canary(name, source, correct, faulty, caught_by):
         name = name,
         srcs = [name + ".cc"],
         kind = "cold",
-        # The copy includes headers that the core may include, but not this library.
-        features = ["-layering_check"],
-        # The check with clang reads the original file.
-        tags = ["canary"],
         deps = [":core_canary_main"],
         alwayslink = True,
     )
