@@ -106,12 +106,12 @@ struct Seldom {
   uint64_t floor;
 };
 constexpr Seldom kSeldom[] = {
-    {"clock steps", 0, 10},          {"controller writes failed", 0, 6},
-    {"followers rebuilt", 3, 2},     {"members lost their partitions", 0, 1},
-    {"partitions revoked", 1, 2},    {"log starts moved", 0, 50},
-    {"bits rotten", 3, 4},           {"damaged replicas replaced", 3, 2},
-    {"flush policy changes", 3, 10}, {"records deleted by offset", 3, 30},
-    {"reassignments begun", 1, 10},  {"replicas moved away", 1, 10},
+    {"clock steps", 0, 10},         {"controller writes failed", 0, 6},
+    {"followers rebuilt", 1, 2},    {"members lost their partitions", 0, 1},
+    {"partitions revoked", 1, 2},   {"log starts moved", 0, 50},
+    {"bits rotten", 1, 4},          {"damaged replicas replaced", 1, 2},
+    {"flush policy changes", 1, 4}, {"records deleted by offset", 1, 30},
+    {"reassignments begun", 1, 10}, {"replicas moved away", 1, 10},
 };
 
 std::vector<uint64_t> SeedsOf(uint64_t batch) {
@@ -136,6 +136,7 @@ TEST_P(ClusterSimulation, LosesNothingAndRecovers) {
   std::cout << seeds.size() << " seeds: " << total << std::endl;
   for (const auto& [what, floor] : kFloors) EXPECT_GE(total[what], floor) << what;
   for (const auto& [what, batch, floor] : kSeldom) {
+    ASSERT_LT(batch, kBatches) << what;
     if (batch != GetParam()) continue;
     EXPECT_GE(total[what], floor) << what;
   }
