@@ -264,7 +264,7 @@ void ReplicaSet::Apply(const MetadataDelta& delta) {
   if (!delta.brokers.empty()) ApplyBrokers();
   for (const auto& [topic, name] : delta.deleted_topics) {
     DeletePartitionsOf(topic);
-    logs_.ForgetTopic(name, topic);
+    if (image_.deleted_topics().Contains(topic)) logs_.ForgetTopic(name, topic);
   }
   for (const PartitionId& id : delta.partitions) ApplyPartition(id);
   for (const TopicId topic : delta.topic_configs) {
@@ -432,6 +432,8 @@ void ReplicaSet::OnLogCreated(const log::PartitionIdentity& identity, LogCreator
   // The broker is stopping. Its next process will find the new log.
   if (!run_state_.IsRunning()) return;
   const PartitionId id{identity.topic_id, identity.partition};
+  // The creation has listed the topic again if it was deleted meanwhile.
+  if (image_.deleted_topics().Contains(id.topic)) logs_.ForgetTopic(identity.topic, id.topic);
   const std::string name = log::PartitionDirectoryName(identity.topic, identity.partition);
   const absl::Status added = opener_.Add(JoinPath(directory_->path(), name), identity,
                                          std::move(log), ReplicaOpener::Origin::kCreated);

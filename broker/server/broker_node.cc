@@ -44,6 +44,15 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   return texts;
 }
 
+// An operator must not mistake a list that has not been read yet for an empty one.
+absl::Status CheckStrayLogsLoaded(ShardSet& shards) {
+  for (ServedDirectory& directory : shards.directories()) {
+    if (directory.stray_logs() != nullptr && !directory.stray_logs()->is_loaded())
+      return MakeError(v1::NOT_READY, "the broker has not read its stray logs yet; try again");
+  }
+  return absl::OkStatus();
+}
+
 // Replaces the addresses of brokers in a controller's response by those for a client's listener.
 void UseListener(const std::string& name, v1::DescribeClusterResponse& response) {
   if (name.empty() || name == kDefaultListener) return;
@@ -340,12 +349,16 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
 
 void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissions& permissions,
                               Responder<v1::DescribeBrokerResponse> respond) {
-  absl::Status allowed = permissions.Check(
-      request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS : v1::ACL_OPERATION_DESCRIBE,
-      v1::RESOURCE_TYPE_CLUSTER, "");
-  if (allowed.ok() && request.with_stray_logs())
+  absl::Status allowed;
+  if (request.with_stray_logs())
     allowed = permissions.Check(v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, "");
+  if (allowed.ok()) {
+    allowed = permissions.Check(
+        request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS : v1::ACL_OPERATION_DESCRIBE,
+        v1::RESOURCE_TYPE_CLUSTER, "");
+  }
   if (allowed.ok()) allowed = CheckCluster(request.cluster_id());
+  if (allowed.ok() && request.with_stray_logs()) allowed = CheckStrayLogsLoaded(shards_);
   if (!allowed.ok()) return respond(allowed);
   const bool sees_state =
       permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");

@@ -123,7 +123,8 @@ std::vector<SettingDefinition> Definitions() {
       Integer("segment.bytes", "bytes", 1024 * kMiB, 1024, INT32_MAX,
               "Size at which a partition's log starts a new segment."),
       Integer("segment.ms", "ms", kWeekMs, 1, INT64_MAX,
-              "Age at which a partition's log starts a new segment."),
+              "A partition's log starts a new segment at this age, or when the timestamps of the "
+              "segment span this time."),
       Integer("flush.ms", "ms", 1000, 0, INT64_MAX,
               "With flush.policy=replicated: how long records may stay unsynced, if the disk keeps "
               "up."),

@@ -252,9 +252,11 @@ class PosixFile : public File {
   absl::Status UndoAppend(int fd, uint64_t start, int error) const {
     const absl::Status failed = IoError("append to", path(), error);
     if (ftruncate(fd, static_cast<off_t>(start)) == 0) return failed;
-    return MakeError(v1::STORAGE_ERROR, absl::StrCat(std::string(failed.message()),
-                                                     "; and the file could not be truncated to ",
-                                                     start, " bytes: ", std::strerror(errno)));
+    const int truncate_error = errno;
+    return MakeError(
+        v1::STORAGE_ERROR,
+        absl::StrCat(std::string(failed.message()), "; and the file could not be truncated to ",
+                     start, " bytes: ", std::strerror(truncate_error)));
   }
 
   const std::shared_ptr<DescriptorCache> descriptors_;
@@ -375,7 +377,8 @@ bool PosixFileSystem::SupportsSyncAll(const std::string& path) {
 
 absl::Status PosixFileSystem::Rename(const std::string& from, const std::string& to) {
   if (rename(from.c_str(), to.c_str()) == 0) return absl::OkStatus();
-  return IoError("rename", absl::StrCat(from, " to ", to), errno);
+  const int error = errno;
+  return IoError("rename", absl::StrCat(from, " to ", to), error);
 }
 
 absl::Status PosixFileSystem::RemoveFile(const std::string& path) {

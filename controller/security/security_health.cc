@@ -118,7 +118,8 @@ void AddSubjectFindings(const AclSet& acls, std::vector<v1::HealthFinding>& find
                         "before version 0.2.1",
                         FirstAcls(allowing),
                         "Check them with 'conclave acl list', and remove those that you do not "
-                        "want. If all are right, nothing needs to be done"));
+                        "want. If all are right, nothing needs to be done. This warning stays "
+                        "until the ACLs name users instead, such as User:app"));
   }
   if (malformed.empty()) return;
   findings.push_back(SecurityWarning(

@@ -5,6 +5,7 @@ import pathlib
 import unittest
 
 import test_main
+from manual_cluster import must
 from tls_cluster import TlsCluster
 from waiting import wait_until
 
@@ -18,13 +19,16 @@ class DeletedTopicsTest(unittest.TestCase):
         for topic in ("kept", "deleted"):
             cluster.must("topic", "create", topic, "--partitions", 1)
         wait_until(lambda: listed.exists() and '"deleted"' in listed.read_text(), "the broker lists the topic")
-        cluster.must("topic", "delete", "deleted", "--yes")
+        cluster.must("topic", "delete", "deleted")
+        # The broker may still be creating these logs when it learns of the deletion.
+        for command in (("create", "deleted-early", "--partitions", 100), ("delete", "deleted-early")):
+            must("--bootstrap", cluster.controllers[0].address, "--client-config", f"{cluster.admin}/client.toml", "topic", *command)
         numbers = itertools.count()
 
         def is_forgotten():
             # The broker writes the file when it gets a new partition.
             cluster.must("topic", "create", f"new-{next(numbers)}", "--partitions", 1)
-            return '"deleted"' not in listed.read_text()
+            return '"deleted' not in listed.read_text()
         wait_until(is_forgotten, "the broker has forgotten the topic")
         self.assertIn('"kept"', listed.read_text())
 

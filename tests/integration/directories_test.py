@@ -108,8 +108,13 @@ class DirectoriesTest(unittest.TestCase):
                               page.read().decode())
             for broker, path in (2, log["path"]), (1, f"{second}/stray/.."), (1, f"{second}/stray/"):
                 self.assertIn("no such stray log", cluster.cli("broker", "delete-stray", broker, path).stderr)
-            cluster.must("broker", "delete-stray", 1, log["path"])
+            cluster.must("broker", "delete-stray", 1, log["path"] + "/")
             self.assertEqual(os.listdir(os.path.join(second, "stray")), [])
+            cluster.must("cluster", "kill", "broker-2", "--dir", cluster.dir)
+            incomplete = cluster.cli("broker", "list-stray")
+            # The broker is either fenced already, or only unreachable.
+            self.assertIn(incomplete.returncode, (1, 3))
+            self.assertIn("may lack stray logs of broker 2", incomplete.stderr)
             self.assertNotIn("unused log", cluster.must("cluster", "health"))
 
     def test_the_old_log_of_a_move_is_kept_only_if_the_target_fails(self):

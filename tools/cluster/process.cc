@@ -87,7 +87,8 @@ void BecomeProgram(const std::vector<std::string>& arguments, int log_fd,
 absl::StatusOr<ProcessId> StartDetached(const std::vector<std::string>& arguments,
                                         const std::string& log_file, const std::string& directory) {
   const int log_fd = open(log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
-  if (log_fd < 0) return SystemError(absl::StrCat("open ", log_file), errno);
+  if (const int error = errno; log_fd < 0)
+    return SystemError(absl::StrCat("open ", log_file), error);
   // A pipe that a successful exec() closes. After an error the child writes errno to it.
   int failure[2];
   if (pipe2(failure, O_CLOEXEC) != 0) {
@@ -144,8 +145,9 @@ ProcessState StateOf(const ProcessId& process) {
 absl::Status SendSignal(const ProcessId& process, int signal) {
   if (StateOf(process) == ProcessState::kGone) return absl::NotFoundError("the process has ended");
   if (kill(process.pid, signal) == 0) return absl::OkStatus();
-  if (errno == ESRCH) return absl::NotFoundError("the process is gone");
-  return SystemError(absl::StrCat("signal process ", process.pid), errno);
+  const int error = errno;
+  if (error == ESRCH) return absl::NotFoundError("the process is gone");
+  return SystemError(absl::StrCat("signal process ", process.pid), error);
 }
 
 bool WaitUntilGone(const ProcessId& process, Duration timeout) {

@@ -16,6 +16,7 @@ void StrayLogs::RefreshIfDue() {
   background_.Post([this, known = logs_] {
     executor_.Post([this, logs = Read(known)]() mutable {
       logs_ = std::move(logs);
+      is_loaded_ = true;
       next_refresh_ = executor_.clock().Now() + kRefreshInterval;
     });
   });

@@ -34,6 +34,8 @@ class StrayLogs {
 
   // Begins to read the folder if the list is older than kRefreshInterval.
   void RefreshIfDue();
+  // Returns false until the first refresh has ended. The list is empty until then.
+  bool is_loaded() const { return is_loaded_; }
   // Adds the number and the size of the logs.
   void AddTotals(v1::DirectoryDescription& described) const;
   // Adds the largest logs.
@@ -55,6 +57,7 @@ class StrayLogs {
   Executor& executor_;
   Executor& background_;
   Logs logs_;
+  bool is_loaded_ = false;
   // It is Never() while the folder is being read.
   MonotonicTime next_refresh_;
 };

@@ -14,10 +14,12 @@ TEST(StrayLogsTest, ListsALogUntilItIsDeleted) {
   const auto moved = world.directory->MoveToQuarantine("data/t-3", PartitionWorld::Id(3),
                                                        DataDirectory::Quarantine::kStray);
   StrayLogs logs(world.directory, "/data", world.executor, world.background);
+  EXPECT_FALSE(logs.is_loaded());
   logs.RefreshIfDue();
   world.RunFor(Duration::Seconds(1));
   v1::DirectoryDescription described;
   logs.AddList(described);
+  EXPECT_TRUE(logs.is_loaded());
   ASSERT_EQ(described.stray_logs_size(), 1);
   const v1::StrayLog& listed = described.stray_logs(0);
   EXPECT_EQ(listed.path(), "/" + *moved);

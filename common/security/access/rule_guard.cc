@@ -183,16 +183,21 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
       absl::StrCat(" --user ", AsArgument(UserOf(client_.login)), " --operation ", wanted, " --",
                    ResourceTypeName(request.type),
                    request.type == v1::RESOURCE_TYPE_CLUSTER ? "" : " " + AsArgument(request.name));
-  const std::string advice =
-      acl ? "An ACL denies it; an administrator can see which with 'conclave acl explain"
-          : "An administrator can allow it with 'conclave acl add";
+  std::string advice =
+      acl ? "An ACL denies it; an administrator can see which with 'conclave acl explain" +
+                arguments
+          : "An administrator can allow it with 'conclave acl add" + arguments;
+  if (acl && acl->principal() == client_.login.subject) {
+    advice = absl::StrCat("An ACL for the subject of its certificate, ", acl->principal(),
+                          ", denies it; an administrator can see it with 'conclave acl list");
+  }
   const char* more =
       !acl && rule_.name() == "GetMetadata"
           ? ". A producer needs the operation write instead, and a consumer needs read"
           : "";
   return Deny(MakeError(DenialCodeOf(request.type),
                         absl::StrCat(client_.login.principal, " lacks the permission ", operation,
-                                     " on ", resource, ". ", advice, arguments, "'", more)),
+                                     " on ", resource, ". ", advice, "'", more)),
               {.kind = AuditEvent::Kind::kDenial,
                .operation = operation,
                .resource = absl::StrCat(ResourceTypeName(request.type), ":",
@@ -233,7 +238,9 @@ absl::Status RuleGuard::CheckProducer() {
                    absl::StrCat(client_.login.principal,
                                 " may not write to any topic. An administrator can allow it with "
                                 "'conclave acl add --user ",
-                                AsArgument(UserOf(client_.login)), " --producer --topic NAME'"));
+                                AsArgument(UserOf(client_.login)),
+                                " --producer --topic NAME'. If such an ACL exists, another one "
+                                "denies the writes; 'conclave acl list' shows all"));
 }
 
 absl::Status RuleGuard::CheckRole() {

@@ -173,7 +173,9 @@ TEST_F(RuleGuardTest, AnAclForASubjectMatchesOnlyTheWholeSubjectOfACertificate) 
   SetAcl(read_);
   acl.set_deny(true);
   SetAcl(acl);
-  EXPECT_FALSE(reads("ada", "CN=ada"));
+  EXPECT_THAT(Describe(Guard(fetch_, WithCertificate({.common_name = "ada", .subject = "CN=ada"}))
+                           ->CheckItem("t")),
+              HasSubstr("An ACL for the subject of its certificate, User:CN=ada, denies it"));
   EXPECT_TRUE(Guard(fetch_)->CheckItem("t").ok());
   const std::string caller =
       SerializeCaller(*Admit(WithCertificate({.common_name = "ada", .subject = "CN=ada"})));

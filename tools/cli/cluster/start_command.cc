@@ -193,7 +193,8 @@ void AddStartCommand(Command& cluster, const Globals& globals, Run& run) {
   Option* host = start
                      ->AddOption("--host", options->host,
                                  "IPv4 address on which the nodes of a new cluster listen. An "
-                                 "address other than 127.x.y.z needs --secure or --insecure")
+                                 "address other than 127.x.y.z needs --secure or --insecure. The "
+                                 "ports may differ from those of the default address")
                      ->Check(HostAddress())
                      ->ShowDefault();
   AddProtectionOptions(*start, *options);

@@ -1,7 +1,10 @@
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <iostream>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -37,28 +40,76 @@ struct StrayListing {
   int omitted = 0;
 };
 
-int ListStrayLogs(const Globals& globals, AdminSession& session) {
+// Asks all active brokers. A broker that has just started needs a moment to read its stray logs.
+absl::StatusOr<client::BrokerAnswers> AskForStrayLogs(const Globals& globals,
+                                                      AdminSession& session) {
   v1::DescribeBrokerRequest request;
   request.set_with_stray_logs(true);
-  const auto answers = session.Call(&client::AdminClient::DescribeBrokers, std::move(request));
+  const auto is_starting = [](const auto& answer) {
+    return ErrorCodeOf(answer.second.status()) == v1::NOT_READY;
+  };
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(globals.timeout_seconds);
+  for (;;) {
+    auto answers = session.Call(&client::AdminClient::DescribeBrokers, request);
+    if (!answers.ok() || std::ranges::none_of(*answers, is_starting) ||
+        std::chrono::steady_clock::now() >= end)
+      return answers;
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+}
+
+// Returns an error if the broker may have stray logs that are not in its answer.
+absl::Status CheckListsAllStrayLogs(const absl::StatusOr<v1::DescribeBrokerResponse>& answer) {
+  if (!answer.ok()) return answer.status();
+  const std::string& version = answer->version().release().version();
+  if (version == "0.1.0" || version == "0.2.0") {
+    return MakeError(v1::UNSUPPORTED_VERSION,
+                     absl::StrCat("version ", version,
+                                  " cannot list them; look into stray/ in its data directories"));
+  }
+  for (const v1::DirectoryDescription& directory : answer->directories()) {
+    if (directory.state() == v1::DIRECTORY_STATE_OFFLINE)
+      return MakeError(v1::STORAGE_ERROR, "its directory " + directory.path() + " is offline");
+  }
+  return absl::OkStatus();
+}
+
+// Adds an error for each registered broker that has not been asked.
+absl::Status AddInactiveBrokers(AdminSession& session, client::BrokerAnswers& answers) {
+  const auto cluster =
+      session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
+  if (!cluster.ok()) return cluster.status();
+  for (const v1::BrokerDescription& broker : cluster->brokers()) {
+    answers.try_emplace(
+        BrokerId(broker.broker_id()),
+        MakeError(v1::BROKER_FENCED,
+                  "it is not active; start it, or look into stray/ in its data directories"));
+  }
+  return absl::OkStatus();
+}
+
+int ListStrayLogs(const Globals& globals, AdminSession& session) {
+  auto answers = AskForStrayLogs(globals, session);
   if (!answers.ok()) return Report(answers.status());
-  StrayListing listing;
   int result = kDone;
+  if (const absl::Status added = AddInactiveBrokers(session, *answers); !added.ok())
+    result = Report(added);
+  StrayListing listing;
   for (const auto& [id, answer] : *answers) {
-    if (answer.ok()) {
-      for (const auto& directory : answer->directories()) listing.Add(id, directory);
-    } else {
-      result = Report(MakeError(
-          ErrorCodeOf(answer.status()),
-          absl::StrCat("the list lacks broker ", id.value(), ": ", answer.status().message())));
+    if (const absl::Status complete = CheckListsAllStrayLogs(answer); !complete.ok()) {
+      result = Report(
+          MakeError(ErrorCodeOf(complete), absl::StrCat("the list may lack stray logs of broker ",
+                                                        id.value(), ": ", complete.message())));
     }
+    if (!answer.ok()) continue;
+    for (const auto& directory : answer->directories()) listing.Add(id, directory);
   }
   if (globals.json()) {
     PrintJson({{"logs", listing.json}, {"omitted", listing.omitted}});
     return result;
   }
   PrintTable({"BROKER", "TOPIC", "PARTITION", "SIZE", "PATH"}, listing.rows);
-  if (listing.rows.empty() && result == kDone) std::cout << "no active broker has stray logs\n";
+  if (listing.rows.empty() && result == kDone) std::cout << "no broker has stray logs\n";
   if (listing.omitted > 0) std::cout << "and " << listing.omitted << " smaller logs\n";
   return result;
 }
@@ -71,7 +122,8 @@ struct StrayArguments {
 int DeleteStrayLog(const Globals& globals, const StrayArguments& arguments, AdminSession& session) {
   v1::DeleteStrayLogRequest request;
   request.set_broker_id(arguments.broker);
-  request.set_path(arguments.path);
+  // A shell completes the name of a directory with a slash.
+  request.set_path(arguments.path.substr(0, arguments.path.find_last_not_of('/') + 1));
   const auto response = session.Call(&client::AdminClient::DeleteStrayLog, std::move(request));
   if (!response.ok()) return Report(response.status());
   if (globals.json()) {

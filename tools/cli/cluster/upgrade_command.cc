@@ -45,10 +45,20 @@ absl::StatusOr<v1::UpgradeClusterResponse> TakeUpgradeSteps(const Globals& globa
   }
 }
 
+bool RunsOneVersion(const v1::UpgradeClusterResponse& state) {
+  return std::ranges::all_of(state.nodes(), [&](const v1::UpgradeNode& node) {
+    return node.release().version() == state.nodes(0).release().version();
+  });
+}
+
 std::string UpgradeSummary(const v1::UpgradeClusterResponse& state) {
   const std::string level =
       absl::StrCat("The cluster has feature level ", state.feature_level(), ".");
-  if (state.feature_level() == state.wanted_level()) return level + " Nothing is left to do.";
+  if (state.feature_level() == state.wanted_level()) {
+    return level + (RunsOneVersion(state) ? " Nothing is left to do."
+                                          : " The upgrade is not finished: restart the nodes that "
+                                            "do not run the new version yet.");
+  }
   if (state.required_level() > state.feature_level()) {
     return absl::StrCat(
         level, " The change to level ", state.required_level(),
