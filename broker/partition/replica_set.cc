@@ -432,7 +432,8 @@ void ReplicaSet::OnLogCreated(const log::PartitionIdentity& identity, LogCreator
   // The broker is stopping. Its next process will find the new log.
   if (!run_state_.IsRunning()) return;
   const PartitionId id{identity.topic_id, identity.partition};
-  // The creation has listed the topic again if it was deleted meanwhile.
+  // Creating a log adds its topic to the directory's list of partitions. If the topic has been
+  // deleted in the meantime, the broker must remove it from that list again.
   if (image_.deleted_topics().Contains(id.topic)) logs_.ForgetTopic(identity.topic, id.topic);
   const std::string name = log::PartitionDirectoryName(identity.topic, identity.partition);
   const absl::Status added = opener_.Add(JoinPath(directory_->path(), name), identity,

@@ -44,7 +44,8 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   return texts;
 }
 
-// An operator must not mistake a list that has not been read yet for an empty one.
+// Returns NOT_READY until the broker has read the folder stray/ of each online directory. Otherwise
+// it would wrongly report that it has no stray logs.
 absl::Status CheckStrayLogsLoaded(ShardSet& shards) {
   for (ServedDirectory& directory : shards.directories()) {
     if (directory.stray_logs() != nullptr && !directory.stray_logs()->is_loaded())

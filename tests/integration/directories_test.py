@@ -110,12 +110,13 @@ class DirectoriesTest(unittest.TestCase):
                 self.assertIn("no such stray log", cluster.cli("broker", "delete-stray", broker, path).stderr)
             cluster.must("broker", "delete-stray", 1, log["path"] + "/")
             self.assertEqual(os.listdir(os.path.join(second, "stray")), [])
+            self.assertNotIn("unused log", cluster.must("cluster", "health"))
+
             cluster.must("cluster", "kill", "broker-2", "--dir", cluster.dir)
             incomplete = cluster.cli("broker", "list-stray")
-            # The broker is either fenced already, or only unreachable.
+            # The exit code is 1 if the controller has fenced the dead broker already, and 3 before that.
             self.assertIn(incomplete.returncode, (1, 3))
             self.assertIn("may lack stray logs of broker 2", incomplete.stderr)
-            self.assertNotIn("unused log", cluster.must("cluster", "health"))
 
     def test_the_old_log_of_a_move_is_kept_only_if_the_target_fails(self):
         with Cluster(controllers=1, brokers=1, data_dirs=2) as cluster:

@@ -34,7 +34,7 @@ class StrayLogs {
 
   // Begins to read the folder if the list is older than kRefreshInterval.
   void RefreshIfDue();
-  // Returns false until the first refresh has ended. The list is empty until then.
+  // Returns true after the first attempt to read stray/. Until then, the list of logs is empty.
   bool is_loaded() const { return is_loaded_; }
   // Adds the number and the size of the logs.
   void AddTotals(v1::DirectoryDescription& described) const;

@@ -40,7 +40,8 @@ struct StrayListing {
   int omitted = 0;
 };
 
-// Asks all active brokers. A broker that has just started needs a moment to read its stray logs.
+// Asks all active brokers for their stray logs. Retries until the timeout while a broker has not
+// read its stray logs yet.
 absl::StatusOr<client::BrokerAnswers> AskForStrayLogs(const Globals& globals,
                                                       AdminSession& session) {
   v1::DescribeBrokerRequest request;
@@ -74,7 +75,7 @@ absl::Status CheckListsAllStrayLogs(const absl::StatusOr<v1::DescribeBrokerRespo
   return absl::OkStatus();
 }
 
-// Adds an error for each registered broker that has not been asked.
+// Adds an error to `answers` for each fenced broker, because only active brokers get the request.
 absl::Status AddInactiveBrokers(AdminSession& session, client::BrokerAnswers& answers) {
   const auto cluster =
       session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
@@ -122,7 +123,7 @@ struct StrayArguments {
 int DeleteStrayLog(const Globals& globals, const StrayArguments& arguments, AdminSession& session) {
   v1::DeleteStrayLogRequest request;
   request.set_broker_id(arguments.broker);
-  // A shell completes the name of a directory with a slash.
+  // Removes the trailing slash that a shell's tab completion adds. The broker needs the exact path.
   request.set_path(arguments.path.substr(0, arguments.path.find_last_not_of('/') + 1));
   const auto response = session.Call(&client::AdminClient::DeleteStrayLog, std::move(request));
   if (!response.ok()) return Report(response.status());
