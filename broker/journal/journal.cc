@@ -1,5 +1,7 @@
 #include "broker/journal/journal.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -175,6 +177,8 @@ absl::StatusOr<bool> Journal::WriteGroup(v1::JournalGroup& group,
 
 absl::StatusOr<bool> Journal::WriteToActive(const v1::JournalGroup& group,
                                             const std::vector<v1::JournalOffset>& ends) {
+  CHECK(failure_.ok()) << "the journal writes after a failure of its disk";
+  CHECK_EQ(active_->position % kJournalBlockBytes, 0u) << "a group must begin at a new block";
   const std::string bytes = EncodeJournalGroup(group, key_);
   absl::Status status = active_->file->Overwrite(active_->position, Buffer(bytes));
   if (ErrorCodeOf(status) == v1::OUT_OF_RESOURCES) return false;

@@ -50,6 +50,7 @@ IsrChanges::IsrChanges(BrokerId self, PartitionStates& partitions, PendingReplic
 
 void IsrChanges::Propose(const PartitionId& id, LeaderEpoch leader_epoch,
                          const replication::LeaderReplica::Proposal& proposal) {
+  executor_.CheckCurrent();
   v1::PartitionAlteration alteration;
   alteration.set_topic_id(id.topic.ToBytes());
   alteration.set_partition(id.index.value());
@@ -72,6 +73,7 @@ void IsrChanges::Propose(const PartitionId& id, LeaderEpoch leader_epoch,
 }
 
 void IsrChanges::Flush() {
+  executor_.CheckCurrent();
   if (request_in_flight_ || proposals_.empty()) return;
   request_in_flight_ = true;
   v1::AlterPartitionRequest request;

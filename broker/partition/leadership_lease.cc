@@ -18,6 +18,7 @@ constexpr int64_t kChecksPerTimeout = 24;
 }  // namespace
 
 void LeadershipLease::Renew(MonotonicTime at, Duration session_timeout) {
+  executor_.CheckCurrent();
   confirmed_at_ = at;
   timeout_ = session_timeout;
   Check();
@@ -54,6 +55,7 @@ std::set<PartitionId> LeadershipLease::AskFollowers() {
 }
 
 void LeadershipLease::Check() {
+  executor_.CheckCurrent();
   const Duration renewal = timeout_ / kRenewalsPerTimeout;
   const bool is_recent = confirmed_at_ && Now() < *confirmed_at_ + renewal;
   executor_.Cancel(timer_);

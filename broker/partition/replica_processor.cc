@@ -11,6 +11,7 @@ constexpr Duration kCheckInterval = Duration::Milliseconds(100);
 }  // namespace
 
 void ReplicaProcessor::Process(const std::vector<PartitionId>& changed) {
+  executor_.CheckCurrent();
   for (const PartitionId& id : changed) {
     Replica* replica = partitions_.FindReplica(id);
     if (replica != nullptr && replica->ClearPending()) ProcessOne(*replica);

@@ -10,7 +10,7 @@
 #include "broker/partition/replica/replica_visitor.h"
 #include "common/error/error.h"
 #include "common/metadata/offsets_topic.h"
-#include "common/rpc/replication_methods.h"
+#include "common/rpc/replication_payloads.h"
 
 namespace conclave::broker {
 namespace {
@@ -150,7 +150,7 @@ void ReplicaSet::OnLeaseChanged() {
 
 void ReplicaSet::AddMethods(MethodTable& table) {
   table.Stream<v1::FollowerMessage, replication_methods::LeaderMessage>(
-      replication_methods::kReplicate, environment_.executor,
+      replication_methods::kReplicateWithPayloads, environment_.executor,
       [this](std::unique_ptr<ReplicationSender::Stream> stream) {
         sender_.Accept(std::move(stream));
       });
@@ -159,6 +159,7 @@ void ReplicaSet::AddMethods(MethodTable& table) {
 // --- Recovery
 
 void ReplicaSet::Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
+  environment_.executor.CheckCurrent();
   disk_.Tick(environment_.executor.clock().Now());
   absl::Status status = logs_.FindQuarantinedLogs(options_.shard);
   if (status.ok()) status = directory_->RemoveCleanStop();
@@ -193,12 +194,14 @@ bool ReplicaSet::SkipUnassignedLog(const DataDirectory::Found& found) {
 // --- Metadata
 
 void ReplicaSet::OnMetadata(const MetadataImage& image, const MetadataDelta& delta) {
+  environment_.executor.CheckCurrent();
   image_ = image;
   if (!delta.deleted_topics.empty()) ++step_;
   if (IsReady() && has_roles_) Apply(delta);
 }
 
 void ReplicaSet::SetBrokerEpoch(BrokerEpoch epoch) {
+  environment_.executor.CheckCurrent();
   epoch_ = epoch;
   isr_changes_.SetBrokerEpoch(epoch);
   receiver_.SetBrokerEpoch(epoch);
@@ -360,6 +363,7 @@ void ReplicaSet::BecomeLeader(const Topic& topic, const Partition& partition, Re
 }
 
 bool ReplicaSet::PrepareHandover(const PartitionId& id) {
+  environment_.executor.CheckCurrent();
   Replica* replica = partitions_.FindReplica(id);
   if (replica == nullptr) {
     // A new log is about to accept records, but an operator may move away one that does not work.
@@ -372,6 +376,7 @@ bool ReplicaSet::PrepareHandover(const PartitionId& id) {
 }
 
 bool ReplicaSet::PrepareHandoverOfAll() {
+  environment_.executor.CheckCurrent();
   hands_over_all_ = true;
   bool is_ready = true;
   partitions_.ForEachReplica([&](Replica& replica) {
@@ -534,6 +539,7 @@ void ReplicaSet::EndRoles() {
 }
 
 void ReplicaSet::Close(OnClosed done) {
+  environment_.executor.CheckCurrent();
   run_state_.BeginClosing();
   on_closed_ = std::move(done);
   EndRoles();

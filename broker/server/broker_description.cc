@@ -64,9 +64,9 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
     log.set_sent_bytes(replica.sent_bytes());
     log.set_is_future(replica.is_future());
     log.set_size_bytes(replica.log().size_bytes());
-    log.set_log_start_offset(replica.log().log_start().value());
+    log.set_log_start_offset(replica.reader().start().value());
     log.set_high_watermark(replica.high_watermark().value());
-    log.set_log_end_offset(replica.log().log_end().value());
+    log.set_log_end_offset(replica.reader().end().value());
     log.set_leader(replica.leader() != nullptr && replicas.lease().Holds(replica));
   });
   return response;

@@ -16,9 +16,9 @@
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
 #include "common/rpc/metadata_methods.h"
-#include "common/rpc/produce_methods.h"
-#include "common/rpc/replication_methods.h"
-#include "common/rpc/security_methods.h"
+#include "common/rpc/produce_payloads.h"
+#include "common/rpc/replication_payloads.h"
+#include "common/rpc/routes.h"
 
 namespace conclave::broker {
 namespace {
@@ -91,7 +91,7 @@ BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environ
       cluster_id_(cluster_id),
       environment_(std::move(environment)),
       executor_(environment_.executor),
-      gate_(environment_.gate != nullptr ? environment_.gate : security::OpenGate(executor_)),
+      gate_(CHECK_NOTNULL(environment_.gate)),
       active_controller_(std::make_shared<EndpointChooser>(EndpointTexts(config.controllers))),
       controllers_(
           ControllerCaller(executor_, kForwardAttemptTimeout,
@@ -160,7 +160,7 @@ BrokerNode::~BrokerNode() = default;
 
 void BrokerNode::AddMethods(MethodTable& table) {
   gate_->request_memory().SetLimit(config_.request_memory_bytes);
-  table.SetGate(gate_);
+  CHECK(&table.gate() == gate_.get()) << "the table must have the gate of the node";
   AddAdminMethods(table);
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
@@ -197,6 +197,7 @@ absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
 
 void BrokerNode::Start(const std::string& endpoint,
                        const std::vector<v1::BrokerListener>& listeners) {
+  executor_.CheckCurrent();
   session_ = std::make_unique<ControllerSession>(
       ControllerSession::Options{.registration = Registration(endpoint, listeners),
                                  .heartbeat_interval = config_.heartbeat_interval},
@@ -206,7 +207,7 @@ void BrokerNode::Start(const std::string& endpoint,
           .add_reports = std::bind_front(&ShardSet::AddReports, &shards_),
           .on_registered = [this](BrokerEpoch) { OnRegistered(); },
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
-          .on_refused = [this](const absl::Status& why) { Fail(why); },
+          .on_refused = std::bind_front(&BrokerNode::OnRefused, this),
           .history = [this] { return shards_.history().ToProto(); },
           .on_other_history = [this](const std::string& why) { OnOtherHistory(why); }},
       *active_controller_, environment_.transport, executor_,
@@ -259,6 +260,7 @@ v1::RegisterBrokerRequest BrokerNode::Registration(
 }
 
 void BrokerNode::Shutdown(std::function<void()> done) {
+  executor_.CheckCurrent();
   if (session_ == nullptr || !session_->epoch()) return done();
   shutdown_done_ = std::move(done);
   PrepareHandoverOfAll(shards_, kStopHandoverTimeout, [this] { session_->RequestShutdown(); });
@@ -276,7 +278,9 @@ absl::Status BrokerNode::CheckCluster(const std::string& bytes) const {
                    cluster_id_.ToString(), ", but the request is for another cluster"));
 }
 
-void BrokerNode::Forward(MethodTable& table, const AnyMethod& method, Repeatable repeatable) {
+void BrokerNode::Forward(MethodTable& table, const AnyMethod& method) {
+  const Repeatable repeatable =
+      MethodRule(method.name).route().repeatable() ? Repeatable::kYes : Repeatable::kNo;
   table.AnyUnary(
       method, executor_,
       [this, method, repeatable](AnyMessage request, RequestContext context, AnyResponder respond) {
@@ -299,35 +303,7 @@ void BrokerNode::Forward(MethodTable& table, const AnyMethod& method, Repeatable
 }
 
 void BrokerNode::AddAdminMethods(MethodTable& table) {
-  // The broker does not repeat requests that would fail the second time, such as the creation of a
-  // topic. A client can repeat a creation itself if it has chosen the topic ids.
-  Forward(table, admin_methods::kCreateTopics, Repeatable::kNo);
-  Forward(table, admin_methods::kDeleteTopics, Repeatable::kNo);
-  Forward(table, admin_methods::kCreatePartitions, Repeatable::kYes);
-  Forward(table, admin_methods::kReassignPartitions, Repeatable::kYes);
-  Forward(table, admin_methods::kUnregisterBroker, Repeatable::kNo);
-  Forward(table, admin_methods::kDecommissionBroker, Repeatable::kYes);
-  Forward(table, admin_methods::kAlterBalance, Repeatable::kYes);
-  Forward(table, admin_methods::kGetBalance, Repeatable::kYes);
-  Forward(table, admin_methods::kAlterBrokerConfigs, Repeatable::kYes);
-  Forward(table, admin_methods::kAlterConfigs, Repeatable::kYes);
-  Forward(table, admin_methods::kElectLeaders, Repeatable::kYes);
-  Forward(table, admin_methods::kDescribeTopics, Repeatable::kYes);
-  Forward(table, admin_methods::kDescribeCluster, Repeatable::kYes);
-  Forward(table, admin_methods::kDescribeQuorum, Repeatable::kYes);
-  Forward(table, admin_methods::kChangeVoters, Repeatable::kYes);
-  Forward(table, admin_methods::kTransferLeader, Repeatable::kYes);
-  Forward(table, admin_methods::kUpgradeCluster, Repeatable::kYes);
-  Forward(table, admin_methods::kGetHealth, Repeatable::kYes);
-  Forward(table, admin_methods::kCheckStop, Repeatable::kYes);
-  Forward(table, security_methods::kAlterUsers, Repeatable::kNo);
-  Forward(table, security_methods::kDescribeUsers, Repeatable::kYes);
-  Forward(table, security_methods::kCreateAcls, Repeatable::kYes);
-  Forward(table, security_methods::kDeleteAcls, Repeatable::kNo);
-  Forward(table, security_methods::kDescribeAcls, Repeatable::kYes);
-  Forward(table, security_methods::kExplainAccess, Repeatable::kYes);
-  Forward(table, security_methods::kAlterQuotas, Repeatable::kYes);
-  Forward(table, security_methods::kDescribeQuotas, Repeatable::kYes);
+  routes::ToActiveController([&](const AnyMethod& method) { Forward(table, method); });
   produce_statistics_ = {table.StatisticsOf(produce_methods::kProduceWithPayloads.name),
                          table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name)};
   table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
@@ -387,6 +363,13 @@ void BrokerNode::OnRegistered() {
     metadata_.Start(shards_.history(), shards_.controllers());
   image_has_registration_ = false;
   UpdateBrokerEpoch();
+}
+
+void BrokerNode::OnRefused(const absl::Status& why) {
+  // Controllers before version 0.3.0 send no cause. They use this code only after a decommission.
+  const bool lacks_cause =
+      ErrorCodeOf(why) == v1::POLICY_VIOLATION && CauseOf(why) == v1::Error::CAUSE_UNSPECIFIED;
+  Fail(lacks_cause ? WithCause(why, v1::Error::BROKER_DECOMMISSIONED) : why);
 }
 
 void BrokerNode::OnOtherHistory(const std::string& why) {
@@ -493,8 +476,7 @@ std::string BrokerNode::WhyNotReady(bool in_sync) const {
 
 void BrokerNode::Fail(const absl::Status& why) {
   if (std::exchange(failed_, true)) return;
-  // The controller refuses a broker with this code only after its decommission.
-  if (ErrorCodeOf(why) == v1::POLICY_VIOLATION) {
+  if (CauseOf(why) == v1::Error::BROKER_DECOMMISSIONED) {
     LOG(INFO) << "broker " << config_.broker_id << " stops: " << why.message();
   } else {
     LOG(ERROR) << "broker " << config_.broker_id << " must stop: " << Describe(why);

@@ -51,8 +51,8 @@ class BrokerNode {
     std::function<void(const absl::Status&)> on_fatal;
     // Called on `executor` when the broker becomes active (true), or fenced or cut off (false).
     std::function<void(bool)> on_serving;
-    // Checks all requests. If it is nullptr, the node uses one that needs no logins.
-    std::shared_ptr<security::NodeGate> gate = nullptr;
+    // Checks all requests. It must not be nullptr.
+    std::shared_ptr<security::NodeGate> gate;
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
     Release release = ThisRelease();
@@ -64,6 +64,8 @@ class BrokerNode {
                                                             Environment environment);
   ~BrokerNode();
 
+  const std::shared_ptr<security::NodeGate>& gate() const { return gate_; }
+  // `table` must have gate().
   void AddMethods(MethodTable& table);
 
   // Starts the broker. `endpoint` is the address at which clients and other brokers reach it, and
@@ -104,7 +106,7 @@ class BrokerNode {
   // id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
   // Adds a method that forwards the requests of clients to the active controller.
-  void Forward(MethodTable& table, const AnyMethod& method, Repeatable repeatable);
+  void Forward(MethodTable& table, const AnyMethod& method);
 
   // `history` returns Caller.broker_history, and is called on `executor`.
   std::unique_ptr<FailoverCaller> ControllerCaller(Executor& executor, Duration attempt_timeout,
@@ -114,6 +116,7 @@ class BrokerNode {
   v1::RegisterBrokerRequest Registration(const std::string& endpoint,
                                          const std::vector<v1::BrokerListener>& listeners);
   void OnRegistered();
+  void OnRefused(const absl::Status& why);
   void OnOtherHistory(const std::string& why);
   void OnVoters();
   void OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply);

@@ -37,16 +37,19 @@ ControllerSession::ControllerSession(Options options, Events events, EndpointCho
 ControllerSession::~ControllerSession() = default;
 
 void ControllerSession::Start() {
+  executor_.CheckCurrent();
   Register();
   ScheduleHeartbeat();
 }
 
 void ControllerSession::SetReady() {
+  executor_.CheckCurrent();
   ready_ = true;
   SendHeartbeat();
 }
 
 void ControllerSession::RequestShutdown() {
+  executor_.CheckCurrent();
   wants_shutdown_ = true;
   SendHeartbeat();
 }
@@ -159,6 +162,7 @@ void ControllerSession::HandleFailure(const absl::Status& why) {
 // --- Heartbeats
 
 void ControllerSession::SetUnreachable(const std::set<BrokerId>& unreachable_brokers) {
+  executor_.CheckCurrent();
   for (const BrokerId id : unreachable_brokers) {
     LOG_IF(WARNING, !unreachable_brokers_.contains(id))
         << "this broker cannot reach broker " << id
@@ -168,6 +172,7 @@ void ControllerSession::SetUnreachable(const std::set<BrokerId>& unreachable_bro
 }
 
 void ControllerSession::SendHeartbeat() {
+  executor_.CheckCurrent();
   if (!stream_.is_open()) return;
   v1::BrokerHeartbeat heartbeat;
   events_.add_reports(heartbeat);

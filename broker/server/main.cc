@@ -125,7 +125,7 @@ absl::StatusOr<std::unique_ptr<security::SecurityRuntime>> StartSecurity(
 
 // A broker that a decommission has removed ends with success, so that nobody restarts it.
 [[noreturn]] void EndBroker(const std::string& directory, const absl::Status& why) {
-  if (ErrorCodeOf(why) != v1::POLICY_VIOLATION) EndProcess(why);
+  if (CauseOf(why) != v1::Error::BROKER_DECOMMISSIONED) EndProcess(why);
   PosixFileSystem fs;
   const absl::Status written = WriteFileAtomically(fs, JoinPath(directory, kDecommissionedFileName),
                                                    std::string(why.message()) + "\n");
@@ -179,7 +179,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
            }});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
-  MethodTable methods;
+  MethodTable methods(guard->gate());
   node.AddMethods(methods);
   Listeners listeners(config, methods, node.addresses(), transport, *tls, *guard->gate(),
                       threads.kafka());

@@ -23,6 +23,7 @@ MetadataFollower::MetadataFollower(Options options, Events events, Transport& tr
 MetadataFollower::~MetadataFollower() = default;
 
 void MetadataFollower::Start(const HistoryMark& applied, std::vector<std::string> voters) {
+  executor_.CheckCurrent();
   applied_ = applied;
   voters_ = std::move(voters);
   if (!voters_.empty()) controllers_.SetLearned(voters_);
@@ -30,6 +31,7 @@ void MetadataFollower::Start(const HistoryMark& applied, std::vector<std::string
 }
 
 void MetadataFollower::SetActiveCommitIndex(LogIndex index) {
+  executor_.CheckCurrent();
   active_commit_index_ = std::max(active_commit_index_, index);
   UpdateBehindTimer();
 }
@@ -54,6 +56,7 @@ void MetadataFollower::OnMessage(v1::WatchMetadataResponse response) {
     return events_.on_corrupt(applied);
   }
   UpdateBehindTimer();
+  CHECK_GE(image_.position().index, before) << "the metadata has gone back";
   if (image_.position().index != before) {
     applied_ = image_.history();
     events_.on_change(delta);

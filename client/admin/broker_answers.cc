@@ -7,20 +7,11 @@
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
 #include "common/rpc/admin_methods.h"
+#include "common/rpc/call_nodes.h"
 #include "common/rpc/client.h"
 
 namespace conclave::client {
 namespace {
-
-struct Survey {
-  BrokerAnswers answers;
-  absl::AnyInvocable<void(BrokerAnswers)> done;
-  size_t open = 1;
-
-  void Finish() {
-    if (--open == 0) done(std::move(answers));
-  }
-};
 
 // Another broker may answer at an address that is configured wrongly.
 absl::StatusOr<v1::DescribeBrokerResponse> CheckId(
@@ -33,25 +24,29 @@ absl::StatusOr<v1::DescribeBrokerResponse> CheckId(
 
 }  // namespace
 
+std::map<BrokerId, std::string> UnfencedBrokers(const v1::DescribeClusterResponse& cluster) {
+  std::map<BrokerId, std::string> endpoints;
+  for (const v1::BrokerDescription& broker : cluster.brokers()) {
+    if (broker.state() != v1::BROKER_LIFECYCLE_FENCED)
+      endpoints[BrokerId(broker.broker_id())] = broker.endpoint();
+  }
+  return endpoints;
+}
+
 void AskBrokers(const v1::DescribeClusterResponse& cluster, v1::DescribeBrokerRequest request,
                 MonotonicTime deadline, Transport& transport, Executor& executor,
                 absl::AnyInvocable<void(BrokerAnswers)> done) {
   request.set_cluster_id(cluster.cluster_id());
-  const auto survey = std::make_shared<Survey>();
-  survey->done = std::move(done);
-  for (const v1::BrokerDescription& broker : cluster.brokers()) {
-    if (broker.state() == v1::BROKER_LIFECYCLE_FENCED) continue;
-    ++survey->open;
-    CallMethod<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
-        transport, broker.endpoint(), admin_methods::kDescribeBroker, request,
-        {.deadline = deadline, .node = NodeLabel(BrokerId(broker.broker_id()))}, executor,
-        [survey, id = BrokerId(broker.broker_id()),
-         endpoint = broker.endpoint()](absl::StatusOr<v1::DescribeBrokerResponse> answer) {
-          survey->answers.emplace(id, CheckId(id, endpoint, std::move(answer)));
-          survey->Finish();
+  executor.Post([=, &transport, &executor, endpoints = UnfencedBrokers(cluster),
+                 done = std::move(done)]() mutable {
+    const auto request_for = [&](BrokerId) { return request; };
+    CallNodes(transport, endpoints, admin_methods::kDescribeBroker, request_for, deadline, executor)
+        .Then([endpoints, done = std::move(done)](BrokerAnswers answers) mutable {
+          for (auto& [id, answer] : answers)
+            answer = CheckId(id, endpoints.at(id), std::move(answer));
+          done(std::move(answers));
         });
-  }
-  executor.Post([survey] { survey->Finish(); });
+  });
 }
 
 }  // namespace conclave::client

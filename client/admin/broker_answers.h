@@ -25,6 +25,9 @@ void AskBrokers(const v1::DescribeClusterResponse& cluster, v1::DescribeBrokerRe
                 MonotonicTime deadline, Transport& transport, Executor& executor,
                 absl::AnyInvocable<void(BrokerAnswers)> done);
 
+// Returns the addresses of the brokers that are not fenced. Only these lead partitions.
+std::map<BrokerId, std::string> UnfencedBrokers(const v1::DescribeClusterResponse& cluster);
+
 }  // namespace conclave::client
 
 #endif  // CONCLAVE_CLIENT_ADMIN_BROKER_ANSWERS_H_

@@ -5,19 +5,14 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/rpc/call_nodes.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::client {
 namespace {
 
 using PartitionPointers = std::vector<v1::PartitionDescription*>;
-
-struct Query {
-  v1::DescribeTopicsResponse topics;
-  absl::AnyInvocable<void(v1::DescribeTopicsResponse)> done;
-  size_t open = 0;
-};
 
 void Fill(const v1::ListOffsetsResponse& answer, const PartitionPointers& partitions) {
   if (static_cast<size_t>(answer.partitions_size()) != partitions.size()) return;
@@ -37,14 +32,14 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
                        const std::map<int32_t, std::string>& brokers, MonotonicTime deadline,
                        Transport& transport, Executor& executor,
                        absl::AnyInvocable<void(v1::DescribeTopicsResponse)> done) {
-  const auto query = std::make_shared<Query>();
-  query->topics = std::move(topics);
-  query->done = std::move(done);
+  auto filled = std::make_unique<v1::DescribeTopicsResponse>(std::move(topics));
+  std::map<BrokerId, std::string> leaders;
   std::map<int32_t, std::pair<v1::ListOffsetsRequest, PartitionPointers>> requests;
-  for (v1::TopicDescription& topic : *query->topics.mutable_topics()) {
+  for (v1::TopicDescription& topic : *filled->mutable_topics()) {
     for (v1::PartitionDescription& partition : *topic.mutable_partitions()) {
       const auto leader = brokers.find(partition.leader());
       if (leader == brokers.end()) continue;
+      leaders.try_emplace(BrokerId(leader->first), leader->second);
       auto& [request, pointers] = requests[leader->first];
       request.set_with_markers(true);
       v1::ListOffsetsPartition* asked = request.add_partitions();
@@ -54,18 +49,15 @@ void FillLeaderOffsets(v1::DescribeTopicsResponse topics,
       pointers.push_back(&partition);
     }
   }
-  if (requests.empty()) return query->done(std::move(query->topics));
-  query->open = requests.size();
-  for (auto& [leader, request] : requests) {
-    CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
-        transport, brokers.at(leader), fetch_methods::kListOffsets, request.first,
-        {.deadline = deadline, .node = NodeLabel(BrokerId(leader))}, executor,
-        [query,
-         partitions = std::move(request.second)](absl::StatusOr<v1::ListOffsetsResponse> answer) {
-          if (answer.ok()) Fill(*answer, partitions);
-          if (--query->open == 0) query->done(std::move(query->topics));
-        });
-  }
+  const auto request_for = [&](BrokerId leader) { return requests.at(leader.value()).first; };
+  CallNodes(transport, leaders, fetch_methods::kListOffsets, request_for, deadline, executor)
+      .Then([requests, filled = std::move(filled),
+             done = std::move(done)](const auto& answers) mutable {
+        for (const auto& [leader, answer] : answers) {
+          if (answer.ok()) Fill(*answer, requests.at(leader.value()).second);
+        }
+        done(std::move(*filled));
+      });
 }
 
 }  // namespace conclave::client

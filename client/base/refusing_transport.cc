@@ -1,6 +1,6 @@
 #include "client/base/refusing_transport.h"
 
-#include "client/base/lifetime.h"
+#include "common/executor/lifetime.h"
 
 namespace conclave::client {
 namespace {

@@ -8,7 +8,7 @@
 #include "client/consumer/consumer.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 // The part of Consumer that checks, after a change of leader, whether the records that were read
 // are still in the log (KIP-320).

@@ -10,7 +10,7 @@
 #include "client/base/topic_partition.h"
 #include "common/executor/executor.h"
 #include "common/random/random.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/reconnecting_stream.h"
 #include "common/transport/transport.h"
 #include "common/types/ids.h"

@@ -8,7 +8,7 @@
 #include "client/base/denial.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::client {
 namespace {

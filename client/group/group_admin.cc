@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/admin/broker_answers.h"
 #include "common/error/error.h"
 #include "common/rpc/backoff.h"
+#include "common/rpc/call_nodes.h"
 #include "common/rpc/client.h"
 #include "common/rpc/failover_caller.h"
 #include "common/rpc/group_methods.h"
@@ -31,8 +33,6 @@ struct GroupAdmin::Listing {
   MonotonicTime retry_until;
   Done<AvailableGroups> done;
   Backoff pause{Duration::Milliseconds(50), Duration::Milliseconds(500)};
-  // The number of answers that are missing in this attempt.
-  int open = 0;
   std::map<int32_t, absl::Status> failures;
   std::map<std::string, v1::GroupListing> groups;
 };
@@ -166,36 +166,28 @@ void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
                         const v1::DescribeClusterResponse& cluster) {
   listing->failures.clear();
   listing->groups.clear();
-  listing->open = 1;
   const MonotonicTime until =
       std::min(listing->deadline, executor_.clock().Now() + options_.attempt_timeout);
-  for (const v1::BrokerDescription& broker : cluster.brokers()) {
-    // A fenced broker leads no partitions, and so it coordinates no groups.
-    if (broker.state() == v1::BROKER_LIFECYCLE_FENCED) continue;
-    ++listing->open;
-    CallMethod<v1::ListGroupsRequest, v1::ListGroupsResponse>(
-        transport_, broker.endpoint(), group_methods::kListGroups, listing->request,
-        {.deadline = until, .node = NodeLabel(BrokerId(broker.broker_id()))}, executor_,
-        lifetime_.Guard([this, listing, id = broker.broker_id()](
-                            const absl::StatusOr<v1::ListGroupsResponse>& response) {
+  const auto request_for = [&](BrokerId) { return listing->request; };
+  CallNodes(transport_, UnfencedBrokers(cluster), group_methods::kListGroups, request_for, until,
+            executor_)
+      .Then(lifetime_.Guard([this, listing](const auto& answers) {
+        for (const auto& [id, response] : answers) {
           if (response.ok()) {
-            for (const v1::GroupListing& group : response->groups()) {
-              listing->groups[group.group()] = group;
-            }
+            for (const auto& group : response->groups()) listing->groups[group.group()] = group;
           } else {
-            listing->failures[id] = MakeError(
-                ErrorCodeOf(response.status()),
-                absl::StrCat("broker ", id, " did not return the groups that it coordinates: ",
-                             std::string(response.status().message())));
+            listing->failures[id.value()] =
+                MakeError(ErrorCodeOf(response.status()),
+                          absl::StrCat("broker ", id.value(),
+                                       " did not return the groups that it coordinates: ",
+                                       response.status().message()));
           }
-          Listed(listing);
-        }));
-  }
-  Listed(std::move(listing));
+        }
+        Listed(listing);
+      }));
 }
 
 void GroupAdmin::Listed(std::shared_ptr<Listing> listing) {
-  if (--listing->open > 0) return;
   // Another broker may have become coordinator of the missing groups.
   const MonotonicTime again = executor_.clock().Now() + listing->pause.Next(random_);
   const bool may_succeed =

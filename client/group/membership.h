@@ -8,10 +8,10 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
-#include "client/base/lifetime.h"
 #include "client/base/topic_partition.h"
 #include "client/group/coordinator_caller.h"
 #include "common/executor/executor.h"
+#include "common/executor/lifetime.h"
 #include "common/random/random.h"
 #include "common/rpc/reconnecting_stream.h"
 #include "common/transport/transport.h"

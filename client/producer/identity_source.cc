@@ -7,7 +7,7 @@
 
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::client {
 namespace {

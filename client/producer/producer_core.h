@@ -13,13 +13,13 @@
 #include <vector>
 
 #include "client/base/denial.h"
-#include "client/base/lifetime.h"
 #include "client/metadata/metadata_cache.h"
 #include "client/producer/identity_source.h"
 #include "client/producer/partition_queue.h"
 #include "client/producer/produce_connection.h"
 #include "client/producer/producer.h"
 #include "client/producer/record_accumulator.h"
+#include "common/executor/lifetime.h"
 
 namespace conclave::client {
 

@@ -9,9 +9,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/metadata_methods.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
+#include "common/testing/allow_all_gate.h"
 
 namespace conclave::client_testing {
 namespace {
@@ -175,7 +176,7 @@ class FakeBroker::FetchStream : public MessageHandler<v1::FetchRequest> {
 FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor& executor,
                        const std::string& listen)
     : world_(world), id_(id), executor_(executor) {
-  MethodTable methods;
+  MethodTable methods{std::make_shared<AllowAllGate>()};
   methods.Unary<v1::GetMetadataRequest, v1::GetMetadataResponse>(
       metadata_methods::kGetMetadata, executor,
       [this](v1::GetMetadataRequest request, RequestContext,

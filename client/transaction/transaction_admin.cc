@@ -4,18 +4,30 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/admin/broker_answers.h"
 #include "common/error/error.h"
+#include "common/rpc/call_nodes.h"
 #include "common/rpc/client.h"
 #include "common/rpc/transaction_methods.h"
 
 namespace conclave::client {
 
 struct TransactionAdmin::Listing {
+  void Add(BrokerId id, const absl::StatusOr<v1::ListTransactionsResponse>& response) {
+    if (response.ok()) {
+      for (const auto& each : response->transactions()) found[each.transactional_id()] = each;
+    } else {
+      failure =
+          MakeError(ErrorCodeOf(response.status()),
+                    absl::StrCat("broker ", id.value(),
+                                 " did not list its transactions: ", response.status().message()));
+    }
+  }
+
   v1::ListTransactionsRequest request;
   MonotonicTime deadline;
   Done<v1::ListTransactionsResponse> done;
   // The state of the present attempt.
-  int unanswered = 0;
   absl::Status failure = {};
   std::map<std::string, v1::TransactionDescription> found = {};
 };
@@ -74,36 +86,19 @@ void TransactionAdmin::TryListing(const std::shared_ptr<Listing>& listing) {
           return listing->done(listing->failure.ok() ? cluster.status() : listing->failure);
         listing->failure = absl::OkStatus();
         listing->found.clear();
-        listing->unanswered = 1;
         const MonotonicTime until =
             std::min(listing->deadline, executor_.clock().Now() + options_.attempt_timeout);
-        for (const v1::BrokerDescription& broker : cluster->brokers()) {
-          if (broker.state() == v1::BROKER_LIFECYCLE_FENCED) continue;
-          ++listing->unanswered;
-          CallMethod<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
-              transport_, broker.endpoint(), transaction_methods::kListTransactions,
-              listing->request,
-              {.deadline = until, .node = NodeLabel(BrokerId(broker.broker_id()))}, executor_,
-              lifetime_.Guard([this, listing, id = broker.broker_id()](
-                                  const absl::StatusOr<v1::ListTransactionsResponse>& response) {
-                if (response.ok()) {
-                  for (const auto& each : response->transactions())
-                    listing->found[each.transactional_id()] = each;
-                } else {
-                  listing->failure =
-                      MakeError(ErrorCodeOf(response.status()),
-                                absl::StrCat("broker ", id, " did not list its transactions: ",
-                                             std::string(response.status().message())));
-                }
-                Listed(listing);
-              }));
-        }
-        Listed(listing);
+        const auto request_for = [&](BrokerId) { return listing->request; };
+        CallNodes(transport_, UnfencedBrokers(*cluster), transaction_methods::kListTransactions,
+                  request_for, until, executor_)
+            .Then(lifetime_.Guard([this, listing](const auto& answers) {
+              for (const auto& [id, response] : answers) listing->Add(id, response);
+              Listed(listing);
+            }));
       }));
 }
 
 void TransactionAdmin::Listed(const std::shared_ptr<Listing>& listing) {
-  if (--listing->unanswered > 0) return;
   const MonotonicTime again = executor_.clock().Now() + Duration::Milliseconds(200);
   if (IsRetriable(listing->failure) && again < listing->deadline) {
     executor_.PostAt(again, lifetime_.Guard([this, listing] { TryListing(listing); }));

@@ -78,6 +78,14 @@ v1::ErrorCode ErrorCodeOf(const absl::Status& status) {
   return NearestCode(status.code());
 }
 
+absl::Status WithCause(const absl::Status& error, v1::Error::Cause cause) {
+  v1::Error detailed = ErrorFromStatus(error);
+  detailed.set_cause(cause);
+  return StatusWith(std::move(detailed));
+}
+
+v1::Error::Cause CauseOf(const absl::Status& status) { return ErrorFromStatus(status).cause(); }
+
 v1::Error ErrorFromStatus(const absl::Status& status) {
   v1::Error error;
   if (status.ok()) return error;

@@ -25,6 +25,10 @@ absl::Status MakeError(v1::ErrorCode code, std::string message, v1::NodeHint hin
 // UNSUPPORTED_VERSION, DATA_LOSS becomes STORAGE_ERROR, and everything else UNKNOWN_SERVER_ERROR.
 v1::ErrorCode ErrorCodeOf(const absl::Status& status);
 
+// Returns `error`, which must not be OK, with a cause that CauseOf() returns.
+absl::Status WithCause(const absl::Status& error, v1::Error::Cause cause);
+v1::Error::Cause CauseOf(const absl::Status& status);
+
 // Converts any status into a v1::Error. For OK, the result has code NONE and no message.
 v1::Error ErrorFromStatus(const absl::Status& status);
 

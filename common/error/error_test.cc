@@ -53,5 +53,14 @@ TEST(ErrorTest, EveryCodeHasOptionsAndACanonicalCode) {
   }
 }
 
+TEST(ErrorCauseTest, SurvivesTheConversionToAMessage) {
+  const absl::Status plain = MakeError(v1::CORRUPT_MESSAGE, "damaged");
+  const absl::Status sent =
+      StatusFromError(ErrorFromStatus(WithCause(plain, v1::Error::CRC_MISMATCH)));
+  EXPECT_EQ(CauseOf(sent), v1::Error::CRC_MISMATCH);
+  EXPECT_EQ(Describe(sent), Describe(plain));
+  EXPECT_EQ(CauseOf(plain), v1::Error::CAUSE_UNSPECIFIED);
+}
+
 }  // namespace
 }  // namespace conclave

@@ -50,6 +50,24 @@ class Executor {
   // Offers the calling thread to the executor. The executor may run some waiting tasks on it before
   // this returns, instead of waking its own thread. The caller must hold no lock. See LendingScope.
   virtual void Lend() {}
+
+  // Returns true if the calling thread is running a task of this executor.
+  bool IsCurrent() const { return current_ == this; }
+  // Ends the process unless IsCurrent(). A class that belongs to this executor calls it where
+  // other code enters the class. The main thread passes the check while it runs no task, because it
+  // creates the objects of a node before they start, and destroys them after the executors stop.
+  void CheckCurrent(const char* file = __builtin_FILE(), int line = __builtin_LINE()) const {
+    if (!IsCurrent()) CheckMainThread(file, line);
+  }
+
+ protected:
+  // Runs and destroys a task. Subclasses must use this for all tasks.
+  void RunTask(Task& task) const;
+
+ private:
+  static void CheckMainThread(const char* file, int line);
+
+  static inline thread_local const Executor* current_ = nullptr;
 };
 
 // While a LendingScope exists, its thread may post tasks to `executor` without waking the

@@ -24,14 +24,16 @@ class ThreadExecutor::Impl {
   // processes its effects, and a few tasks that arrived in the meantime.
   static constexpr size_t kLentTasks = 8;
 
-  Impl(const Clock& clock, Options options) : clock_(clock), options_(std::move(options)) {
+  Impl(const ThreadExecutor& owner, const Clock& clock, Options options)
+      : owner_(owner), clock_(clock), options_(std::move(options)) {
     thread_ = std::thread([this] { Run(); });
   }
 
   ~Impl() { Stop(); }
 
   void Stop() {
-    CHECK(!IsCurrent()) << "an executor cannot stop itself: " << options_.name;
+    CHECK(std::this_thread::get_id() != runner_.load())
+        << "an executor cannot stop itself: " << options_.name;
     {
       const MutexLock lock(mutex_);
       stopping_ = true;
@@ -107,7 +109,6 @@ class ThreadExecutor::Impl {
 
   const Clock& clock() const { return clock_; }
   Duration busy_time() const { return Duration::Nanoseconds(busy_nanoseconds_); }
-  bool IsCurrent() const { return std::this_thread::get_id() == runner_.load(); }
 
  private:
   struct Waiting {
@@ -144,8 +145,7 @@ class ThreadExecutor::Impl {
       if (next.timer != TimerId()) due_.erase(next.timer);
       mutex_.Unlock();
       const MonotonicTime start = clock_.Now();
-      next.task();
-      next.task = nullptr;
+      owner_.RunTask(next.task);
       busy_nanoseconds_.fetch_add((clock_.Now() - start).nanoseconds(), std::memory_order_relaxed);
       mutex_.Lock();
     }
@@ -186,6 +186,7 @@ class ThreadExecutor::Impl {
     due_.clear();
   }
 
+  const ThreadExecutor& owner_;
   const Clock& clock_;
   const Options options_;
   Mutex mutex_;
@@ -207,7 +208,7 @@ class ThreadExecutor::Impl {
 };
 
 ThreadExecutor::ThreadExecutor(const Clock& clock, Options options)
-    : impl_(std::make_unique<Impl>(clock, std::move(options))) {}
+    : impl_(std::make_unique<Impl>(*this, clock, std::move(options))) {}
 ThreadExecutor::~ThreadExecutor() = default;
 
 void ThreadExecutor::Stop() { impl_->Stop(); }
@@ -224,7 +225,5 @@ TimerId ThreadExecutor::PostAt(MonotonicTime when, Task task) {
 void ThreadExecutor::Cancel(TimerId timer) { impl_->Cancel(timer); }
 const Clock& ThreadExecutor::clock() const { return impl_->clock(); }
 Duration ThreadExecutor::busy_time() const { return impl_->busy_time(); }
-
-bool ThreadExecutor::IsCurrent() const { return impl_->IsCurrent(); }
 
 }  // namespace conclave

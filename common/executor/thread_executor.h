@@ -43,9 +43,6 @@ class ThreadExecutor : public Executor {
   // Returns the total time of all tasks that have finished.
   Duration busy_time() const;
 
-  // Returns true if the calling thread is running a task of this executor. For assertions.
-  bool IsCurrent() const;
-
  private:
   class Impl;
   std::unique_ptr<Impl> impl_;

@@ -32,8 +32,6 @@
 namespace conclave {
 namespace {
 
-constexpr char kLockedByAnother[] = " is locked: another process uses this directory";
-
 // ReleaseReserved() does nothing if less than this much space is reserved.
 constexpr uint64_t kMuchReserved = 256 << 10;
 // The number of bytes that Rewrite() reads and writes at once. They fit into the processor's cache.
@@ -320,10 +318,6 @@ std::shared_ptr<PosixFileSystem> PosixFileSystem::ForOneOf(size_t disks) const {
   return fs;
 }
 
-bool PosixFileSystem::IsLockedByAnother(const absl::Status& error) {
-  return absl::StrContains(error.message(), kLockedByAnother);
-}
-
 absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& path,
                                                             OpenMode mode) {
   if ((Flags(mode) & O_CREAT) != 0) RETURN_IF_ERROR(CheckTie());
@@ -473,9 +467,13 @@ absl::StatusOr<std::unique_ptr<FileLock>> PosixFileSystem::Lock(const std::strin
   // too.
   if (flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK) {
-      return MakeError(
-          v1::STORAGE_ERROR,
-          absl::StrCat(path, kLockedByAnother, "; stop it first (fuser ", path, " names it)"));
+      return WithCause(
+          MakeError(
+              v1::STORAGE_ERROR,
+              absl::StrCat(path,
+                           " is locked: another process uses this directory; stop it first (fuser ",
+                           path, " names it)")),
+          v1::Error::LOCKED_BY_ANOTHER_PROCESS);
     }
     return IoError("lock", path, errno);
   }

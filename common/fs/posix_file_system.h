@@ -31,9 +31,6 @@ class PosixFileSystem : public FileSystem {
   // in sync_durations() of this object.
   std::shared_ptr<PosixFileSystem> ForOneOf(size_t disks) const;
 
-  // Returns true for the error of Lock() that means that another process has the lock.
-  static bool IsLockedByAnother(const absl::Status& error);
-
   // Makes this the file system of one data directory. Call it before other threads use this object.
   //
   // BootId() then includes the creation time of `directory`, if the disk stores it. A copy of the

@@ -50,6 +50,7 @@ absl::Status StoredLevel::Load(const Release& release) {
 }
 
 void StoredLevel::Raise(FeatureLevel level) {
+  executor_.CheckCurrent();
   wanted_ = std::max(wanted_, level);
   WriteIfNeeded();
 }

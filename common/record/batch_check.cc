@@ -25,8 +25,6 @@ constexpr uint16_t kLogAppendTimeAttribute = 0x08;
 // delete horizon. The broker stores only the codec and the transactional bit as they were sent.
 constexpr uint16_t kProducerAttributes = 0x7F;
 
-constexpr char kCrcMismatch[] = "but the CRC of its bytes is";
-
 absl::Status Corrupt(const std::string& what) {
   return MakeError(v1::CORRUPT_MESSAGE,
                    absl::StrCat("this is not a valid record batch of format v2: ", what));
@@ -54,7 +52,9 @@ absl::Status CheckOffsets(const BatchHeader& header) {
 absl::Status CheckBytes(const BatchHeader& header, const Buffer& batch) {
   const uint32_t crc = ComputeBatchCrc(batch);
   if (crc == header.crc) return absl::OkStatus();
-  return Corrupt(absl::StrFormat("its CRC is %08x, %s %08x", header.crc, kCrcMismatch, crc));
+  return WithCause(Corrupt(absl::StrFormat("its CRC is %08x, but the CRC of its bytes is %08x",
+                                           header.crc, crc)),
+                   v1::Error::CRC_MISMATCH);
 }
 
 absl::Status CheckKind(const BatchHeader& header) {
@@ -244,10 +244,6 @@ absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLi
     stored.max_timestamp_ms = records.max_timestamp_ms;
   }
   return stored == header ? ProducedBatch{batch, stored} : WithHeader(batch, stored);
-}
-
-bool IsCrcMismatch(std::string_view message) {
-  return message.find(kCrcMismatch) != std::string_view::npos;
 }
 
 }  // namespace conclave

@@ -45,10 +45,6 @@ struct PlacedBatch {
 // incomplete, or if offsets overlap or do not increase. The result is empty for an empty buffer.
 absl::StatusOr<std::vector<PlacedBatch>> CheckBatchRun(const Buffer& run);
 
-// Returns true if this is the message of the error for a batch with a wrong CRC. Other errors with
-// the code CORRUPT_MESSAGE mean that the batch was built wrongly.
-bool IsCrcMismatch(std::string_view message);
-
 // The limits of a topic for batches from producers.
 struct ProduceLimits {
   size_t max_batch_bytes = 0;

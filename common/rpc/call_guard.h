@@ -14,13 +14,13 @@ namespace conclave {
 
 // Applies a method's AccessRule to one request or stream. MethodTable calls it for every protocol.
 //
-// This base class allows everything. Not thread-safe; use it on the executor of the operation.
+// Not thread-safe; use it on the executor of the operation.
 class CallGuard : public Permissions {
  public:
   // Checks the login, and the part of the rule that needs no message.
-  virtual absl::Status CheckCall() { return absl::OkStatus(); }
+  virtual absl::Status CheckCall() = 0;
   // Calls CheckCall(), and checks the fields that the rule names.
-  virtual absl::Status CheckMessage(const google::protobuf::Message&) { return absl::OkStatus(); }
+  virtual absl::Status CheckMessage(const google::protobuf::Message&) = 0;
 
   // Returns true if an open stream must be checked again from time to time.
   virtual bool CanBeRevoked() const { return false; }

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "absl/status/statusor.h"
@@ -54,7 +55,7 @@ template <class Request, class Response>
 void CallMethod(Transport& transport, const std::string& endpoint,
                 const Method<Request, Response>& method, const Request& request,
                 const CallOptions& options, Executor& executor,
-                absl::AnyInvocable<void(absl::StatusOr<Response>)> done) {
+                std::type_identity_t<absl::AnyInvocable<void(absl::StatusOr<Response>)>> done) {
   transport.Call(endpoint, method.name, SerializeToBuffer(request), options, executor,
                  ParsingCallback<Response>(method.name, std::move(done)));
 }

@@ -15,6 +15,7 @@
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
+#include "common/testing/allow_all_gate.h"
 #include "common/transport/memory_transport.h"
 
 namespace conclave {
@@ -27,7 +28,7 @@ class FailoverCallerTest : public ::testing::Test {
   absl::Status Call(std::vector<v1::ErrorCode> answers, Repeatable repeatable,
                     const std::string& message = "refused by the test") {
     attempts_ = 0;
-    MethodTable table;
+    MethodTable table{std::make_shared<AllowAllGate>()};
     table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
         admin_methods::kDeleteTopics, server_executor_,
         [this, message, answers = std::move(answers)](v1::DeleteTopicsRequest, RequestContext,
@@ -108,7 +109,7 @@ TEST_F(FailoverCallerTest, AForwardedConnectionErrorDoesNotProveThatNothingHappe
 // A broker has two executors, and both need the active controller.
 TEST_F(FailoverCallerTest, CallersOnDifferentExecutorsShareWhatTheyLearn) {
   int refused = 0;
-  MethodTable wrong;
+  MethodTable wrong{std::make_shared<AllowAllGate>()};
   wrong.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [&refused](v1::DeleteTopicsRequest, RequestContext,
@@ -118,7 +119,7 @@ TEST_F(FailoverCallerTest, CallersOnDifferentExecutorsShareWhatTheyLearn) {
         hint.set_endpoint("server:2");
         respond(MakeError(v1::NOT_CONTROLLER, "refused by the test", hint));
       });
-  MethodTable right;
+  MethodTable right{std::make_shared<AllowAllGate>()};
   right.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {

@@ -18,7 +18,7 @@ namespace conclave {
 
 // Decides who a client is and what it may do. The nodes use the subclass in common/security.
 //
-// This base class checks nothing, and believes every forwarded principal. Thread-safe.
+// Thread-safe.
 class Gate {
  public:
   using Admitted = absl::AnyInvocable<void(absl::StatusOr<RequestContext>)>;
@@ -27,16 +27,11 @@ class Gate {
 
   // Completes `context` with the login that `proof` shows, and with the forwarded `caller`. `done`
   // is called before this returns, or later on `executor`.
-  virtual void Admit(PeerProof /*proof*/, const std::string& caller, RequestContext context,
-                     Executor& /*executor*/, Admitted done) {
-    ParseCaller(caller, context);
-    done(std::move(context));
-  }
+  virtual void Admit(PeerProof proof, const std::string& caller, RequestContext context,
+                     Executor& executor, Admitted done) = 0;
 
   // `rule` must outlive the result.
-  virtual std::shared_ptr<CallGuard> GuardOf(const MethodRule& /*rule*/, const RequestContext&) {
-    return std::make_shared<CallGuard>();
-  }
+  virtual std::shared_ptr<CallGuard> GuardOf(const MethodRule& rule, const RequestContext&) = 0;
 
   // The memory for the requests in progress, in all protocols; see RequestAccount. A broker sets
   // the limit to request.memory.bytes.

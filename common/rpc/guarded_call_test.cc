@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "common/error/error.h"
+#include "common/rpc/allow_all_guard.h"
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
@@ -13,7 +14,7 @@
 namespace conclave {
 namespace {
 
-class IndebtedGuard : public CallGuard {
+class IndebtedGuard : public AllowAllGuard {
  public:
   IndebtedGuard(const Clock& clock, Duration debt) : clock_(clock), paid_at_(clock.Now() + debt) {}
   std::optional<int64_t> Quota() override { return 1; }

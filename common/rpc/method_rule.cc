@@ -37,6 +37,28 @@ MethodRule::MethodRule(const std::string& method) {
     node_id_path_.push_back(field);
     type = field->message_type();
   }
+  ReadRoute(descriptor);
+}
+
+void MethodRule::ReadRoute(const google::protobuf::MethodDescriptor& method) {
+  route_ = method.options().GetExtension(v1::route);
+  CHECK(route_.to() != v1::Route::TARGET_UNSPECIFIED)
+      << name_ << " has no option (route) in its .proto file";
+  using Field = google::protobuf::FieldDescriptor;
+  const auto require = [&](const std::string& name) {
+    const Field* field = method.input_type()->FindFieldByName(name);
+    const auto type = name == "producer_id" ? Field::CPPTYPE_INT64 : Field::CPPTYPE_STRING;
+    CHECK(field != nullptr && !field->is_repeated() && field->cpp_type() == type)
+        << "the route of " << name_ << " needs the " << Field::CppTypeName(type) << " field "
+        << name << " in the request";
+    return field;
+  };
+  if (route_.to() == v1::Route::ACTIVE_CONTROLLER) require("cluster_id");
+  if (route_.to() != v1::Route::COORDINATOR) return;
+  const std::string& key = route_.key_field();
+  CHECK(key == "group" || key == "transactional_id" || key == "producer_id")
+      << "the route of " << name_ << " has no valid key_field; see access.proto";
+  key_field_ = require(key);
 }
 
 MethodRule MethodRule::AnyUser(std::string name, v1::QuotaKind quota) {

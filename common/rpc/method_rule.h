@@ -10,7 +10,7 @@
 
 namespace conclave {
 
-// The AccessRule of a method, with the fields of the request that it names. Thread-safe.
+// The AccessRule and the Route of a method, with the fields that they name. Thread-safe.
 class MethodRule {
  public:
   // Reads the rule from the .proto file of `method`, such as "/conclave.v1.FetchService/Fetch".
@@ -25,6 +25,9 @@ class MethodRule {
   // The name of the method without its service.
   const std::string& name() const { return name_; }
   const v1::AccessRule& access() const { return access_; }
+  const v1::Route& route() const { return route_; }
+  // The field that Route.key_field names; nullptr unless the route is COORDINATOR.
+  const google::protobuf::FieldDescriptor* key_field() const { return key_field_; }
 
   // Return the values of `name_field` and `node_id_field`. The result is nullopt if the rule has no
   // such field, or if the message lacks the part that contains it.
@@ -33,9 +36,12 @@ class MethodRule {
 
  private:
   MethodRule() = default;
+  void ReadRoute(const google::protobuf::MethodDescriptor& method);
 
   std::string name_;
   v1::AccessRule access_;
+  v1::Route route_;
+  const google::protobuf::FieldDescriptor* key_field_ = nullptr;
   const google::protobuf::FieldDescriptor* name_field_ = nullptr;
   std::vector<const google::protobuf::FieldDescriptor*> node_id_path_;
 };

@@ -12,23 +12,19 @@ namespace conclave {
 // A denial is an error such as TOPIC_AUTHORIZATION_FAILED, and goes to the audit log. After the
 // client's login has ended, everything is denied.
 //
-// This base class allows everything. Not thread-safe; use it on the executor of the operation.
+// Not thread-safe; use it on the executor of the operation.
 class Permissions {
  public:
   virtual ~Permissions() = default;
 
   // Checks the permission that the method's AccessRule names, for one topic or group.
-  virtual absl::Status CheckItem(std::string_view /*name*/) { return absl::OkStatus(); }
+  virtual absl::Status CheckItem(std::string_view name) = 0;
   // Checks another permission. `name` is ignored for the cluster.
-  virtual absl::Status Check(v1::AclOperation, v1::ResourceType, std::string_view /*name*/) {
-    return absl::OkStatus();
-  }
+  virtual absl::Status Check(v1::AclOperation, v1::ResourceType, std::string_view name) = 0;
   // Works like Check(), but does not write to the audit log. Use it to shorten lists.
-  virtual bool Allows(v1::AclOperation, v1::ResourceType, std::string_view /*name*/) {
-    return true;
-  }
+  virtual bool Allows(v1::AclOperation, v1::ResourceType, std::string_view name) = 0;
   // Checks that the client may write to some topic, which it needs for a producer id.
-  virtual absl::Status CheckProducer() { return absl::OkStatus(); }
+  virtual absl::Status CheckProducer() = 0;
 };
 
 }  // namespace conclave

@@ -10,11 +10,12 @@
 
 #include "common/error/error.h"
 #include "common/random/random.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 #include "common/rpc/server.h"
 #include "common/sim/sim_clock.h"
 #include "common/sim/sim_executor.h"
 #include "common/sim/sim_scheduler.h"
+#include "common/testing/allow_all_gate.h"
 #include "common/transport/memory_transport.h"
 
 namespace conclave {
@@ -28,7 +29,7 @@ class TestServer : private MessageHandler<v1::ProduceRequest> {
  public:
   TestServer(MemoryNetwork& network, const std::string& name, Executor& executor)
       : transport_(network.Join(name)) {
-    MethodTable table;
+    MethodTable table{std::make_shared<AllowAllGate>()};
     table.Stream<v1::ProduceRequest, v1::ProduceResponse>(
         produce_methods::kProduceStream, executor, [this](std::unique_ptr<Session> session) {
           ++streams;

@@ -171,9 +171,9 @@ const MethodTable::Entry& MethodTable::FindEntry(std::string_view name,
   return found->second[ChooseExecutor(found->second.size(), std::nullopt, client.peer)];
 }
 
-std::vector<std::string> MethodTable::Names() const {
-  std::vector<std::string> names;
-  for (const auto& [name, entry] : operations_) names.push_back(name);
+std::set<std::string> MethodTable::Names() const {
+  std::set<std::string> names;
+  for (const auto& [name, entry] : operations_) names.insert(name);
   return names;
 }
 

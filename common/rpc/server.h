@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -46,7 +47,7 @@ namespace conclave {
 //
 // A method may be registered once for each of several executors; see ChooseExecutor().
 //
-// Set the gate and register all operations first, from one thread. After that, Call() and Open()
+// Register all operations first, from one thread. After that, Call() and Open()
 // are thread-safe. Handlers run on the executors, which must outlive the table. Destroy the table,
 // and the servers that use it, only after the executors have stopped.
 class MethodTable {
@@ -74,11 +75,10 @@ class MethodTable {
     kParts,
   };
 
-  explicit MethodTable(Scope scope = Scope::kRequests) : scope_(scope) {}
+  // `gate` identifies clients and answers what they may do.
+  explicit MethodTable(std::shared_ptr<Gate> gate, Scope scope = Scope::kRequests)
+      : gate_(std::move(gate)), scope_(scope) {}
 
-  // Sets the gate that identifies clients and answers what they may do. Without this call, the
-  // table checks nothing, which is only right for tests.
-  void SetGate(std::shared_ptr<Gate> gate) { gate_ = std::move(gate); }
   Gate& gate() const { return *gate_; }
 
   // Registers a unary method. `handle` takes a Request, a RequestContext and a Responder<Response>.
@@ -163,7 +163,7 @@ class MethodTable {
   }
 
   // Returns the full names of all operations, such as "/conclave.v1.FetchService/Fetch".
-  std::vector<std::string> Names() const;
+  std::set<std::string> Names() const;
 
   // Returns the methods that serve all operations over a Transport, for the default
   // listener or for another one.
@@ -262,7 +262,7 @@ class MethodTable {
     return *std::any_cast<const std::shared_ptr<Operation>&>(entry.operation);
   }
 
-  std::shared_ptr<Gate> gate_ = std::make_shared<Gate>();
+  std::shared_ptr<Gate> gate_;
   Scope scope_;
   std::map<std::string, std::vector<Entry>, std::less<>> operations_;
   std::map<std::string, std::shared_ptr<MethodStatistics>> statistics_;

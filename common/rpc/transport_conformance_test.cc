@@ -13,8 +13,9 @@
 #include "common/executor/thread_executor.h"
 #include "common/rpc/admin_methods.h"
 #include "common/rpc/client.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 #include "common/rpc/server.h"
+#include "common/testing/allow_all_gate.h"
 #include "common/testing/loopback_host.h"
 #include "common/transport/grpc_transport.h"
 #include "common/transport/memory_transport.h"
@@ -90,7 +91,7 @@ class TransportFixture : public ::testing::Test {
   }
 
   void ListenWithEcho() {
-    MethodTable table;
+    MethodTable table{std::make_shared<AllowAllGate>()};
     table.Stream<v1::ProduceRequest, v1::ProduceResponse>(
         produce_methods::kProduceStream, server_executor_,
         [this](std::unique_ptr<StreamToServer> stream) {
@@ -158,7 +159,7 @@ class GrpcOnlyTest : public TransportFixture {
 };
 
 TEST_P(TransportTest, AUnaryCallIsAnswered) {
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [](v1::DeleteTopicsRequest request, RequestContext context,
@@ -180,7 +181,7 @@ TEST_P(TransportTest, AUnaryCallIsAnswered) {
 }
 
 TEST_P(TransportTest, AnErrorArrivesWithCodeMessageAndHint) {
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
@@ -196,7 +197,7 @@ TEST_P(TransportTest, AnErrorArrivesWithCodeMessageAndHint) {
 }
 
 TEST_P(TransportTest, ARequestWithoutAResponseFailsWithNotReady) {
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse>) {});
@@ -220,7 +221,7 @@ TEST_P(TransportTest, NobodyListeningIsUnavailable) {
 TEST_P(TransportTest, TheDeadlineIsKeptAndSeenByTheServer) {
   std::vector<Responder<v1::DeleteTopicsResponse>> parked;
   MonotonicTime seen;
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [&](v1::DeleteTopicsRequest, RequestContext context,
@@ -327,7 +328,7 @@ TEST_P(TransportTest, AClientThatStillSendsReceivesAllMessagesOfAFinishedStream)
   };
   std::unique_ptr<Finishing> finishing;
   std::promise<void> accepted;
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Stream<v1::ProduceRequest, v1::ProduceResponse>(
       produce_methods::kProduceStream, server_executor_,
       [&](std::unique_ptr<StreamToServer> stream) {
@@ -376,7 +377,7 @@ TEST_P(TransportTest, OnlyRequestsThatNoConnectionCarriedAreMarkedAsNotSent) {
   ThreadExecutor silent(clock_, {.name = "silent"});
   std::promise<void> received;
   std::vector<Responder<v1::DeleteTopicsResponse>> unanswered;
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, silent,
       [&](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
@@ -404,7 +405,7 @@ TEST_P(TransportTest, OnlyRequestsThatNoConnectionCarriedAreMarkedAsNotSent) {
 // A broker names the client whose request it forwards.
 TEST_P(TransportTest, TheCallerTravelsBesideTheRequest) {
   std::vector<RequestContext> seen;
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, server_executor_,
       [&](v1::DeleteTopicsRequest, RequestContext context,
@@ -468,7 +469,7 @@ TEST_P(TransportTest, R41_AnErrorNamesAPortThatIsInUse) {
 
 TEST_F(GrpcOnlyTest, AFullQueueFailsWithOverloaded) {
   ThreadExecutor small(clock_, {.name = "small", .capacity = 1});
-  MethodTable table;
+  MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
       admin_methods::kDeleteTopics, small,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {

@@ -10,8 +10,8 @@ namespace conclave {
 
 class SimExecutor::Impl : public std::enable_shared_from_this<SimExecutor::Impl> {
  public:
-  Impl(SimScheduler& scheduler, const Clock& clock, Options options)
-      : scheduler_(scheduler), clock_(clock), options_(std::move(options)) {}
+  Impl(const SimExecutor& owner, SimScheduler& scheduler, const Clock& clock, Options options)
+      : owner_(owner), scheduler_(scheduler), clock_(clock), options_(std::move(options)) {}
 
   void Post(Task task) {
     if (stopped_) return;
@@ -50,17 +50,13 @@ class SimExecutor::Impl : public std::enable_shared_from_this<SimExecutor::Impl>
     ScheduleNext();
   }
   bool paused() const { return paused_; }
-  bool is_running() const { return running_; }
 
   bool RunNext() {
     if (stopped_ || queue_.empty()) return false;
     Task task = std::move(queue_.front());
     queue_.pop_front();
     running_ = true;
-    task();
-    // Destroy the task while `running_` is still true, so that the check in Stop() also covers the
-    // task's destructor.
-    task = nullptr;
+    owner_.RunTask(task);
     running_ = false;
     return true;
   }
@@ -97,6 +93,7 @@ class SimExecutor::Impl : public std::enable_shared_from_this<SimExecutor::Impl>
     ScheduleNext();
   }
 
+  const SimExecutor& owner_;
   SimScheduler& scheduler_;
   const Clock& clock_;
   const Options options_;
@@ -112,7 +109,7 @@ class SimExecutor::Impl : public std::enable_shared_from_this<SimExecutor::Impl>
 SimExecutor::SimExecutor(SimScheduler& scheduler, const Clock& clock)
     : SimExecutor(scheduler, clock, Options()) {}
 SimExecutor::SimExecutor(SimScheduler& scheduler, const Clock& clock, Options options)
-    : impl_(std::make_shared<Impl>(scheduler, clock, std::move(options))) {}
+    : impl_(std::make_shared<Impl>(*this, scheduler, clock, std::move(options))) {}
 SimExecutor::~SimExecutor() { Stop(); }
 
 void SimExecutor::Post(Task task) { impl_->Post(std::move(task)); }
@@ -126,7 +123,6 @@ void SimExecutor::Stop() { impl_->Stop(); }
 void SimExecutor::Pause() { impl_->SetPaused(true); }
 void SimExecutor::Resume() { impl_->SetPaused(false); }
 bool SimExecutor::paused() const { return impl_->paused(); }
-bool SimExecutor::is_running() const { return impl_->is_running(); }
 bool SimExecutor::RunNext() { return impl_->RunNext(); }
 size_t SimExecutor::waiting() const { return impl_->waiting(); }
 

@@ -43,8 +43,6 @@ class SimExecutor : public Executor {
   void Pause();
   void Resume();
   bool paused() const;
-  // Returns true while one of its tasks is running.
-  bool is_running() const;
 
   // Runs the first task of the queue at once, even if its duration has not passed or the executor
   // is paused. Tests use this for work that a device has finished but not reported before a crash.

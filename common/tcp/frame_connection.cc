@@ -58,9 +58,7 @@ size_t FrameConnection::pending_bytes() const {
 }
 
 void FrameConnection::Later(Executor::Task task) {
-  shared_.executor.Post([alive = std::weak_ptr(alive_), task = std::move(task)]() mutable {
-    if (!alive.expired()) task();
-  });
+  shared_.executor.Post(lifetime_.Guard(std::move(task)));
 }
 
 void FrameConnection::Close(absl::Status why) {
@@ -74,7 +72,7 @@ void FrameConnection::Close(absl::Status why) {
 }
 
 void FrameConnection::OnReady(SocketPoller::Events events) {
-  const std::weak_ptr alive = alive_;
+  const auto alive = lifetime_.Watch();
   is_readable_ = is_readable_ || events.readable;
   if (events.writable && !std::exchange(is_writable_, true)) {
     Write();
@@ -101,7 +99,7 @@ void FrameConnection::ScheduleRead() {
 }
 
 void FrameConnection::Read() {
-  const std::weak_ptr alive = alive_;
+  const auto alive = lifetime_.Watch();
   size_t bytes = 0;
   for (int frames = 0; frames < kFramesPerTurn && bytes < kBytesPerTurn;) {
     if (is_closed_ || is_finishing_) return;

@@ -13,6 +13,7 @@
 #include "absl/status/status.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
+#include "common/executor/lifetime.h"
 #include "common/process/file_descriptor.h"
 #include "common/tcp/frame_assembler.h"
 #include "common/tcp/receive_budget.h"
@@ -102,8 +103,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   const Shared& shared_;
   const Listener& listener_;
   const std::string peer_;
-  // Tasks and callers keep a weak pointer to it, in order to notice the destruction.
-  const std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  Lifetime lifetime_;
   StreamHandler* handler_ = nullptr;
   // The id in the poller and in the budgets.
   uint64_t id_ = 0;

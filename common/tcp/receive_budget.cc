@@ -11,6 +11,7 @@ ReceiveBudget::~ReceiveBudget() {
 }
 
 bool ReceiveBudget::Admit(uint64_t connection, Callbacks callbacks) {
+  executor_.CheckCurrent();
   if (HasRoom()) {
     admitted_[connection] = {std::move(callbacks), 0, executor_.clock().Now()};
     return true;
@@ -21,6 +22,7 @@ bool ReceiveBudget::Admit(uint64_t connection, Callbacks callbacks) {
 }
 
 void ReceiveBudget::Add(uint64_t connection, size_t bytes) {
+  executor_.CheckCurrent();
   const auto frame = admitted_.find(connection);
   if (frame == admitted_.end()) return;
   frame->second.bytes += bytes;
@@ -38,6 +40,7 @@ void ReceiveBudget::GiveUp(uint64_t connection) {
 }
 
 void ReceiveBudget::Release(uint64_t connection) {
+  executor_.CheckCurrent();
   waiting_.erase(connection);
   if (const auto frame = admitted_.extract(connection)) memory_.Remove(frame.mapped().bytes);
   AdmitWaiting();

@@ -21,7 +21,8 @@ namespace {
 constexpr off_t kMaxPemBytes = 4 << 20;
 
 absl::Status CannotRead(const std::string& path, const char* reason) {
-  return MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot read ", path, ": ", reason));
+  return WithCause(MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot read ", path, ": ", reason)),
+                   v1::Error::FILE_UNREADABLE);
 }
 
 absl::Status CannotWrite(const std::string& path, int error = errno) {

@@ -121,7 +121,11 @@ class BuiltinServices::Impl {
   }
 
   StreamAcceptor RequireLogin(StreamAcceptor accept) {
-    return options_.require_login ? options_.require_login(std::move(accept), executor_) : accept;
+    if (options_.require_login) return options_.require_login(std::move(accept), executor_);
+    return [](std::unique_ptr<ServerStream> stream) {
+      stream->Finish(MakeError(v1::AUTHENTICATION_FAILED,
+                               "this method needs a login, and this server has no users"));
+    };
   }
 
   StreamAcceptor AnswerStrangersAtOnce(StreamAcceptor accept) {

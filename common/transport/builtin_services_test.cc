@@ -106,8 +106,9 @@ class BuiltinServicesTest : public ::testing::Test {
   MemoryNetwork network_;
   ThreadExecutor executor_{clock_, {.name = "client"}};
   std::unique_ptr<Transport> transport_ = network_.Join("node");
-  std::unique_ptr<BuiltinServices> services_ =
-      std::make_unique<BuiltinServices>(std::set<std::string>{"conclave.v1.AdminService"});
+  std::unique_ptr<BuiltinServices> services_ = std::make_unique<BuiltinServices>(
+      std::set<std::string>{"conclave.v1.AdminService"},
+      ServerOptions{.require_login = [](StreamAcceptor accept, Executor&) { return accept; }});
   std::unique_ptr<Server> server_;
 };
 

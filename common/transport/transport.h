@@ -137,7 +137,7 @@ struct ServerOptions {
   // The limit for new connections from one address, if there is `tls`.
   int connections_per_second = 200;
   // Returns an acceptor that passes only the streams of logged-in clients to `accept`, which runs
-  // on the executor. The server uses it for reflection. Empty: no login is needed.
+  // on the executor. The server uses it for reflection. Empty: the server refuses reflection.
   std::function<StreamAcceptor(StreamAcceptor accept, Executor&)> require_login = nullptr;
   // The server refuses calls whose CallOptions::node differs from this. Empty: it accepts all.
   std::string node = {};

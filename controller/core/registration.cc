@@ -105,12 +105,14 @@ bool SharesDirectory(const Broker& a, const Broker& b) {
 absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) {
   for (const DirectoryId removed : image.balance().removed_directories) {
     if (broker.FindDirectory(removed) == nullptr) continue;
-    return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat("broker ", broker.id.value(),
-                     " was decommissioned, so it is not a part of the cluster any more. To "
-                     "use this machine again, empty its data directories and format them "
-                     "with 'conclave storage format'"));
+    return WithCause(
+        MakeError(
+            v1::POLICY_VIOLATION,
+            absl::StrCat("broker ", broker.id.value(),
+                         " was decommissioned, so it is not a part of the cluster any more. To "
+                         "use this machine again, empty its data directories and format them "
+                         "with 'conclave storage format'")),
+        v1::Error::BROKER_DECOMMISSIONED);
   }
   for (const auto& [id, other] : image.brokers()) {
     if (id == broker.id) continue;

@@ -7,6 +7,7 @@
 namespace conclave::controller {
 
 void DiskMonitor::Refresh(Duration running_write) {
+  executor_.CheckCurrent();
   const bool hung = Hangs();
   running_write_ = running_write;
   LOG_IF(ERROR, Hangs() && !hung)

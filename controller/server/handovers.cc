@@ -7,8 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/error.h"
+#include "common/rpc/call_nodes.h"
 #include "common/rpc/client.h"
-#include "common/rpc/replication_methods.h"
+#include "common/rpc/replication_payloads.h"
 #include "controller/server/survey.h"
 
 namespace conclave::controller {
@@ -57,28 +58,28 @@ std::set<PartitionId> Handovers::Find(const MetadataImage& image, const Batches&
 void Handovers::Prepare(const MetadataImage& image, const Batches& batches, Transport& transport,
                         Executor& executor, std::function<void(const Handovers&)> done) {
   const auto requests = RequestsByLeader(image, Find(image, batches));
-  if (requests.empty()) return done(Handovers());
-  const auto result = std::make_shared<Handovers>();
-  const auto open = std::make_shared<size_t>(requests.size());
-  for (const auto& [leader, request] : requests) {
-    const auto store = [result, open, done, broker = leader, asked = request.partitions()](
-                           const absl::StatusOr<v1::PrepareHandoverResponse>& response) {
-      // A broker before version 0.2.1 cannot prepare. Its leaderships must move nevertheless.
-      if (response.ok() || ErrorCodeOf(response.status()) == v1::UNSUPPORTED_VERSION) {
-        for (const v1::Leadership& ready : response.ok() ? response->ready() : asked)
-          result->ready_[PartitionIn(ready)] = LeaderEpoch(ready.leader_epoch());
-      } else {
-        LOG(WARNING) << "Broker " << broker << " has not prepared a change of its leaderships: "
-                     << Describe(response.status());
-        result->silent_.insert(broker);
-      }
-      if (--*open == 0) done(*result);
-    };
-    CallMethod<v1::PrepareHandoverRequest, v1::PrepareHandoverResponse>(
-        transport, image.FindBroker(leader)->endpoint, replication_methods::kPrepareHandover,
-        request, {.deadline = executor.clock().Now() + kSurveyTimeout, .node = NodeLabel(leader)},
-        executor, store);
-  }
+  std::map<BrokerId, std::string> endpoints;
+  for (const auto& [leader, request] : requests)
+    endpoints[leader] = image.FindBroker(leader)->endpoint;
+  const auto request_for = [&](BrokerId leader) { return requests.at(leader); };
+  CallNodes(transport, endpoints, replication_methods::kPrepareHandover, request_for,
+            executor.clock().Now() + kSurveyTimeout, executor)
+      .Then([requests, done = std::move(done)](const auto& answers) {
+        Handovers result;
+        for (const auto& [broker, response] : answers) {
+          // A broker before version 0.2.1 cannot prepare. Its leaderships must move nevertheless.
+          if (response.ok() || ErrorCodeOf(response.status()) == v1::UNSUPPORTED_VERSION) {
+            for (const v1::Leadership& ready :
+                 response.ok() ? response->ready() : requests.at(broker).partitions())
+              result.ready_[PartitionIn(ready)] = LeaderEpoch(ready.leader_epoch());
+          } else {
+            LOG(WARNING) << "Broker " << broker << " has not prepared a change of its leaderships: "
+                         << Describe(response.status());
+            result.silent_.insert(broker);
+          }
+        }
+        done(result);
+      });
 }
 
 std::set<PartitionId> Handovers::Unready(const MetadataImage& image, const Batches& batches) const {

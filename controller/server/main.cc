@@ -98,7 +98,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
                                           }});
   if (!node.ok()) return node.status();
 
-  MethodTable methods;
+  MethodTable methods(guard->gate());
   (*node)->AddMethods(methods);
   ServerOptions options = tls->OptionsFor(kDefaultListener);
   options.node = NodeLabel(config.node_id);

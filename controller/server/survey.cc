@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/rpc/admin_methods.h"
+#include "common/rpc/call_nodes.h"
 #include "common/rpc/client.h"
 #include "common/rpc/controller_methods.h"
 
@@ -20,18 +21,10 @@ void Ask(const std::map<Key, std::string>& endpoints, const Method<Request, Resp
          const Request& request, Transport& transport, Executor& executor,
          std::function<void(std::map<Key, absl::StatusOr<Response>>)> done) {
   if (endpoints.empty()) return executor.Post([done = std::move(done)] { done({}); });
-  const auto answers = std::make_shared<std::map<Key, absl::StatusOr<Response>>>();
-  const MonotonicTime deadline = executor.clock().Now() + kSurveyTimeout;
-  for (const auto& [key, endpoint] : endpoints) {
-    CallOptions options{.deadline = deadline};
-    if constexpr (std::is_same_v<Key, BrokerId>) options.node = NodeLabel(key);
-    CallMethod<Request, Response>(
-        transport, endpoint, method, request, options, executor,
-        [answers, key = key, count = endpoints.size(), done](absl::StatusOr<Response> answer) {
-          answers->emplace(key, std::move(answer));
-          if (answers->size() == count) done(std::move(*answers));
-        });
-  }
+  CallNodes(
+      transport, endpoints, method, [&](const Key&) { return request; },
+      executor.clock().Now() + kSurveyTimeout, executor)
+      .Then(std::move(done));
 }
 
 }  // namespace

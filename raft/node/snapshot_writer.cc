@@ -14,6 +14,7 @@
 namespace conclave::raft {
 
 void SnapshotWriter::Count(const Entry& entry) {
+  executor_.CheckCurrent();
   if (bytes_ == 0) due_at_ = std::min(due_at_, executor_.clock().Now() + limits_.interval);
   bytes_ += entry.Bytes();
 }
@@ -25,6 +26,7 @@ bool SnapshotWriter::IsDue(bool is_needed) const {
 
 void SnapshotWriter::Write(LogPrefix prefix, Serialize serialize,
                            std::function<void(Snapshot)> saved) {
+  executor_.CheckCurrent();
   bytes_ = 0;
   due_at_ = not_before_ = MonotonicTime::Never();
   background_.Post([this, prefix = std::move(prefix), serialize = std::move(serialize),

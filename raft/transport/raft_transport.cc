@@ -117,6 +117,7 @@ void RaftTransport::AddMethods(MethodTable& table) {
 }
 
 void RaftTransport::Send(const std::string& endpoint, const v1::RaftMessage& message) {
+  executor_.CheckCurrent();
   auto& peer = outbound_[{endpoint, NodeId(message.to().node_id())}];
   if (peer == nullptr) {
     peer = std::make_unique<Outbound>(transport_, executor_, random_.Fork(endpoint), endpoint);

@@ -75,10 +75,11 @@ class Controller {
          DirectoryId::FromRandom(2, static_cast<uint64_t>(id))},
         *std::move(state), *std::move(log),
         {*transport_, executor_, storage_executor_, snapshot_executor_, snapshot_executor_, fs_,
-         Random(static_cast<uint64_t>(id)), [](const absl::Status& why) { LOG(FATAL) << why; }});
+         Random(static_cast<uint64_t>(id)), [](const absl::Status& why) { LOG(FATAL) << why; },
+         security::OpenGate(executor_)});
     CHECK(node.ok()) << node.status();
     node_ = *std::move(node);
-    MethodTable methods;
+    MethodTable methods(node_->gate());
     node_->AddMethods(methods);
     auto server = transport_->Listen(ControllerEndpoint(id), methods.ServerMethods());
     CHECK(server.ok()) << server.status();
@@ -135,10 +136,11 @@ class BrokerProcess {
     auto node = broker::BrokerNode::Create(
         config, kCluster,
         {*transport_, executor_, Shards(id, clock), Random(static_cast<uint64_t>(id)),
-         [](const absl::Status& why) { LOG(FATAL) << why; }, [](bool) {}});
+         [](const absl::Status& why) { LOG(FATAL) << why; }, [](bool) {},
+         security::OpenGate(executor_)});
     CHECK(node.ok()) << node.status();
     node_ = *std::move(node);
-    MethodTable methods;
+    MethodTable methods(node_->gate());
     node_->AddMethods(methods);
     auto server = transport_->Listen(BrokerEndpoint(id), methods.ServerMethods());
     CHECK(server.ok()) << server.status();

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_ALTER_CONFIGS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/alter_configs.h"
 #include "common/kafka/messages/incremental_alter_configs.h"
 

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_METADATA_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/describe_cluster.h"
 #include "common/kafka/messages/describe_topic_partitions.h"
 #include "common/kafka/messages/metadata.h"

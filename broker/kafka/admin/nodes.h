@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_NODES_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/describe_log_dirs.h"
 #include "common/kafka/messages/describe_quorum.h"
 #include "common/kafka/messages/unregister_broker.h"

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_TOPICS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/create_partitions.h"
 #include "common/kafka/messages/create_topics.h"
 #include "common/kafka/messages/delete_topics.h"

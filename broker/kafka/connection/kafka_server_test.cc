@@ -11,7 +11,7 @@
 #include "common/kafka/messages/api_versions.h"
 #include "common/kafka/messages/init_producer_id.h"
 #include "common/kafka/messages/produce.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {

@@ -9,6 +9,7 @@ RequestMemory::RequestMemory(size_t limit_bytes, Executor& executor,
     : limit_(limit_bytes), executor_(executor), on_change_(std::move(on_change)) {}
 
 std::shared_ptr<void> RequestMemory::Share(size_t bytes) {
+  executor_.CheckCurrent();
   if ((*used_ += bytes) >= limit_ && !std::exchange(is_full_, true)) {
     on_change_();
     CheckLater();

@@ -8,8 +8,8 @@
 
 #include "absl/status/status.h"
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
 #include "common/buffer/buffer.h"
+#include "common/executor/future.h"
 #include "common/kafka/api_key.h"
 #include "common/kafka/frame.h"
 #include "common/kafka/reader.h"

@@ -49,8 +49,8 @@ Future<ConnectionFetches::Result> ConnectionFetches::Fetch(v1::FetchSessionReque
     RequestContext lasting = caller;
     lasting.memory_share = nullptr;
     MessageHandler<fetch_methods::FetchResponse>& handler = *this;
-    stream_.emplace(environment_.methods, fetch_methods::kFetchSession, std::move(lasting),
-                    environment_.executor, handler);
+    stream_.emplace(environment_.methods, fetch_methods::kFetchSessionWithPayloads,
+                    std::move(lasting), environment_.executor, handler);
     ++environment_.fetching_connections;
   }
   // The other half of the memory is for single batches that exceed a share, and for other APIs.

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/rpc/method.h"
 
 namespace conclave::kafka {

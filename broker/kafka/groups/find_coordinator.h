@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_GROUPS_FIND_COORDINATOR_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/find_coordinator.h"
 
 namespace conclave::kafka {

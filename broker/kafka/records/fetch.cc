@@ -11,7 +11,7 @@
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
 #include "common/record/batch_header.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::kafka {
 namespace {

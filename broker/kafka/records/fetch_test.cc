@@ -9,8 +9,8 @@
 #include "broker/kafka/testing/kafka_testing.h"
 #include "common/error/error.h"
 #include "common/kafka/messages/produce.h"
-#include "common/rpc/fetch_methods.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/fetch_payloads.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {
@@ -20,7 +20,7 @@ class KafkaFetchTest : public KafkaTest, private MessageHandler<v1::FetchSession
  protected:
   KafkaFetchTest() {
     methods_.Stream<v1::FetchSessionRequest, fetch_methods::FetchResponse>(
-        fetch_methods::kFetchSession, executor_, [this](auto stream) {
+        fetch_methods::kFetchSessionWithPayloads, executor_, [this](auto stream) {
           stream_ = std::move(stream);
           stream_->Start(this);
         });

@@ -9,7 +9,7 @@
 #include "broker/kafka/exchange/errors.h"
 #include "common/error/error.h"
 #include "common/rpc/admin_methods.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_RECORDS_OFFSETS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/delete_records.h"
 #include "common/kafka/messages/list_offsets.h"
 #include "common/kafka/messages/offset_for_leader_epoch.h"

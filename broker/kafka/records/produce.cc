@@ -13,7 +13,7 @@
 #include "common/error/error.h"
 #include "common/record/batch_check.h"
 #include "common/record/batch_header.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {
@@ -87,7 +87,7 @@ ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version
   // Only FirstBatches causes this error: an earlier batch is missing.
   if (native == v1::UNKNOWN_PRODUCER_ID) return ErrorCode::kOutOfOrderSequenceNumber;
   // Clients repeat a batch after CORRUPT_MESSAGE. That helps only if the network has damaged it.
-  if (native == v1::CORRUPT_MESSAGE && !IsCrcMismatch(result.error().message())) {
+  if (native == v1::CORRUPT_MESSAGE && result.error().cause() != v1::Error::CRC_MISMATCH) {
     return ErrorCode::kInvalidRecord;
   }
   const ErrorCode code = TransactionErrorOf(native, ApiKey::kProduce, version);

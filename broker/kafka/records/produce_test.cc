@@ -9,7 +9,7 @@
 #include "common/error/error.h"
 #include "common/metadata/testing.h"
 #include "common/record/batch_builder.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/create_acls.h"
 #include "common/kafka/messages/delete_acls.h"
 #include "common/kafka/messages/describe_acls.h"

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_QUOTAS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/alter_client_quotas.h"
 #include "common/kafka/messages/describe_client_quotas.h"
 

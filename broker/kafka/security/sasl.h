@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_SASL_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/sasl_authenticate.h"
 #include "common/kafka/messages/sasl_handshake.h"
 

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_USERS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/alter_user_scram_credentials.h"
 #include "common/kafka/messages/describe_user_scram_credentials.h"
 

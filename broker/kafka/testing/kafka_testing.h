@@ -17,7 +17,7 @@
 #include "broker/kafka/served_apis.h"
 #include "broker/listener/advertised_addresses.h"
 #include "common/kafka/frame.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/server.h"
 #include "common/security/access/node_gate.h"
 #include "common/sim/sim_clock.h"
@@ -53,9 +53,7 @@ class KafkaTest : public testing::Test {
                  .default_partitions = 4,
                  .authenticator =
                      mode == SecurityConfig::Mode::kOpen ? nullptr : &gate_->authenticator()},
-                ServedApis(), limits) {
-    methods_.SetGate(gate_);
-  }
+                ServedApis(), limits) {}
 
   // Provides the operation with which Produce asks whether a partition is served.
   void ProvideProbe() {
@@ -119,10 +117,10 @@ class KafkaTest : public testing::Test {
   SimScheduler scheduler_;
   SimClock clock_{scheduler_};
   SimExecutor executor_{scheduler_, clock_};
-  MethodTable methods_;
+  const std::shared_ptr<security::NodeGate> gate_;
+  MethodTable methods_{gate_};
   broker::AdvertisedAddresses addresses_;
   std::list<TestConnection> connections_;
-  const std::shared_ptr<security::NodeGate> gate_;
   KafkaServer server_;
   v1::ErrorCode probe_result_ = v1::NONE;
   // The correlation ids of the last request and of the last response that was read.

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_TRANSACTIONS_ADMIN_APIS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/describe_producers.h"
 #include "common/kafka/messages/describe_transactions.h"
 #include "common/kafka/messages/list_transactions.h"

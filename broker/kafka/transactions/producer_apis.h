@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_TRANSACTIONS_PRODUCER_APIS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/add_offsets_to_txn.h"
 #include "common/kafka/messages/add_partitions_to_txn.h"
 #include "common/kafka/messages/end_txn.h"

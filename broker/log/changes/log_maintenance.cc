@@ -147,6 +147,7 @@ std::optional<FileChange> LogMaintenance::BeginLogStart() {
       },
       [this, start, first_batch](const absl::Status& result) {
         if (!result.ok()) return result;
+        CHECK_GT(start, log_.start) << log_.directory << ": the log start moves backwards";
         log_.start = start;
         log_.first_batch = *first_batch;
         log_.derived->TrimTo(start);
@@ -189,6 +190,7 @@ std::optional<FileChange> LogMaintenance::BeginRemoval() {
       },
       [this, removed](const absl::Status& result) {
         log_.segments.erase(log_.segments.begin(), log_.segments.begin() + *removed);
+        CHECK(!log_.segments.empty()) << log_.directory << ": the newest segment was deleted";
         durability_.SegmentsRemoved(log_.segments);
         if (result.ok()) PrepareRemoval();
         return result;

@@ -3,6 +3,7 @@
 namespace conclave::broker {
 
 void FileWorkQueue::Add(const PartitionId& id, Lane lane, Begin begin) {
+  executor_.CheckCurrent();
   ++unfinished_;
   const auto number = static_cast<size_t>(lane);
   waiting_[number].push_back({id, number, std::move(begin)});

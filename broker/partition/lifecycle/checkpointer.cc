@@ -9,6 +9,7 @@
 namespace conclave::broker {
 
 void Checkpointer::Tick(bool is_urgent) {
+  executor_.CheckCurrent();
   ++seconds_;
   if (is_urgent || seconds_ % kHighWatermarkSeconds == 0) StoreHighWatermarks();
   if (is_urgent || seconds_ % kRecoveryPointSeconds == 0) StoreRecoveryPoints();
@@ -19,6 +20,7 @@ void Checkpointer::Finished() {
 }
 
 void Checkpointer::Add(const Replica& replica, Offsets& high_watermarks, Offsets& recovery_points) {
+  executor_.CheckCurrent();
   const PartitionId id = replica.id();
   // A crash may remove records that are not durable, even if they were committed.
   high_watermarks[{id.topic, id.index}] =

@@ -80,6 +80,7 @@ struct Compactor::Job {
 };
 
 void Compactor::Start() {
+  executor_.CheckCurrent();
   executor_.PostAfter(options_.check_interval, [this] { QueueLogs(); });
 }
 

@@ -14,6 +14,7 @@ constexpr Duration kJournalRetryDelay = Duration::Seconds(10);
 }  // namespace
 
 void JournalKeeper::Update() {
+  executor_.CheckCurrent();
   RequestSyncs();
   if (executor_.clock().Now() >= next_file_at_ && journal_->ClaimNewFile()) {
     AddFile();

@@ -7,6 +7,7 @@
 
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/executor/future_group.h"
 
 namespace conclave::broker {
 namespace {
@@ -61,6 +62,7 @@ absl::Status FinishCloseEach(Logs& logs) {
 }  // namespace
 
 void LogCloser::Close(Done done) {
+  executor_.CheckCurrent();
   const auto closing = std::make_shared<Closing>();
   closing->done = std::move(done);
   closing->replicas = partitions_.TakeReplicas();
@@ -83,22 +85,22 @@ bool LogCloser::ShouldShareSyncs(const Closing& closing) const {
 
 void LogCloser::RunForAll(const ClosingPtr& closing, Step step, Next next) {
   const Logs all = std::exchange(closing->logs, {});
-  if (all.empty()) return next();
-  const auto running = std::make_shared<size_t>((all.size() + kGroupSize - 1) / kGroupSize);
+  FutureGroup<std::pair<Logs, absl::Status>> groups;
   for (size_t at = 0; at < all.size(); at += kGroupSize) {
     Logs group(all.begin() + at, all.begin() + std::min(at + kGroupSize, all.size()));
     workers_.RunTask(
-        [executor = &executor_, closing, group = std::move(group), step, running, next]() mutable {
-          absl::Status result = step(group);
-          executor->Post([closing = std::move(closing), group = std::move(group),
-                          running = std::move(running), next = std::move(next),
-                          result = std::move(result)] {
-            closing->logs.insert(closing->logs.end(), group.begin(), group.end());
-            closing->status.Update(result);
-            if (--*running == 0) next();
-          });
+        [executor = &executor_, group = std::move(group), step, done = groups.Add()]() mutable {
+          const absl::Status result = step(group);
+          executor->Post(std::bind_front(std::move(done), std::pair(std::move(group), result)));
         });
   }
+  groups.All().Then([closing, next = std::move(next)](const auto& results) {
+    for (const auto& [logs, result] : results) {
+      closing->logs.insert(closing->logs.end(), logs.begin(), logs.end());
+      closing->status.Update(result);
+    }
+    next();
+  });
 }
 
 void LogCloser::SyncAll(const ClosingPtr& closing, Next next) {

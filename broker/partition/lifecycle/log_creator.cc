@@ -63,12 +63,14 @@ OpenedLogs CreateLogs(DataDirectory& directory, FileSystem& fs,
 }  // namespace
 
 void LogCreator::Request(const PartitionId& id) {
+  executor_.CheckCurrent();
   if (creating_.contains(id)) return;
   requested_.insert(id);
   CreateSoon();
 }
 
 void LogCreator::Resume() {
+  executor_.CheckCurrent();
   if (!requested_.empty()) CreateSoon();
 }
 

@@ -54,6 +54,7 @@ LogRecovery::LogRecovery(const DataDirectory& directory, FileSystem& fs, Replica
 }
 
 void LogRecovery::Start(std::function<void()> on_finished, OnJournalRead on_journal_read) {
+  executor_.CheckCurrent();
   on_journal_read_ = std::move(on_journal_read);
   on_finished_ = std::move(on_finished);
   const size_t logs = found_.size();
@@ -197,6 +198,7 @@ double LogRecovery::FinishedLogs() const {
 }
 
 void LogRecovery::LogProgress() {
+  executor_.CheckCurrent();
   const MonotonicTime now = executor_.clock().Now();
   if (has_finished_ || progress_ == nullptr || now - last_logged_ < kLogInterval) return;
   last_logged_ = now;

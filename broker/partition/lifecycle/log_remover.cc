@@ -8,6 +8,7 @@
 namespace conclave::broker {
 
 absl::Status LogRemover::FindQuarantinedLogs(const ShardScope& shard) {
+  executor_.CheckCurrent();
   ASSIGN_OR_RETURN(const auto deleted, directory_->ListQuarantine(Folder::kDeleted));
   for (const DataDirectory::QuarantinedLog& log : deleted) {
     if (shard.Owns(log.id)) AddDeleted(log.id, log.name);
@@ -21,6 +22,7 @@ absl::Status LogRemover::FindQuarantinedLogs(const ShardScope& shard) {
 
 void LogRemover::MoveAway(const PartitionId& id, const std::string& directory, Folder folder,
                           bool delete_now, log::FileChange::Work prepare) {
+  executor_.CheckCurrent();
   ++moving_;
   const auto moved = std::make_shared<absl::StatusOr<std::string>>();
   queue_.Add(
@@ -86,6 +88,7 @@ void LogRemover::FinishMove() {
 }
 
 void LogRemover::DeleteReplacedLogs(const std::function<bool(const PartitionId&)>& is_replaced) {
+  executor_.CheckCurrent();
   for (auto it = damaged_.begin(); it != damaged_.end();) {
     if (!is_replaced(it->first)) {
       ++it;
@@ -97,10 +100,12 @@ void LogRemover::DeleteReplacedLogs(const std::function<bool(const PartitionId&)
 }
 
 void LogRemover::DeleteUnfinishedLog(const PartitionId& id) {
+  executor_.CheckCurrent();
   DeleteAfter(Duration(), Folder::kNotCreated, ToString(id));
 }
 
 void LogRemover::ForgetTopic(const std::string& name, TopicId id) {
+  executor_.CheckCurrent();
   background_.Post([directory = directory_, name, id] { directory->ForgetTopic(name, id); });
 }
 
@@ -110,6 +115,7 @@ void LogRemover::AddDeleted(const PartitionId& id, const std::string& name) {
 }
 
 void LogRemover::ReviewDeletedLogs() {
+  executor_.CheckCurrent();
   for (auto it = deleted_.begin(); it != deleted_.end();) Review((it++)->first);
 }
 

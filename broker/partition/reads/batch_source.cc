@@ -20,9 +20,9 @@ absl::StatusOr<std::optional<log::LogRead>> BatchSource::Read(const Replica& rep
     if (result && limit_ == limit) return **std::move(result);
   }
   read_.reset();
-  ASSIGN_OR_RETURN(auto recent, replica.log().ReadFromMemory(from, max_bytes, limit));
+  ASSIGN_OR_RETURN(auto recent, replica.reader().ReadFromMemory(from, max_bytes, limit));
   if (recent) return recent;
-  ASSIGN_OR_RETURN(log::LogReader reader, replica.log().BeginRead(from, max_bytes, limit));
+  ASSIGN_OR_RETURN(log::LogReader reader, replica.reader().BeginRead(from, max_bytes, limit));
   from_ = from;
   limit_ = limit;
   read_ = std::make_unique<FileRead<log::LogRead>>(

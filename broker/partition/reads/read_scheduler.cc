@@ -16,6 +16,7 @@ ReadScheduler::ReadScheduler(std::vector<Executor*> workers, Executor& executor)
 }
 
 ReadScheduler::Ticket ReadScheduler::Run(const ReadClient& client, Task work, Task done) {
+  executor_.CheckCurrent();
   auto job = std::make_shared<Job>(Job{std::move(work), std::move(done)});
   (client.is_urgent ? urgent_ : ordinary_).queue.Push(client.name, job);
   ++waiting_;

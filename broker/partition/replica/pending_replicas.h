@@ -26,6 +26,8 @@ class PendingReplicas {
       : executor_(executor), process_(std::move(process)) {}
 
   void Add(Replica& replica) {
+    // Every change of a replica passes this check.
+    executor_.CheckCurrent();
     if (replica.MarkPending()) ids_.push_back(replica.id());
     if (std::exchange(is_scheduled_, true)) return;
     executor_.Post([this] {

@@ -22,6 +22,7 @@
 #include "broker/partition/disk/free_space.h"
 #include "broker/partition/disk/set_aside_store.h"
 #include "broker/partition/disk/write_failures.h"
+#include "broker/partition/replica/partition_reader.h"
 #include "broker/partition/replica/pending_truncation.h"
 #include "broker/partition/replica/replica_callbacks.h"
 #include "broker/partition/replica/replica_watchers.h"
@@ -74,6 +75,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   uint64_t incarnation() const { return options_.incarnation; }
   // The name for log lines and messages, for example "topic-0".
   const std::string& name() const { return name_; }
+  // Readers use reader() instead.
   log::PartitionLog& log() { return *log_; }
   const log::PartitionLog& log() const { return *log_; }
   Offset high_watermark() const;
@@ -108,6 +110,8 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void SetNotCompared(bool was_not_compared) { was_not_compared_ = was_not_compared; }
 
   // --- Reading ---
+
+  PartitionReader reader() const { return PartitionReader(*log_); }
 
   // Like PartitionLog::FinishRead(), and remembers damage that `result` reports. BatchSource and
   // FileRead call this.
@@ -169,6 +173,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // --- Requests to the leader ---
   //
   // The callbacks run in ProcessPending(), once each, unless they are cancelled.
+  // Services do not append with these methods, but with AppendAndAwait().
   using Callback = ReplicaCallbacks::Callback;
 
   // Returns true if Append() may be called for this batch now. Returns false if the log must change

@@ -8,7 +8,7 @@ absl::StatusOr<std::optional<log::LogRead>> FollowerReads::Read(const Replica& r
                                                                 size_t max_bytes, Offset limit) {
   const PartitionId id = replica.id();
   if (!sources_.contains(id)) {
-    auto recent = replica.log().ReadFromMemory(from, max_bytes, limit);
+    auto recent = replica.reader().ReadFromMemory(from, max_bytes, limit);
     if (!recent.ok() || *recent) return recent;
     if (sources_.size() >= kMaxFileReads) {
       if (waiting_.insert(id).second) queue_.push_back(id);

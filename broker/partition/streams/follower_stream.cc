@@ -33,7 +33,7 @@ SendPosition SentTo(const LeaderReplica::Feed& feed, Offset log_start) {
 
 SendPosition PositionOf(const Replica& replica) {
   const LeaderReplica& leader = *replica.leader();
-  return {leader.log_end(), leader.high_watermark(), replica.log().log_start(), leader.round()};
+  return {leader.log_end(), leader.high_watermark(), replica.reader().start(), leader.round()};
 }
 
 void SetPartition(const PartitionId& id, const LeaderReplica& leader, FetchSession session,
@@ -46,7 +46,7 @@ void SetPartition(const PartitionId& id, const LeaderReplica& leader, FetchSessi
 
 // Tells the follower which records the leader's log no longer has.
 void SetRemovedOffsets(const Replica& replica, v1::LeaderPartition& partition) {
-  partition.set_log_start_offset(replica.log().log_start().value());
+  partition.set_log_start_offset(replica.reader().start().value());
   partition.set_tombstones_removed_below(replica.tombstones_removed_below().value());
 }
 
@@ -348,9 +348,10 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
 absl::StatusOr<std::optional<log::LogRead>> FollowerStream::ReadRecords(const Replica& replica,
                                                                         Offset next,
                                                                         size_t max_bytes) {
-  const log::PartitionLog& log = replica.log();
+  const PartitionReader log = replica.reader();
   // The log may start in the middle of a batch. The follower gets that whole batch.
-  const Offset from = next < log.log_start() && next == log.first_batch() ? log.log_start() : next;
+  const Offset from =
+      next < log.local_start() && next == log.first_local_batch() ? log.local_start() : next;
   const Offset end = replica.leader()->log_end();
   if (replica.leader()->InIsr(*follower_)) {
     catch_up_reads_.Forget(replica.id());

@@ -21,7 +21,7 @@
 #include "broker/replication/leader_replica.h"
 #include "common/executor/executor.h"
 #include "common/metadata/image.h"
-#include "common/rpc/replication_methods.h"
+#include "common/rpc/replication_payloads.h"
 #include "common/rpc/server.h"
 #include "common/types/ids.h"
 #include "conclave/v1/replication.pb.h"

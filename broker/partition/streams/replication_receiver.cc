@@ -15,7 +15,7 @@
 #include "common/buffer/buffer.h"
 #include "common/error/error.h"
 #include "common/rpc/reconnecting_stream.h"
-#include "common/rpc/replication_methods.h"
+#include "common/rpc/replication_payloads.h"
 
 namespace conclave::broker {
 namespace {
@@ -46,7 +46,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
           Continue(replica, next);
         }),
         stream_(
-            replication_methods::kReplicate,
+            replication_methods::kReplicateWithPayloads,
             {.silence_limit = ReplicationSender::kPeerTimeout,
              .call = {.shard = static_cast<uint32_t>(key.shard),
                       .connection = owner.options_.shard}},
@@ -328,6 +328,7 @@ ReplicationReceiver::ReplicationReceiver(Options options, PartitionStates& parti
 ReplicationReceiver::~ReplicationReceiver() = default;
 
 void ReplicationReceiver::NoteReader() {
+  executor_.CheckCurrent();
   has_readers_until_ = executor_.clock().Now() + kReaderMemory;
 }
 
@@ -338,12 +339,14 @@ ReplicationReceiver::LeaderStream& ReplicationReceiver::StreamTo(const StreamKey
 }
 
 void ReplicationReceiver::SetBrokerEpoch(BrokerEpoch epoch) {
+  executor_.CheckCurrent();
   if (epoch == epoch_) return;
   epoch_ = epoch;
   for (const auto& [leader, stream] : streams_) stream->Reopen();
 }
 
 void ReplicationReceiver::SetBrokers(std::map<BrokerId, Address> brokers) {
+  executor_.CheckCurrent();
   const std::map<BrokerId, Address> before = std::exchange(brokers_, std::move(brokers));
   for (const auto& [key, stream] : streams_) {
     const auto was = before.find(key.leader);
@@ -354,6 +357,7 @@ void ReplicationReceiver::SetBrokers(std::map<BrokerId, Address> brokers) {
 }
 
 void ReplicationReceiver::Begin(const Replica& replica, int leader_shard) {
+  executor_.CheckCurrent();
   LeaderStream& stream = StreamTo({replica.following(), leader_shard, replica.is_future()});
   LeaderStream* const before = std::exchange(followed_[replica.id()], &stream);
   if (before != nullptr && before != &stream) before->End(replica.id());
@@ -361,23 +365,28 @@ void ReplicationReceiver::Begin(const Replica& replica, int leader_shard) {
 }
 
 void ReplicationReceiver::End(const PartitionId& id) {
+  executor_.CheckCurrent();
   if (LeaderStream** stream = followed_.Find(id)) (*stream)->End(id);
   followed_.Erase(id);
 }
 
 void ReplicationReceiver::Truncated(const Replica& replica, const absl::Status& result) {
+  executor_.CheckCurrent();
   if (LeaderStream** stream = followed_.Find(replica.id())) (*stream)->Truncated(replica, result);
 }
 
 void ReplicationReceiver::Offer(const Replica& replica) {
+  executor_.CheckCurrent();
   if (LeaderStream** stream = followed_.Find(replica.id())) (*stream)->QueueAck(replica.id());
 }
 
 void ReplicationReceiver::Flush() {
+  executor_.CheckCurrent();
   for (const auto& [leader, stream] : streams_) stream->Flush();
 }
 
 void ReplicationReceiver::Tick() {
+  executor_.CheckCurrent();
   for (const auto& [leader, stream] : streams_) stream->Tick();
 }
 

@@ -13,7 +13,7 @@ namespace conclave::broker {
 // finds.
 inline absl::StatusOr<log::LogRead> ReadNow(const Replica& replica, Offset from, size_t max_bytes,
                                             Offset limit) {
-  ASSIGN_OR_RETURN(log::LogReader reader, replica.log().BeginRead(from, max_bytes, limit));
+  ASSIGN_OR_RETURN(log::LogReader reader, replica.reader().BeginRead(from, max_bytes, limit));
   auto read = reader.Read(max_bytes);
   replica.FinishRead(reader, read.status());
   return read;

@@ -17,8 +17,8 @@ CoordinatorHost::CoordinatorHost(const coordinator::Kind& kind, PartitionId id,
                                  ReplicaSet& replicas, Executor& executor)
     : kind_(kind), id_(id), replicas_(replicas), executor_(executor) {
   const Replica& replica = *replicas_.Find(id_);
-  epoch_ = replica.leader()->leader_epoch();
-  epoch_start_ = replica.log().log_end();
+  epoch_ = CHECK_NOTNULL(replica.leader())->leader_epoch();
+  epoch_start_ = replica.reader().end();
   watch_ = replica.Watch(this);
 }
 
@@ -65,6 +65,7 @@ void CoordinatorHost::OnReplicaChanged(const PartitionId&) {
 }
 
 void CoordinatorHost::RunActions() {
+  executor_.CheckCurrent();
   while (ExecuteActions()) {
   }
   ArmTimer();
@@ -74,57 +75,52 @@ void CoordinatorHost::Log(const coordinator::LogLine& line) { LOG(INFO) << Print
 
 bool CoordinatorHost::Append(coordinator::Append append) {
   unappended_.push_back(std::move(append));
-  return AppendBatches();
+  const uint64_t failures_before = failures_;
+  AppendBatches();
+  return failures_ == failures_before;
 }
 
-bool CoordinatorHost::AppendBatches() {
+void CoordinatorHost::AppendBatches() {
   while (!unappended_.empty() && !waits_for_log_) {
-    const absl::StatusOr<bool> appended = TryAppend(unappended_.front());
-    if (!appended.ok()) {
-      FailAppends(appended.status());
-      return false;
-    }
-    if (*appended) unappended_.pop_front();
-    waits_for_log_ = !*appended;
+    if (const absl::Status begun = AppendFirst(); !begun.ok()) OnAppended(begun);
   }
-  return true;
 }
 
-void CoordinatorHost::OnLogReady(const absl::Status& status) {
-  waits_for_log_ = false;
-  if (status.ok()) {
-    AppendBatches();
-  } else {
-    FailAppends(ErrorCodeOf(status) == v1::NOT_LEADER_OR_FOLLOWER ? NotCoordinator() : status);
-  }
-  RunActions();
-}
-
-void CoordinatorHost::FailAppends(const absl::Status& why) {
-  state_machine().AppendFailed(std::exchange(unappended_, {}).front().ticket, why, Now());
-}
-
-absl::StatusOr<bool> CoordinatorHost::TryAppend(const coordinator::Append& append) {
+absl::Status CoordinatorHost::AppendFirst() {
   const ReplicaHandle replica = LeaderForUpdate();
   if (!replica) return NotCoordinator();
-  RETURN_IF_ERROR(replica->leader()->CheckAppendToAll());
-  ASSIGN_OR_RETURN(const auto batch, BatchOf(append));
+  ASSIGN_OR_RETURN(const auto batch, BatchOf(unappended_.front()));
   ASSIGN_OR_RETURN(const auto header, CheckBatch(batch));
-  if (!replica->CanAppend(header, batch.size())) {
-    replica->AppendLater(header, batch.size(),
-                         [weak = weak_from_this()](const absl::Status& status) {
-                           if (const auto self = weak.lock()) self->OnLogReady(status);
-                         });
-    return false;
+  // The next host may have the same leader epoch, and would not replay a late batch of this one.
+  const auto prepare = [host = lifetime_.Watch(),
+                        batch](const Replica&) -> absl::StatusOr<PreparedAppend> {
+    if (host.expired()) return absl::CancelledError();
+    return batch;
+  };
+  const auto on_committed = [this](const absl::Status& status) {
+    if (!status.ok()) Events()->OutcomeUnknown(status);
+  };
+  waits_for_log_ =
+      AppendAndAwait(*replica, header, v1::ACKS_ALL, prepare,
+                     lifetime_.Guard(std::bind_front(&CoordinatorHost::OnAppended, this)),
+                     lifetime_.Guard(on_committed));
+  return absl::OkStatus();
+}
+
+void CoordinatorHost::OnAppended(const absl::StatusOr<AppendedBatch>& appended) {
+  const coordinator::AppendTicket ticket = unappended_.front().ticket;
+  if (appended.ok()) {
+    unappended_.pop_front();
+    state_machine().Appended(ticket, appended->offsets.next_offset);
+  } else {
+    ++failures_;
+    unappended_.clear();
+    const bool is_deposed = ErrorCodeOf(appended.status()) == v1::NOT_LEADER_OR_FOLLOWER;
+    state_machine().AppendFailed(ticket, is_deposed ? NotCoordinator() : appended.status(), Now());
   }
-  ASSIGN_OR_RETURN(const auto appended, replica->Append(batch, header));
-  replica->AwaitCommit(appended.next_offset, [weak = weak_from_this()](const absl::Status& status) {
-    const auto self = weak.lock();
-    if (self == nullptr || status.ok()) return;
-    self->Events()->OutcomeUnknown(status);
-  });
-  state_machine().Appended(append.ticket, appended.next_offset);
-  return true;
+  if (!std::exchange(waits_for_log_, false)) return;
+  const auto runs_actions_at_end = Events();
+  AppendBatches();
 }
 
 absl::StatusOr<Buffer> CoordinatorHost::BatchOf(const coordinator::Append& append) const {
@@ -143,17 +139,15 @@ absl::StatusOr<Buffer> CoordinatorHost::BatchOf(const coordinator::Append& appen
 void CoordinatorHost::ConfirmLeadership(coordinator::ReadRound round) {
   const ReplicaHandle replica = LeaderForUpdate();
   if (!replica) return state_machine().LeadershipNotConfirmed(round, NotCoordinator());
-  replica->ConfirmLeadership([weak = weak_from_this(), round](const absl::Status& status) {
-    const auto self = weak.lock();
-    if (self == nullptr) return;
-    const auto coordinator = self->Events();
+  replica->ConfirmLeadership(lifetime_.Guard([this, round](const absl::Status& status) {
+    const auto coordinator = Events();
     if (status.ok()) return coordinator->LeadershipConfirmed(round);
     // Every other error means that this broker is not the leader any more. For the clients of a
     // coordinator, that is NOT_COORDINATOR.
     const bool is_leader = ErrorCodeOf(status) == v1::NOT_ENOUGH_REPLICAS;
     coordinator->LeadershipNotConfirmed(
         round, is_leader ? status : MakeError(v1::NOT_COORDINATOR, std::string(status.message())));
-  });
+  }));
 }
 
 void CoordinatorHost::ArmTimer() {

@@ -14,10 +14,12 @@
 #include "broker/coordinator/actions.h"
 #include "broker/coordinator/coordinator.h"
 #include "broker/coordinator/coordinator_errors.h"
+#include "broker/partition/replica/append_and_await.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/replayer.h"
 #include "common/executor/executor.h"
+#include "common/executor/lifetime.h"
 #include "common/feature/release.h"
 
 namespace conclave::broker {
@@ -98,6 +100,7 @@ class CoordinatorHost : private ReplicaWatcher,
   }
 
   ReplicaSet& replicas() const { return replicas_; }
+  const Lifetime& lifetime() const { return lifetime_; }
 
  private:
   void OnReplicaChanged(const PartitionId& id) override;
@@ -109,14 +112,13 @@ class CoordinatorHost : private ReplicaWatcher,
   bool BeginLoad(const Replayer& replayer);
 
   void RunActions();
-  // These two append the batches as far as the log takes them now. If that fails, they notify the
-  // coordinator and return false.
+  // Returns false if the append has failed at once.
   bool Append(coordinator::Append append);
-  bool AppendBatches();
-  // Returns false if the batch must wait for the log.
-  absl::StatusOr<bool> TryAppend(const coordinator::Append& append);
-  void OnLogReady(const absl::Status& status);
-  void FailAppends(const absl::Status& why);
+  // Appends the waiting batches in their order, as far as the log takes them now.
+  void AppendBatches();
+  absl::Status AppendFirst();
+  // Reports the result of the first waiting batch to the coordinator. An error ends all of them.
+  void OnAppended(const absl::StatusOr<AppendedBatch>& appended);
   absl::StatusOr<Buffer> BatchOf(const coordinator::Append& append) const;
   void ConfirmLeadership(coordinator::ReadRound round);
   static void Log(const coordinator::LogLine& line);
@@ -136,8 +138,11 @@ class CoordinatorHost : private ReplicaWatcher,
   // The batches that wait while the log starts a new segment, the oldest first.
   std::deque<coordinator::Append> unappended_;
   bool waits_for_log_ = false;
+  // The number of failed appends.
+  uint64_t failures_ = 0;
   std::optional<TimerId> timer_;
   MonotonicTime timer_at_ = MonotonicTime::Never();
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave::broker

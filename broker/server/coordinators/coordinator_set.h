@@ -64,7 +64,7 @@ class CoordinatorSet {
       if (replica == nullptr) continue;
       auto& replayer = replayers_[partition];
       if (replayer == nullptr) {
-        replayer = std::make_shared<ImageReplayer<Image>>(
+        replayer = std::make_unique<ImageReplayer<Image>>(
             topic_.kind(), *replica, replicas_.partitions(), replicas_.reads(), executor_,
             [this, partition] { LoadHost(partition); });
       }
@@ -99,7 +99,7 @@ class CoordinatorSet {
   const MakeHost make_host_;
   ReplicaSet& replicas_;
   Executor& executor_;
-  std::map<int32_t, std::shared_ptr<ImageReplayer<Image>>> replayers_;
+  std::map<int32_t, std::unique_ptr<ImageReplayer<Image>>> replayers_;
   Hosts hosts_;
 };
 

@@ -64,6 +64,7 @@ std::string CoordinatorTopic::NameOf(const std::string& key) const {
 
 absl::StatusOr<v1::FindCoordinatorResponse> CoordinatorTopic::Find(const std::string& key,
                                                                    const std::string& listener) {
+  executor_.CheckCurrent();
   if (topic() == nullptr) {
     Create();
     return MakeError(v1::COORDINATOR_NOT_AVAILABLE,

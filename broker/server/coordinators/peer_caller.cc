@@ -62,6 +62,7 @@ absl::StatusOr<std::string> PeerCaller::CoordinatorOf(ProducerId producer) const
 
 void PeerCaller::Verify(v1::VerifyTransactionRequest request,
                         const Done<v1::VerifyTransactionResponse>& done) {
+  executor_.CheckCurrent();
   request.set_metadata_index(static_cast<int64_t>(image_.position().index.value()));
   const auto coordinator = CoordinatorOf(kTransactionStateTopic, request.transactional_id());
   Call(coordinator, transaction_methods::kVerifyTransaction, std::move(request),

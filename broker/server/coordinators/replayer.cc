@@ -43,6 +43,7 @@ const Replica* Replayer::FindReplica() const {
 }
 
 void Replayer::Update() {
+  executor_.CheckCurrent();
   const Replica* replica = FindReplica();
   if (replica == nullptr) return;
   RestartUnlessMatching(*replica);
@@ -51,9 +52,7 @@ void Replayer::Update() {
 
 void Replayer::ScheduleStep(Duration delay) {
   if (std::exchange(is_step_scheduled_, true)) return;
-  const auto step = [weak = weak_from_this()] {
-    if (const auto self = weak.lock()) self->Step();
-  };
+  const auto step = lifetime_.Guard([this] { Step(); });
   if (delay == Duration()) {
     executor_.Post(step);
   } else {
@@ -63,7 +62,7 @@ void Replayer::ScheduleStep(Duration delay) {
 
 bool Replayer::MatchesLog(const Replica& replica) const {
   const log::PartitionLog& log = replica.log();
-  if (log.resets() != resets_ || position_ < log.log_start()) return false;
+  if (log.resets() != resets_ || position_ < replica.reader().local_start()) return false;
   // The high watermark falls only if committed records were truncated.
   if (position_ > replica.high_watermark()) return false;
   if (position_ >= log.tombstones_removed_below()) return true;
@@ -76,7 +75,7 @@ bool Replayer::MatchesLog(const Replica& replica) const {
 void Replayer::RestartUnlessMatching(const Replica& replica) {
   if (!MatchesLog(replica)) {
     ClearImage();
-    position_ = replica.log().log_start();
+    position_ = replica.reader().local_start();
     failure_ = absl::OkStatus();
   }
   resets_ = replica.log().resets();

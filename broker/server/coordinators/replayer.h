@@ -15,6 +15,7 @@
 #include "broker/partition/replica/replica.h"
 #include "common/buffer/buffer.h"
 #include "common/executor/executor.h"
+#include "common/executor/lifetime.h"
 #include "common/types/ids.h"
 
 namespace conclave::broker {
@@ -23,8 +24,8 @@ namespace conclave::broker {
 // role of the replica is. A new coordinator starts from this image (decision 0035). ImageReplayer
 // adds the image.
 //
-// Not thread-safe; use it on the shard's executor, and own it with a std::shared_ptr.
-class Replayer : private ReplicaWatcher, public std::enable_shared_from_this<Replayer> {
+// Not thread-safe; use it on the shard's executor.
+class Replayer : private ReplicaWatcher {
  public:
   // `on_progress` is called after each step of the replay, also after a failed one. The other
   // references must outlive this object; `replica` need not.
@@ -77,6 +78,7 @@ class Replayer : private ReplicaWatcher, public std::enable_shared_from_this<Rep
   uint64_t resets_ = 0;
   Offset tombstones_removed_below_;
   Offset clean_end_;
+  Lifetime lifetime_;
 };
 
 // `Image` has the methods Apply() and KnowsKey(), like group::GroupImage.

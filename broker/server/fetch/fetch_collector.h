@@ -17,7 +17,7 @@
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_cursor.h"
 #include "common/executor/executor.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

@@ -17,8 +17,8 @@ constexpr int32_t kDefaultPartitionBytes = 1 << 20;
 constexpr size_t kMaxAbortedPerRead = 1'000;
 
 absl::Status CheckRange(const Replica& replica, Offset position) {
-  const Offset start = replica.log().log_start();
-  const Offset end = replica.log().log_end();
+  const Offset start = replica.reader().start();
+  const Offset end = replica.reader().end();
   if (position >= start && position <= end) return absl::OkStatus();
   // OFFSET_OUT_OF_RANGE would reset the consumer's position, although the leader may have it.
   if (replica.leader() == nullptr) {
@@ -142,7 +142,7 @@ bool FetchCursor::ShouldRead(const Replica& replica) const {
 
 log::AbortedTransactions FetchCursor::AbortedIn(const Replica& replica, Offset& limit) const {
   if (!mode_.read_committed) return {};
-  return replica.log().transactions().AbortedIn(collected_.next_offset, limit, kMaxAbortedPerRead);
+  return replica.reader().AbortedIn(collected_.next_offset, limit, kMaxAbortedPerRead);
 }
 
 bool FetchCursor::ReadFromMemory(size_t max_bytes) {
@@ -153,7 +153,7 @@ bool FetchCursor::ReadFromMemory(size_t max_bytes) {
   const Offset limit = LimitIn(*replica);
   Offset end = limit;
   const log::AbortedTransactions aborted = AbortedIn(*replica, end);
-  auto found = replica->log().ReadFromMemory(from, max_bytes, end);
+  auto found = replica->reader().ReadFromMemory(from, max_bytes, end);
   if (!found.ok()) {
     Add(found.status(), limit);
     return true;
@@ -171,7 +171,7 @@ void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
   file_read_limit_ = LimitIn(*replica);
   Offset end = file_read_limit_;
   log::AbortedTransactions aborted = AbortedIn(*replica, end);
-  auto reader = replica->log().BeginRead(collected_.next_offset, max_bytes, end);
+  auto reader = replica->reader().BeginRead(collected_.next_offset, max_bytes, end);
   if (!reader.ok()) return Add(reader.status(), file_read_limit_);
   file_read_ = std::make_unique<FileRead<PartitionRead>>(
       context_.reads, client, *replica, *std::move(reader),
@@ -230,7 +230,7 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
     result.set_high_watermark(replica->high_watermark().value());
     if (const Offset stable = replica->last_stable_offset(); stable < replica->high_watermark())
       result.set_last_stable_offset(stable.value());
-    result.set_log_start_offset(replica->log().log_start().value());
+    result.set_log_start_offset(replica->reader().start().value());
   }
   PartitionRead read = std::exchange(collected_, {});
   position_ = collected_.next_offset = read.next_offset;

@@ -10,7 +10,7 @@
 #include "broker/server/services/request_limits.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 
@@ -85,7 +85,7 @@ v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
       *result.mutable_error() = ErrorFromStatus(leader.status());
       continue;
     }
-    const log::EpochEnd end = (*leader)->log().EndOfEpoch(LeaderEpoch(asked.leader_epoch()));
+    const log::EpochEnd end = (*leader)->reader().EndOfEpoch(LeaderEpoch(asked.leader_epoch()));
     result.set_leader_epoch(end.epoch.value());
     result.set_end_offset(end.end.value());
   }
@@ -109,7 +109,8 @@ void FetchService::AddMethods(MethodTable& table) {
         Start(streams_, ContextOf(stream->context()), std::move(stream));
       });
   table.Stream<v1::FetchSessionRequest, FetchResponse>(
-      fetch_methods::kFetchSession, executor, [this](std::unique_ptr<FetchSession::Stream> stream) {
+      fetch_methods::kFetchSessionWithPayloads, executor,
+      [this](std::unique_ptr<FetchSession::Stream> stream) {
         Start(sessions_, ContextOf(stream->context()), std::move(stream),
               std::bind_front(&FetchService::OnSessionResized, this));
       });

@@ -16,7 +16,7 @@
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_wait.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/server_stream.h"
 #include "conclave/v1/fetch.pb.h"
 

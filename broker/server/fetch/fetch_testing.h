@@ -11,7 +11,7 @@
 #include "broker/partition/testing/partition_world.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "common/error/error.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

@@ -37,20 +37,18 @@ FetchWait::~FetchWait() {
 
 size_t FetchWait::ShareBytes(FetchCollector& collector) {
   if (joint_wait_ == nullptr) return collector.bytes();
-  if (is_watching_ == nullptr) {
-    is_watching_ = std::make_shared<bool>(true);
-    joint_wait_->Watch(
-        [this, &collector, &executor = executor_, exists = std::weak_ptr(is_watching_)] {
-          executor.Post([this, &collector, exists] {
-            if (!exists.expired() && !std::exchange(is_ending_, true)) Advance(collector);
-          });
-        });
+  if (!std::exchange(is_watching_, true)) {
+    const auto end = lifetime_.Guard([this, &collector] {
+      if (!std::exchange(is_ending_, true)) Advance(collector);
+    });
+    joint_wait_->Watch([&executor = executor_, end] { executor.Post(end); });
   }
   const auto before = static_cast<int64_t>(std::exchange(shared_bytes_, collector.bytes()));
   return joint_wait_->AddBytes(static_cast<int64_t>(shared_bytes_) - before);
 }
 
 void FetchWait::Advance(FetchCollector& collector) {
+  executor_.CheckCurrent();
   collector.Step();
   if (ShareBytes(collector) >= min_bytes_ || collector.IsFull() || collector.has_error()) {
     is_ending_ = true;

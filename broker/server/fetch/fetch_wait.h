@@ -8,6 +8,7 @@
 
 #include "broker/server/fetch/fetch_collector.h"
 #include "common/executor/executor.h"
+#include "common/executor/lifetime.h"
 #include "common/rpc/joint_wait.h"
 #include "common/rpc/request_context.h"
 #include "common/types/time.h"
@@ -50,8 +51,8 @@ class FetchWait {
   // Is nullptr if the fetch reads from only this shard.
   const std::shared_ptr<JointWait> joint_wait_;
   size_t shared_bytes_ = 0;
-  // Exists after the first call of Advance(). Tasks use it to find out whether this object exists.
-  std::shared_ptr<bool> is_watching_;
+  bool is_watching_ = false;
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave::broker

@@ -62,9 +62,9 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
   const Replica& replica = *found;
   const replication::LeaderReplica& leader = *replica.leader();
   result.set_leader_epoch(leader.leader_epoch().value());
-  result.set_log_start_offset(replica.log().log_start().value());
+  result.set_log_start_offset(replica.reader().start().value());
   result.set_high_watermark(leader.high_watermark().value());
-  result.set_log_end_offset(replica.log().log_end().value());
+  result.set_log_end_offset(replica.reader().end().value());
   if (const Offset stable = replica.last_stable_offset(); stable < leader.high_watermark())
     result.set_last_stable_offset(stable.value());
   if (request_.with_markers()) {
@@ -73,14 +73,14 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
     if (finished == nullptr && ++marker_lists_[replica.id()] > kMaxMentions)
       return MakeError(v1::INVALID_REQUEST,
                        "the request asks for the markers of this partition too often");
-    for (const Offset marker : replica.log().transactions().RecentMarkers(leader.high_watermark()))
+    for (const Offset marker : replica.reader().RecentMarkers(leader.high_watermark()))
       result.add_markers(marker.value());
   }
   if (asked.spec() == v1::OFFSET_SPEC_EARLIEST) {
-    const Offset start = replica.log().log_start();
+    const Offset start = replica.reader().start();
     result.set_offset(start.value());
     result.set_offset_leader_epoch(
-        replica.log().epochs().EpochOf(start).value_or(leader.leader_epoch()).value());
+        replica.reader().EpochOf(start).value_or(leader.leader_epoch()).value());
     return absl::OkStatus();
   }
   if (!leader.IsHighWatermarkCurrent()) {
@@ -93,7 +93,7 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
     const Offset latest = replica.ReadLimit(request_.read_committed());
     result.set_offset(latest.value());
     const auto epoch =
-        latest < leader.high_watermark() ? replica.log().epochs().EpochOf(latest) : std::nullopt;
+        latest < leader.high_watermark() ? replica.reader().EpochOf(latest) : std::nullopt;
     result.set_offset_leader_epoch(epoch.value_or(leader.leader_epoch()).value());
     return absl::OkStatus();
   }
@@ -129,10 +129,10 @@ absl::Status OffsetListing::StartSearch(const Replica& replica,
     return MakeError(v1::REQUEST_TIMED_OUT,
                      absl::StrCat(replica.name(), ": the time limit has passed before the search"));
   }
-  const log::PartitionLog& log = replica.log();
+  const PartitionReader log = replica.reader();
   searched_until_ = replica.ReadLimit(request_.read_committed());
   const bool is_batch = asked.spec() == v1::OFFSET_SPEC_BATCH;
-  const Offset from = std::max(Offset(asked.offset()), log.log_start());
+  const Offset from = std::max(Offset(asked.offset()), log.start());
   if (is_batch && from >= searched_until_) return absl::OkStatus();
   const bool is_max = asked.spec() == v1::OFFSET_SPEC_MAX_TIMESTAMP;
   const int64_t timestamp_ms = is_max ? 0 : asked.timestamp_ms();

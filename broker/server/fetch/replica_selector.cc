@@ -50,7 +50,7 @@ BrokerId ReplicaSelector::PreferredFollower(const Replica& leader, Offset offset
                                             const std::string& rack,
                                             const std::string& listener) const {
   // Only the leader can say that an offset is out of range.
-  if (offset < leader.log().log_start() || offset > leader.high_watermark() ||
+  if (offset < leader.reader().start() || offset > leader.high_watermark() ||
       !replicas_.lease().IsMetadataCurrent())
     return kNoBroker;
   const MetadataImage& image = replicas_.image();

@@ -7,7 +7,7 @@
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_wait.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/request_context.h"
 #include "common/rpc/responder.h"
 #include "conclave/v1/fetch.pb.h"

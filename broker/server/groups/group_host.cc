@@ -33,10 +33,9 @@ void GroupHost::Measure(MemberMemory::Usage& usage) const {
 
 void GroupHost::Verify(group::VerifyTransaction action) {
   peers_.Verify(std::move(action.verify),
-                [this, weak = weak_from_this(), request = action.request](const auto& result) {
-                  if (const auto self = weak.lock())
-                    Coordinator()->TransactionVerified(request, result, Now());
-                });
+                lifetime().Guard([this, request = action.request](const auto& result) {
+                  Coordinator()->TransactionVerified(request, result, Now());
+                }));
 }
 
 bool GroupHost::ExecuteActions() {

@@ -1,5 +1,7 @@
 #include "broker/server/groups/group_service.h"
 
+#include <glog/logging.h>
+
 #include <optional>
 #include <set>
 #include <utility>
@@ -11,6 +13,7 @@
 #include "broker/server/services/partition_lookup.h"
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
+#include "common/executor/future_group.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/transaction_methods.h"
 
@@ -20,6 +23,14 @@ namespace {
 absl::Status CheckNamed(const std::string& group) {
   if (!group.empty()) return absl::OkStatus();
   return MakeError(v1::INVALID_GROUP_ID, "the name of a group must not be empty");
+}
+
+v1::GroupDescription FailedDescription(const std::string& group, const absl::Status& why) {
+  v1::GroupDescription description;
+  description.set_group(group);
+  description.set_coordinator(-1);
+  *description.mutable_error() = ErrorFromStatus(why);
+  return description;
 }
 
 // Refuses offsets that cannot exist, and topic ids that belong to another topic than the request
@@ -156,6 +167,7 @@ GroupService::~GroupService() = default;
 // --- The groups that this broker coordinates
 
 void GroupService::OnMetadata(const MetadataDelta* delta) {
+  executor_.CheckCurrent();
   if (delta != nullptr) NotifyTopicsChanged(*delta);
   coordinators_.Update();
 }
@@ -226,6 +238,7 @@ absl::StatusOr<GroupHost*> GroupService::HostOf(const std::string& group) {
 }
 
 void GroupService::AbortTransaction(const std::string& group, ProducerId producer, int32_t number) {
+  executor_.CheckCurrent();
   const auto host = HostOf(group);
   if (!host.ok()) return;
   v1::EndGroupTransactionRequest abort;
@@ -243,7 +256,7 @@ absl::Status GroupService::AdmitGrowth(size_t bytes, const RequestContext& calle
 
 group::RequestId GroupService::NewRequest(ReplyHandler handler) {
   const group::RequestId id(++last_request_);
-  requests_.emplace(id, std::move(handler));
+  CHECK(requests_.emplace(id, std::move(handler)).second) << "a request id is used again";
   return id;
 }
 
@@ -290,87 +303,58 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
 void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
                                   const RequestContext& caller,
                                   Responder<v1::DescribeGroupsResponse> respond) {
-  struct Collector {
-    explicit Collector(Responder<v1::DescribeGroupsResponse> r) : respond(std::move(r)) {}
-    Responder<v1::DescribeGroupsResponse> respond;
-    v1::DescribeGroupsResponse response;
-    int open = 1;
-    void Done() {
-      if (--open == 0) respond(std::move(response));
-    }
-  };
-  const auto collector = std::make_shared<Collector>(std::move(respond));
-  for (const std::string& group : request.groups()) {
-    v1::GroupDescription* description = collector->response.add_groups();
-    description->set_group(group);
-    description->set_coordinator(-1);
-  }
+  FutureGroup<v1::GroupDescription> descriptions;
   const GroupPermissions topics(replicas_.image(), caller.guard);
   std::set<std::string> named;
-  for (int i = 0; i < request.groups_size(); ++i) {
+  for (const std::string& name : request.groups()) {
+    const auto done = descriptions.Add();
     // The description of a group can be large, so that repetitions could exhaust the memory.
-    absl::Status valid = caller.guard->CheckItem(request.groups(i));
-    if (valid.ok() && !named.insert(request.groups(i)).second) {
+    absl::Status valid = caller.guard->CheckItem(name);
+    if (valid.ok() && !named.insert(name).second) {
       valid = MakeError(v1::INVALID_REQUEST, "the request names the group more than once");
     }
-    const auto host = valid.ok() ? HostOf(request.groups(i)) : valid;
+    const auto host = valid.ok() ? HostOf(name) : valid;
     if (!host.ok()) {
-      *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(host.status());
+      done(FailedDescription(name, host.status()));
       continue;
     }
-    ++collector->open;
-    const group::RequestId id = NewRequest([collector, i, topics](group::Reply reply) {
-      if (!reply.status.ok()) {
-        *collector->response.mutable_groups(i)->mutable_error() = ErrorFromStatus(reply.status);
-      } else {
-        *collector->response.mutable_groups(i) =
-            std::get<v1::DescribeGroupsResponse>(reply.response).groups(0);
-        topics.Hide(*collector->response.mutable_groups(i));
-      }
-      collector->Done();
+    const group::RequestId id = NewRequest([done, name, topics](group::Reply reply) {
+      if (!reply.status.ok()) return done(FailedDescription(name, reply.status));
+      auto& description = *std::get<v1::DescribeGroupsResponse>(reply.response).mutable_groups(0);
+      topics.Hide(description);
+      done(std::move(description));
     });
     v1::DescribeGroupsRequest one;
-    one.add_groups(request.groups(i));
+    one.add_groups(name);
     (*host)->Coordinator()->DescribeGroups(id, one, (*host)->Now());
   }
-  collector->Done();
+  descriptions.All().Then([respond](auto all) mutable {
+    v1::DescribeGroupsResponse response;
+    for (v1::GroupDescription& description : all) *response.add_groups() = std::move(description);
+    respond(std::move(response));
+  });
 }
 
 void GroupService::ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
                               Responder<v1::ListGroupsResponse> respond) {
-  struct Collector {
-    explicit Collector(Responder<v1::ListGroupsResponse> r) : respond(std::move(r)) {}
-    Responder<v1::ListGroupsResponse> respond;
-    v1::ListGroupsResponse response;
-    absl::Status failed;
-    int open = 1;
-    void Done() {
-      if (--open > 0) return;
-      if (!failed.ok()) return respond(failed);
-      respond(std::move(response));
-    }
-  };
-  const auto collector = std::make_shared<Collector>(std::move(respond));
+  // An incomplete list would look like a complete one, so any error fails the whole request.
   for (int32_t i = 0; i < coordinators_.topic().partitions(); ++i) {
-    collector->failed.Update(coordinators_.topic().CheckConfirmed(i));
+    if (absl::Status leads = coordinators_.topic().CheckConfirmed(i); !leads.ok())
+      return respond(leads);
   }
-  for (const auto& [partition, host] : std::map(coordinators_.hosts())) {
-    ++collector->open;
-    const group::RequestId id =
-        NewRequest([collector, permissions = GroupPermissions(replicas_.image(), caller.guard)](
-                       group::Reply reply) {
-          if (!reply.status.ok()) {
-            // An incomplete list would look like a complete one, so the whole request fails.
-            collector->failed = reply.status;
-          } else {
-            permissions.Hide(std::get<v1::ListGroupsResponse>(reply.response));
-            collector->response.MergeFrom(std::get<v1::ListGroupsResponse>(reply.response));
-          }
-          collector->Done();
-        });
-    host->Coordinator()->ListGroups(id, request);
-  }
-  collector->Done();
+  FutureGroup<group::Reply> lists;
+  for (const auto& [partition, host] : std::map(coordinators_.hosts()))
+    host->Coordinator()->ListGroups(NewRequest(lists.Add()), request);
+  const GroupPermissions permissions(replicas_.image(), caller.guard);
+  lists.All().Then([permissions, respond](const auto& replies) mutable {
+    v1::ListGroupsResponse response;
+    for (const group::Reply& reply : replies) {
+      if (!reply.status.ok()) return respond(reply.status);
+      response.MergeFrom(std::get<v1::ListGroupsResponse>(reply.response));
+    }
+    permissions.Hide(response);
+    respond(std::move(response));
+  });
 }
 
 void GroupService::AddMethods(MethodTable& table) {

@@ -13,6 +13,7 @@
 #include "common/clock/system_clock.h"
 #include "common/executor/thread_executor.h"
 #include "common/process/file_descriptor.h"
+#include "common/testing/allow_all_gate.h"
 
 namespace conclave::broker {
 namespace {
@@ -87,7 +88,7 @@ class KafkaNetworkTest : public testing::Test {
   }
 
   SystemClock clock_;
-  MethodTable methods_;
+  MethodTable methods_{std::make_shared<AllowAllGate>()};
   AdvertisedAddresses addresses_;
   std::deque<ThreadExecutor> executors_;
   std::optional<KafkaNetwork> network_;

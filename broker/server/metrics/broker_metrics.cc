@@ -173,12 +173,12 @@ void AddToSums(const Replica& replica, const MetadataImage& image, PartitionSums
   if (replica.leader() == nullptr) return;
   ++sums.led;
   sums.uncommitted +=
-      static_cast<double>(replica.log().log_end().value() - replica.high_watermark().value());
+      static_cast<double>(replica.reader().end().value() - replica.high_watermark().value());
   const Partition* partition = image.FindPartition(replica.id());
   if (partition == nullptr) return;
   for (const PartitionReplica& follower : partition->replicas) {
     if (const auto feed = replica.leader()->FeedOf(follower.broker)) {
-      sums.replication_lag += static_cast<double>(replica.log().log_end() - feed->acknowledged);
+      sums.replication_lag += static_cast<double>(replica.reader().end() - feed->acknowledged);
     }
   }
 }

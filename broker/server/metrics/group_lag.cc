@@ -13,8 +13,9 @@
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/metrics/group_ranking.h"
 #include "broker/server/metrics/topic_lag.h"
+#include "common/executor/future_group.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 namespace {
@@ -145,8 +146,8 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     if (!is_new) return;
     const Replica* replica = replicas_.Find(commit.id);
     if (replica != nullptr && replica->leader() != nullptr) {
-      range->second = Range{replica->log().log_start(), replica->high_watermark(),
-                            replica->log().transactions().RecentMarkers(replica->high_watermark())};
+      range->second = Range{replica->reader().start(), replica->high_watermark(),
+                            replica->reader().RecentMarkers(replica->high_watermark())};
     } else {
       AddQuery(commit.id, v1::OFFSET_SPEC_LATEST, Offset(), range_queries_);
     }
@@ -174,20 +175,21 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
 
   // Calls `next` after all requests have ended.
   void AskLeaders(const Requests& requests, const std::function<void()>& next) {
-    if (requests.empty()) return next();
-    open_ = requests.size();
+    FutureGroup<absl::StatusOr<v1::ListOffsetsResponse>> answers;
     const MonotonicTime deadline = executor_.clock().Now() + kTimeout;
     for (const auto& [endpoint, request] : requests) {
       CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
           transport_, endpoint, fetch_methods::kListOffsets, request,
           {.deadline = deadline, .node = NodeLabel(ActiveBrokerAt(replicas_.image(), endpoint))},
-          executor_,
-          [self = shared_from_this(), asked = request,
-           next](const absl::StatusOr<v1::ListOffsetsResponse>& response) {
-            if (response.ok()) self->StoreResults(asked, *response);
-            if (--self->open_ == 0) next();
-          });
+          executor_, answers.Add());
     }
+    answers.All().Then([self = shared_from_this(), requests, next](const auto& responses) {
+      for (auto response = responses.begin(); const auto& [endpoint, request] : requests) {
+        if (response->ok()) self->StoreResults(request, **response);
+        ++response;
+      }
+      next();
+    });
   }
 
   // The results have the same order as the queries.
@@ -251,7 +253,6 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   // The lags by group and topic.
   std::map<std::pair<std::string, std::string>, TopicLag> lags_;
   TopicLag::Timestamps timestamps_;
-  size_t open_ = 0;
 };
 
 }  // namespace

@@ -35,9 +35,9 @@ void AddReplica(const Replica& replica, bool is_in_sync, MetricSamples& samples)
                                      {"partition", ToString(replica.id().index)}};
   samples.Add(kLeader, replica.leader() != nullptr ? 1 : 0, labels);
   samples.Add(kInSync, is_in_sync ? 1 : 0, labels);
-  samples.Add(kStart, static_cast<double>(replica.log().log_start().value()), labels);
+  samples.Add(kStart, static_cast<double>(replica.reader().start().value()), labels);
   samples.Add(kHighWatermark, static_cast<double>(replica.high_watermark().value()), labels);
-  samples.Add(kEnd, static_cast<double>(replica.log().log_end().value()), labels);
+  samples.Add(kEnd, static_cast<double>(replica.reader().end().value()), labels);
   samples.Add(kSize, static_cast<double>(replica.log().size_bytes()), labels);
 }
 

@@ -38,7 +38,7 @@ absl::StatusOr<DirectoryClaim> Claim(DirectoryClaim claim, BrokerId broker) {
   const absl::Status level = ReadStoredLevel(fs, claim.path, ThisRelease()).status();
   if (ErrorCodeOf(level) == v1::UNSUPPORTED_VERSION) return level;
   auto lock = LockDirectory(fs, claim.path);
-  if (!lock.ok() && PosixFileSystem::IsLockedByAnother(lock.status())) return lock.status();
+  if (CauseOf(lock.status()) == v1::Error::LOCKED_BY_ANOTHER_PROCESS) return lock.status();
   if (const absl::Status works = lock.ok() ? TryToWrite(fs, claim.path) : lock.status();
       !works.ok()) {
     claim.identity = works;

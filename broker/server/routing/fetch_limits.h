@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

@@ -37,8 +37,8 @@ RoutedFetchSession::Part& RoutedFetchSession::PartOf(int shard) {
   const Part::Events events{std::bind_front(&RoutedFetchSession::OnResponse, this),
                             [this](const absl::Status& why) { End(why); }};
   return parts_
-      .try_emplace(shard, shards_, shard, fetch_methods::kFetchSession, caller, Part::Pacing::kNone,
-                   events)
+      .try_emplace(shard, shards_, shard, fetch_methods::kFetchSessionWithPayloads, caller,
+                   Part::Pacing::kNone, events)
       .first->second;
 }
 

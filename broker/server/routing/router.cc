@@ -12,23 +12,14 @@
 #include "broker/server/routing/split_request.h"
 #include "broker/server/services/request_limits.h"
 #include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
+#include "common/executor/future_group.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/joint_wait.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/rpc/routes.h"
 
 namespace conclave::broker {
 
 namespace {
-
-// Returns the field of a request that says which coordinator must get it.
-const google::protobuf::FieldDescriptor& CoordinatorKeyOf(const AnyMethod& method) {
-  const google::protobuf::Descriptor& request = *method.request.prototype->GetDescriptor();
-  for (const char* name : {"group", "transactional_id", "producer_id"}) {
-    if (const auto* field = request.FindFieldByName(name)) return *field;
-  }
-  LOG(FATAL) << "the request of " << method.name << " names no group and no transaction";
-}
 
 int ShardOfCoordinator(const ShardFinder& finder, const google::protobuf::Message& request,
                        const google::protobuf::FieldDescriptor& key) {
@@ -81,20 +72,19 @@ void Router::AddList(MethodTable& table, const AnyMethod& method) {
   table.AnyUnary(method, executor(),
                  [this, method](const AnyMessage& request, const RequestContext& caller,
                                 AnyResponder respond) {
-                   const auto joined =
-                       std::make_shared<absl::StatusOr<AnyMessage>>(AnyMessage(method.response));
-                   const auto unanswered = std::make_shared<int>(0);
+                   FutureGroup<absl::StatusOr<AnyMessage>> lists;
                    for (int shard = 0; shard < shards_.count(); ++shard) {
                      if (shards_.IsStuck(shard) && shard != finder_.AnyShard()) continue;
-                     ++*unanswered;
-                     shards_.Call(shard, method.name, request, caller,
-                                  [joined, unanswered,
-                                   respond](const absl::StatusOr<AnyMessage>& part) mutable {
-                                    if (!part.ok()) *joined = part.status();
-                                    if (joined->ok()) (*joined)->proto().MergeFrom(part->proto());
-                                    if (--*unanswered == 0) respond(std::move(*joined));
-                                  });
+                     shards_.Call(shard, method.name, request, caller, lists.Add());
                    }
+                   lists.All().Then([method, respond](const auto& parts) mutable {
+                     AnyMessage joined(method.response);
+                     for (const absl::StatusOr<AnyMessage>& part : parts) {
+                       if (!part.ok()) return respond(part.status());
+                       joined.proto().MergeFrom(part->proto());
+                     }
+                     respond(std::move(joined));
+                   });
                  });
 }
 
@@ -115,7 +105,7 @@ void Router::AddSplit(MethodTable& table, const Method<Request, Response>& metho
 
 void Router::AddForCoordinator(MethodTable& table, const AnyMethod& method) {
   table.AnyUnary(method, executor(),
-                 [this, method, &key = CoordinatorKeyOf(method)](
+                 [this, method, &key = *MethodRule(method.name).key_field()](
                      AnyMessage request, const RequestContext& caller, AnyResponder respond) {
                    const int shard = ShardOfCoordinator(finder_, request.proto(), key);
                    shards_.Call(shard, method.name, std::move(request), caller, std::move(respond));
@@ -139,37 +129,27 @@ void Router::AddMethods(MethodTable& table) {
   table.Unary<v1::FetchRequest, fetch_methods::FetchResponse>(
       fetch_methods::kFetchWithPayloads, executor(), std::bind_front(&Router::Fetch, this));
   AddStream<RoutedFetchStream>(table, fetch_methods::kFetchStreamWithPayloads);
-  AddStream<RoutedFetchSession>(table, fetch_methods::kFetchSession);
-  AddSplit(table, fetch_methods::kListOffsets);
-  AddSplit(table, fetch_methods::kOffsetsForLeaderEpoch);
-  AddSplit(table, admin_methods::kDeleteRecords);
-  AddSplit(table, group_methods::kDescribeGroups);
-  AddList(table, group_methods::kListGroups);
+  AddStream<RoutedFetchSession>(table, fetch_methods::kFetchSessionWithPayloads);
   AddStream<RoutedMember>(table, group_methods::kMember);
-  AddForCoordinator(table, group_methods::kFindCoordinator);
-  AddForCoordinator(table, group_methods::kConsumerHeartbeat);
-  AddForCoordinator(table, group_methods::kJoinGroup);
-  AddForCoordinator(table, group_methods::kSyncGroup);
-  AddForCoordinator(table, group_methods::kClassicHeartbeat);
-  AddForCoordinator(table, group_methods::kLeaveGroup);
-  AddForCoordinator(table, group_methods::kCommitOffsets);
-  AddForCoordinator(table, group_methods::kFetchOffsets);
-  AddForCoordinator(table, group_methods::kDeleteGroup);
-  AddForCoordinator(table, group_methods::kDeleteOffsets);
-  AddForCoordinator(table, transaction_methods::kFindTransactionCoordinator);
-  AddForCoordinator(table, transaction_methods::kInitTransactions);
-  AddForCoordinator(table, transaction_methods::kAddToTransaction);
-  AddForCoordinator(table, transaction_methods::kEndTransaction);
-  AddForCoordinator(table, transaction_methods::kAbortTransaction);
-  AddForCoordinator(table, transaction_methods::kAbortProducerTransaction);
-  AddForCoordinator(table, transaction_methods::kDescribeTransaction);
-  AddForCoordinator(table, transaction_methods::kVerifyTransaction);
-  AddForCoordinator(table, transaction_methods::kFindTransaction);
-  AddForCoordinator(table, transaction_methods::kAbortAtCoordinator);
-  AddForCoordinator(table, transaction_methods::kEndGroupTransaction);
-  AddList(table, transaction_methods::kListTransactions);
-  AddSplit(table, transaction_methods::kWriteMarkers);
-  AddSplit(table, transaction_methods::kDescribeProducers);
+  routes::ToChosenShards([&](const AnyMethod& method) {
+    CHECK(table.Names().contains(method.name)) << "the router has no code for " << method.name;
+  });
+  routes::ToShardsOfItems([&](const auto& method) { AddSplit(table, method); });
+  routes::ToAllShards([&](const AnyMethod& method) { AddList(table, method); });
+  routes::ToCoordinator([&](const AnyMethod& method) { AddForCoordinator(table, method); });
+}
+
+void Router::CheckRoutes(std::set<std::string> methods_of_shard) {
+  const auto expect = [&](const AnyMethod& method) {
+    CHECK(methods_of_shard.erase(method.name) == 1)
+        << "the route of " << method.name << " leads to the shards, but they do not register it";
+  };
+  routes::ToChosenShards(expect);
+  routes::ToShardsOfItems(expect);
+  routes::ToAllShards(expect);
+  routes::ToCoordinator(expect);
+  CHECK(methods_of_shard.empty()) << "the shards register " << *methods_of_shard.begin()
+                                  << ", but its route does not lead to them";
 }
 
 }  // namespace conclave::broker

@@ -4,13 +4,15 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "broker/server/fetch/fetch_turns.h"
 #include "broker/server/routing/shard_caller.h"
 #include "broker/server/routing/shard_finder.h"
 #include "broker/server/services/produce_service.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/server.h"
 
@@ -27,8 +29,16 @@ class Router {
   // `shards` has the operations of each shard.
   Router(BrokerId self, std::vector<const MethodTable*> shards, Executor& executor);
 
+  // Ends the process unless a shard offers exactly the methods whose routes lead to shards. A
+  // broker with one shard calls this, too, so that a wrong route shows on every machine.
+  static void CheckRoutes(std::set<std::string> methods_of_shard);
+
+  // Adds all methods whose routes lead to shards; see v1::Route.
   void AddMethods(MethodTable& table);
-  void SetImage(const MetadataImage& image) { finder_.SetImage(image); }
+  void SetImage(const MetadataImage& image) {
+    executor().CheckCurrent();
+    finder_.SetImage(image);
+  }
   void SetStuck(int shard, bool is_stuck) { shards_.SetStuck(shard, is_stuck); }
   Executor& executor() const { return shards_.executor(); }
 

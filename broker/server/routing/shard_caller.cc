@@ -5,6 +5,7 @@
 namespace conclave::broker {
 
 uint64_t ShardCaller::Watch(int shard, OnStuck on_stuck) {
+  executor_.CheckCurrent();
   watches_.emplace(++last_watch_, std::pair(shard, std::move(on_stuck)));
   return last_watch_;
 }
@@ -12,6 +13,7 @@ uint64_t ShardCaller::Watch(int shard, OnStuck on_stuck) {
 void ShardCaller::Call(int shard, const char* method, AnyMessage request,
                        const RequestContext& caller,
                        std::function<void(absl::StatusOr<AnyMessage>)> done) {
+  executor_.CheckCurrent();
   const uint64_t watch = Watch(shard, done);
   AnyResponder respond([this, &executor = executor_, watch,
                         done = std::move(done)](absl::StatusOr<AnyMessage> response) mutable {
@@ -24,6 +26,7 @@ void ShardCaller::Call(int shard, const char* method, AnyMessage request,
 }
 
 void ShardCaller::SetStuck(int shard, bool is_stuck) {
+  executor_.CheckCurrent();
   is_stuck_[static_cast<size_t>(shard)] = is_stuck;
   if (!is_stuck) return;
   std::vector<uint64_t> ended;

@@ -11,6 +11,7 @@
 #include "broker/server/routing/shard_caller.h"
 #include "broker/server/routing/shard_finder.h"
 #include "common/error/error.h"
+#include "common/executor/future_group.h"
 
 namespace conclave::broker {
 
@@ -24,15 +25,15 @@ class SplitRequest {
  public:
   using Done = std::function<void(Response)>;
 
-  SplitRequest(Request request, const ShardFinder& finder) : join_(std::make_shared<Join>()) {
+  SplitRequest(Request request, const ShardFinder& finder) {
     Request items = TakeItems(request);
     if constexpr (requires { HeaderOf(request).correlation_id(); })
-      join_->response.set_correlation_id(HeaderOf(request).correlation_id());
+      response_.set_correlation_id(HeaderOf(request).correlation_id());
     for (int i = 0; i < ItemsOf(items).size(); ++i) {
       const int shard = finder.ShardOf(ItemsOf(items)[i]);
-      AddEmptyResult(ItemsOf(items)[i], join_->response);
+      AddEmptyResult(ItemsOf(items)[i], response_);
       MoveItem(items, i, parts_.try_emplace(shard, request).first->second);
-      join_->places[shard].push_back(i);
+      places_[shard].push_back(i);
     }
   }
 
@@ -43,44 +44,42 @@ class SplitRequest {
   // by then.
   void Send(ShardCaller& shards, const Method<Request, Response>& method,
             const RequestContext& caller, Done done) {
-    if (parts_.empty()) return done(std::move(join_->response));
-    join_->done = std::move(done);
-    for (auto& [shard, part] : parts_) {
-      shards.Call(shard, method.name, AnyMessage::Of(std::move(part)), caller,
-                  [join = join_, shard = shard](absl::StatusOr<AnyMessage> response) {
-                    join->Take(shard, TakeResponse<Response>(response));
-                    if (++join->answered == join->places.size())
-                      join->done(std::move(join->response));
-                  });
-    }
+    FutureGroup<absl::StatusOr<AnyMessage>> answers;
+    for (auto& [shard, part] : parts_)
+      shards.Call(shard, method.name, AnyMessage::Of(std::move(part)), caller, answers.Add());
+    answers.All().Then([response = std::move(response_), places = std::move(places_),
+                        done = std::move(done)](auto parts) mutable {
+      auto part = parts.begin();
+      for (const auto& [shard, indexes] : places)
+        Join(TakeResponse<Response>(*part++), indexes, response);
+      done(std::move(response));
+    });
   }
 
  private:
-  struct Join {
-    void Take(int shard, absl::StatusOr<Response> part) {
-      int index = 0;
-      for (const int place : places.at(shard)) {
-        auto& result = ItemsOf(response)[place];
-        if (!part.ok()) {
-          *result.mutable_error() = ErrorFromStatus(part.status());
-          continue;
-        }
-        if constexpr (requires { response.payloads; })
-          response.payloads[static_cast<size_t>(place)] =
-              std::move(part->payloads[static_cast<size_t>(index)]);
-        result.Swap(&ItemsOf(*part)[index++]);
+  static void Join(absl::StatusOr<Response> part, const std::vector<int>& places,
+                   Response& response) {
+    if (part.ok() && ItemsOf(*part).size() != std::ssize(places))
+      part = MakeError(v1::UNKNOWN_SERVER_ERROR,
+                       "a shard has not returned one result for each item; please report this bug");
+    int index = 0;
+    for (const int place : places) {
+      auto& result = ItemsOf(response)[place];
+      if (!part.ok()) {
+        *result.mutable_error() = ErrorFromStatus(part.status());
+        continue;
       }
+      if constexpr (requires { response.payloads; })
+        response.payloads[static_cast<size_t>(place)] =
+            std::move(part->payloads[static_cast<size_t>(index)]);
+      result.Swap(&ItemsOf(*part)[index++]);
     }
-
-    Response response;
-    // For each shard, the indexes of its items in the request.
-    std::map<int, std::vector<int>> places;
-    size_t answered = 0;
-    Done done;
-  };
+  }
 
   std::map<int, Request> parts_;
-  const std::shared_ptr<Join> join_;
+  // For each shard, the indexes of its items in the request.
+  std::map<int, std::vector<int>> places_;
+  Response response_;
 };
 
 }  // namespace conclave::broker

@@ -68,13 +68,13 @@ absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
                      " cannot be deleted, because a transaction is open at offset ", stable.value(),
                      ". Wait for its end; 'conclave transaction list' shows it"));
   }
-  return MakeError(v1::OFFSET_OUT_OF_RANGE,
-                   absl::StrCat(replica.name(), ": records before offset ", asked,
-                                " cannot be deleted. The log start offset is ",
-                                replica.log().log_start().value(), " and the high watermark is ",
-                                high_watermark.value(),
-                                ". Use an offset up to the high watermark, or delete all records "
-                                "with '--before end' (-1 in a request)"));
+  return MakeError(
+      v1::OFFSET_OUT_OF_RANGE,
+      absl::StrCat(replica.name(), ": records before offset ", asked,
+                   " cannot be deleted. The log start offset is ", replica.reader().start().value(),
+                   " and the high watermark is ", high_watermark.value(),
+                   ". Use an offset up to the high watermark, or delete all records "
+                   "with '--before end' (-1 in a request)"));
 }
 
 bool ReachesIntoTransaction(const ReplicaSet& replicas, const v1::DeleteRecordsPartition& asked) {
@@ -172,7 +172,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
     wait.removal.reset();
     v1::DeleteRecordsResult& result = *response_.mutable_partitions(index);
     const Replica* replica = service_.replicas_.Find(wait.id);
-    if (replica != nullptr) result.set_log_start_offset(replica->log().log_start().value());
+    if (replica != nullptr) result.set_log_start_offset(replica->reader().start().value());
     if (!status.ok()) *result.mutable_error() = ErrorFromStatus(status);
     if (--waiting_ == 0) Finish();
   }
@@ -186,7 +186,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
       if (replica) replica->CancelWait(*wait.removal);
       wait.removal.reset();
       v1::DeleteRecordsResult& result = *response_.mutable_partitions(static_cast<int>(i));
-      if (replica) result.set_log_start_offset(replica->log().log_start().value());
+      if (replica) result.set_log_start_offset(replica->reader().start().value());
       *result.mutable_error() =
           ErrorFromStatus(TimedOut(service_.replicas_.Find(wait.id), wait.before));
     }
@@ -207,7 +207,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
     if (replica == nullptr || replica->leader() == nullptr) {
       return "this broker is not the leader of the partition any more";
     }
-    if (replica->log().log_start() < before) {
+    if (replica->reader().start() < before) {
       return "the leader itself has not synced all of these records yet, and cannot delete them "
              "before that";
     }

@@ -99,7 +99,7 @@ void ProduceCall::Run(Permissions& permissions) {
   }
   request_.mutable_partitions()->Clear();
   batches_.clear();
-  if (waiting_ == 0) return Finish();
+  if (--waiting_ == 0) return Finish();
   const int32_t timeout =
       request_.timeout_ms() > 0 ? request_.timeout_ms() : kDefaultProduceTimeoutMs;
   timer_ =
@@ -115,7 +115,7 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
                                                            permissions));
   Replica& replica = *leader;
   RETURN_IF_ERROR(CheckTopicAndAcks(replica));
-  result.set_log_start_offset(replica.log().log_start().value());
+  result.set_log_start_offset(replica.reader().start().value());
   const WallTime now = context_.executor.clock().WallNow();
   ASSIGN_OR_RETURN(const auto batch,
                    BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now));
@@ -133,7 +133,7 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
   for (const Buffer& part : AcceptableBatches(batch, limits.max_batch_bytes, status, result)) {
     const auto good = CheckProduced(part, limits);
     status = good.ok() ? Store(replica, *good, index) : good.status();
-    if (!status.ok()) break;
+    if (!status.ok() || result.has_error()) break;
   }
   return status;
 }
@@ -224,7 +224,6 @@ absl::Status ProduceCall::CheckTransaction(const Replica& replica, const BatchHe
 }
 
 absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, int index) {
-  if (replica.CanAppend(batch.header, batch.bytes.size())) return StoreNow(replica, batch, index);
   // A producer with acks=0 would not learn of a refusal. Its stream stops reading instead.
   if (request_.acks() != v1::ACKS_NONE && replica.waiting_bytes() >= WaitingAppends::kMaxBytes) {
     return MakeError(v1::OVERLOADED, replica.name() +
@@ -232,29 +231,23 @@ absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, in
                                          "These records were not stored. Send them again");
   }
   ++waiting_;
-  unappended_bytes_ += batch.bytes.size();
-  waits_[static_cast<size_t>(index)].unappended.push_back(batch);
-  // The replica owns the callback, so it exists when that is called.
-  replica.AppendLater(batch.header, batch.bytes.size(),
-                      [self = shared_from_this(), &replica, index](const absl::Status& status) {
-                        self->StoreLate(replica, index, status);
-                      });
+  Wait& wait = waits_[static_cast<size_t>(index)];
+  wait.id = replica.id();
+  wait.unappended.push_back(batch);
+  const auto self = shared_from_this();
+  if (AppendAndAwait(replica, batch.header, request_.acks(),
+                     std::bind_front(&ProduceCall::Prepare, self, index),
+                     std::bind_front(&ProduceCall::Appended, self, index),
+                     std::bind_front(&ProduceCall::Completed, self, index))) {
+    unappended_bytes_ += batch.bytes.size();
+  }
   return absl::OkStatus();
 }
 
-void ProduceCall::StoreLate(Replica& replica, int index, absl::Status status) {
-  // The request has timed out.
-  if (answer_ == nullptr) return;
-  std::vector<ProducedBatch>& unappended = waits_[static_cast<size_t>(index)].unappended;
-  const ProducedBatch batch = std::move(unappended.front());
-  unappended.erase(unappended.begin());
-  if (status.ok()) status = StoreNow(replica, batch, index);
-  if (!status.ok()) *response_.mutable_partitions(index)->mutable_error() = ErrorFromStatus(status);
-  if (--waiting_ == 0) Finish();
-}
-
-absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch, int index) {
-  v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+absl::StatusOr<PreparedAppend> ProduceCall::Prepare(int index, const Replica& replica) {
+  // The request has timed out, and its response says that the records were not stored.
+  if (answer_ == nullptr) return absl::CancelledError();
+  ProducedBatch& batch = waits_[static_cast<size_t>(index)].unappended.front();
   const log::Classification known = replica.log().Classify(batch.header);
   if (!known.status.ok()) return known.status;
   if (known.kind == log::Classification::Kind::kUnknownProducer &&
@@ -262,9 +255,7 @@ absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch,
     return UnknownProducer(replica, batch.header);
   }
   if (known.kind == log::Classification::Kind::kDuplicate) {
-    result.set_duplicate(true);
-    Appended(replica, index, known.duplicate_of, known.duplicate_last + 1);
-    return absl::OkStatus();
+    return log::AppendResult{known.duplicate_of, known.duplicate_last + 1, /*duplicate=*/true};
   }
   if (batch.header.is_transactional()) {
     // A producer of Kafka's first protocol continues its sequence, even after it has expired here.
@@ -273,15 +264,7 @@ absl::Status ProduceCall::StoreNow(Replica& replica, const ProducedBatch& batch,
       return MissingFirstBatch(replica, batch.header);
     RETURN_IF_ERROR(CheckTransaction(replica, batch.header, index));
   }
-  if (request_.acks() == v1::ACKS_ALL) {
-    RETURN_IF_ERROR(replica.leader()->CheckAppendToAll());
-  }
-  ASSIGN_OR_RETURN(const auto appended, replica.Append(batch.bytes, batch.header));
-  if (batch.header.is_log_append_time()) {
-    result.set_log_append_time_ms(batch.header.max_timestamp_ms);
-  }
-  Appended(replica, index, appended.base_offset, appended.next_offset);
-  return absl::OkStatus();
+  return std::move(batch.bytes);
 }
 
 absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
@@ -299,23 +282,23 @@ absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
   return absl::OkStatus();
 }
 
-void ProduceCall::Appended(Replica& replica, int index, Offset base, Offset end) {
-  if (request_.acks() == v1::ACKS_NONE) return;
-  if (request_.acks() == v1::ACKS_LEADER && replica.leader()->TryAcknowledgeEarly(end)) {
-    response_.mutable_partitions(index)->set_base_offset(base.value());
-    return;
-  }
-  ++waiting_;
+void ProduceCall::Appended(int index, const absl::StatusOr<AppendedBatch>& appended) {
+  // The request has timed out.
+  if (answer_ == nullptr) return;
   Wait& wait = waits_[static_cast<size_t>(index)];
-  wait.id = replica.id();
-  wait.base_offset = base;
-  wait.append =
-      replica.AwaitCommit(end, [self = shared_from_this(), index](const absl::Status& status) {
-        self->Committed(index, status);
-      });
+  const BatchHeader header = wait.unappended.front().header;
+  wait.unappended.erase(wait.unappended.begin());
+  if (!appended.ok()) return Completed(index, appended.status());
+  v1::ProducePartitionResult& result = *response_.mutable_partitions(index);
+  result.set_duplicate(appended->offsets.duplicate);
+  if (header.is_log_append_time() && !result.duplicate())
+    result.set_log_append_time_ms(header.max_timestamp_ms);
+  wait.base_offset = request_.acks() == v1::ACKS_NONE ? Offset(-1) : appended->offsets.base_offset;
+  wait.append = appended->wait;
+  if (!wait.append) Completed(index, absl::OkStatus());
 }
 
-void ProduceCall::Committed(int index, const absl::Status& status) {
+void ProduceCall::Completed(int index, const absl::Status& status) {
   // This broker stopped being the leader, and the request timed out before this callback ran.
   if (answer_ == nullptr) return;
   Wait& wait = waits_[static_cast<size_t>(index)];

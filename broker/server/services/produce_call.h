@@ -10,6 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/partition/replica/append_and_await.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/server/services/partition_lookup.h"
@@ -18,7 +19,7 @@
 #include "common/executor/executor.h"
 #include "common/record/batch_check.h"
 #include "common/rpc/permissions.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::broker {
@@ -63,7 +64,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
 
   void Run(Permissions& permissions);
   // Appends the records of one partition. The caller writes a returned error into the result. With
-  // acks=all, Committed() sets the base offset later.
+  // acks=all, Completed() sets the base offset later.
   absl::Status ProduceOne(const v1::ProducePartition& partition, int index,
                           Permissions& permissions);
   // Calls CheckProduced(), unless the checks of this request have taken too long already.
@@ -76,11 +77,10 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // Returns OK if a marker is certain to follow the batch, if it is appended now.
   absl::Status CheckTransaction(const Replica& replica, const BatchHeader& header, int index) const;
   absl::Status Store(Replica& replica, const ProducedBatch& batch, int index);
-  void StoreLate(Replica& replica, int index, absl::Status status);
-  absl::Status StoreNow(Replica& replica, const ProducedBatch& batch, int index);
-  // The batch is in the log. Sets the result, or waits until the batch is committed.
-  void Appended(Replica& replica, int index, Offset base, Offset end);
-  void Committed(int index, const absl::Status& status);
+  // These three are the callbacks of AppendAndAwait() for the oldest waiting batch of a partition.
+  absl::StatusOr<PreparedAppend> Prepare(int index, const Replica& replica);
+  void Appended(int index, const absl::StatusOr<AppendedBatch>& appended);
+  void Completed(int index, const absl::Status& status);
   void TimeOut(int32_t timeout_ms);
   void Finish();
 
@@ -91,7 +91,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   Answer answer_;
   v1::ProduceResponse response_;
   std::vector<Wait> waits_;
-  int waiting_ = 0;
+  // Counts the batches without a result, and Run() until it has started all of them.
+  int waiting_ = 1;
   size_t unappended_bytes_ = 0;
   // The time of all checks of batches, and of the longest one.
   Duration check_time_;

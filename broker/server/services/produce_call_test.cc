@@ -8,6 +8,7 @@
 
 #include "broker/partition/testing/partition_world.h"
 #include "common/error/error.h"
+#include "common/rpc/allow_all_guard.h"
 
 namespace conclave::broker {
 
@@ -32,7 +33,7 @@ class ProduceCallTest : public testing::Test {
     request.message.add_partitions()->set_partition(partition);
     request.payloads.push_back(std::move(batch));
     Result& result = results_.emplace_back();
-    Permissions all;
+    AllowAllGuard all;
     ProduceCall::Start(context_, std::move(request), all, [&result](v1::ProduceResponse response) {
       EXPECT_FALSE(result);
       result = response.partitions(0);

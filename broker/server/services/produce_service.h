@@ -11,7 +11,7 @@
 #include "broker/server/services/produce_stream.h"
 #include "common/budget/fair_budget.h"
 #include "common/executor/executor.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 #include "common/rpc/server.h"
 #include "conclave/v1/produce.pb.h"
 

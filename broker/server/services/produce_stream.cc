@@ -16,9 +16,9 @@ void ProduceStream::OnMessage(produce_methods::ProduceRequest request) {
   const uint64_t number = ++last_request_;
   const size_t waiting =
       produce_(std::move(request),
-               [weak = weak_from_this(), number, silent](const v1::ProduceResponse& response) {
-                 if (const auto self = weak.lock()) self->Answered(number, response, silent);
-               });
+               lifetime_.Guard([this, number, silent](const v1::ProduceResponse& response) {
+                 Answered(number, response, silent);
+               }));
   if (waiting > 0) unappended_[number] = waiting;
   unappended_bytes_ += waiting;
   UpdateReading();

@@ -10,7 +10,8 @@
 
 #include "absl/status/status.h"
 #include "broker/server/services/produce_call.h"
-#include "common/rpc/produce_methods.h"
+#include "common/executor/lifetime.h"
+#include "common/rpc/produce_payloads.h"
 #include "common/rpc/server.h"
 #include "conclave/v1/produce.pb.h"
 
@@ -20,8 +21,7 @@ namespace conclave::broker {
 // reading while too many requests wait, or while the client does not read its responses.
 //
 // Not thread-safe; use it on the shard's executor.
-class ProduceStream : public MessageHandler<produce_methods::ProduceRequest>,
-                      public std::enable_shared_from_this<ProduceStream> {
+class ProduceStream : public MessageHandler<produce_methods::ProduceRequest> {
  public:
   using Stream = TypedServerStream<produce_methods::ProduceRequest, v1::ProduceResponse>;
   // Handles one request like ProduceCall::Start().
@@ -65,6 +65,7 @@ class ProduceStream : public MessageHandler<produce_methods::ProduceRequest>,
   size_t unappended_bytes_ = 0;
   bool half_closed_ = false;
   bool closed_ = false;
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave::broker

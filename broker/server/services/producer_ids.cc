@@ -6,7 +6,7 @@
 #include "common/error/error.h"
 #include "common/record/transaction_marker.h"
 #include "common/rpc/controller_methods.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::broker {
 namespace {
@@ -44,6 +44,7 @@ void ProducerIds::AddMethods(MethodTable& table) {
 
 void ProducerIds::Init(const v1::InitProducerIdRequest& request,
                        Responder<v1::InitProducerIdResponse> respond) {
+  executor_.CheckCurrent();
   if (!request.has_producer_id() && !request.has_producer_epoch()) {
     return AssignNewId(std::move(respond));
   }

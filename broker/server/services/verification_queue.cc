@@ -29,6 +29,7 @@ bool VerificationQueue::IsOwner(const std::string& transactional_id, ProducerId 
 }
 
 absl::Status VerificationQueue::Add(const std::string& transactional_id, Batch batch) {
+  executor_.CheckCurrent();
   if (bytes_ >= kMaxUnverifiedBytes) {
     return MakeError(v1::OVERLOADED,
                      "too many records wait for their transaction coordinators. These records were "

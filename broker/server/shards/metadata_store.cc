@@ -31,6 +31,7 @@ absl::Status MetadataStore::Load() {
 }
 
 void MetadataStore::Update(std::vector<std::string> controllers) {
+  executor_.CheckCurrent();
   history_ = image_.history();
   controllers_ = std::move(controllers);
   has_changed_ = true;
@@ -40,6 +41,7 @@ void MetadataStore::Update(std::vector<std::string> controllers) {
 }
 
 void MetadataStore::Flush(std::function<void()> done) {
+  executor_.CheckCurrent();
   on_flushed_ = std::move(done);
   is_urgent_ = true;
   MaybeWrite();

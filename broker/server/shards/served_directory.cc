@@ -98,6 +98,7 @@ Shard::Events ServedDirectory::EventsOf(Member& member) {
 }
 
 void ServedDirectory::Start() {
+  executor_.CheckCurrent();
   const auto on_recovered = [this] {
     executor_.Post([this] {
       if (--recovering_ == 0) events_.on_progress();
@@ -116,14 +117,17 @@ void ServedDirectory::Start() {
 }
 
 void ServedDirectory::Tick() {
+  executor_.CheckCurrent();
   for (Member& member : members_) ++member.silent_ticks;
 }
 
 void ServedDirectory::StoreLevel() {
+  executor_.CheckCurrent();
   if (failure_.ok()) level_->Raise(image_.required_level());
 }
 
 void ServedDirectory::SetBrokerEpoch(BrokerEpoch epoch) {
+  executor_.CheckCurrent();
   new_epoch_ = epoch;
   PassEpoch();
 }
@@ -145,6 +149,7 @@ void ServedDirectory::PassEpoch() {
 }
 
 void ServedDirectory::Fail(const absl::Status& why) {
+  executor_.CheckCurrent();
   if (!failure_.ok()) return;
   failure_ = why;
   for (const Member& member : members_)
@@ -160,6 +165,7 @@ bool ServedDirectory::HangsNow() const {
 }
 
 void ServedDirectory::Close(std::function<void(const absl::Status&)> done) {
+  executor_.CheckCurrent();
   on_closed_ = std::move(done);
   // The broker has not touched a directory that was offline from the start.
   if (!failure_.ok()) return EndClosing(shared_ ? failure_ : absl::OkStatus());
@@ -185,6 +191,7 @@ void ServedDirectory::OnShardClosed(const absl::StatusOr<BrokerEpoch>& closed) {
 }
 
 void ServedDirectory::EndClosing(const absl::Status& result) {
+  executor_.CheckCurrent();
   if (on_closed_) std::exchange(on_closed_, nullptr)(result);
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "broker/server/routing/router.h"
 
 namespace conclave::broker {
 namespace {
@@ -92,15 +93,20 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
 }
 
 void Shard::AddMethods(MethodTable& table) {
+  const std::set<std::string> before = table.Names();
   produce_.AddMethods(table);
   fetch_.AddMethods(table);
   delete_records_.AddMethods(table);
   groups_.AddMethods(table);
   transactions_.AddMethods(table);
   markers_.AddMethods(table);
+  std::set<std::string> added = table.Names();
+  for (const std::string& name : before) added.erase(name);
+  Router::CheckRoutes(std::move(added));
 }
 
 void Shard::Start(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
+  executor_.CheckCurrent();
   replicas_.Recover(std::move(done), std::move(on_journal_read));
   orphans_.Start();
   ReportCondition();

@@ -9,6 +9,7 @@
 #include "broker/server/shards/heartbeat_report.h"
 #include "common/bytes/utf8.h"
 #include "common/error/error.h"
+#include "common/executor/future_group.h"
 
 namespace conclave::broker {
 
@@ -55,8 +56,7 @@ void ShardSet::AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate)
   if (shards_.size() == 1) return shards_.front()->AddMethods(table);
   std::vector<const MethodTable*> parts;
   for (Shard* shard : shards_) {
-    MethodTable& part = parts_.emplace_back(MethodTable::Scope::kParts);
-    part.SetGate(gate);
+    MethodTable& part = parts_.emplace_back(gate, MethodTable::Scope::kParts);
     shard->AddMethods(part);
     parts.push_back(&part);
   }
@@ -66,6 +66,7 @@ void ShardSet::AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate)
 
 void ShardSet::DeleteStrayLog(const v1::DeleteStrayLogRequest& request,
                               std::function<void(const absl::Status&)> done) {
+  executor_.CheckCurrent();
   for (ServedDirectory& directory : directories_) {
     StrayLogs* logs = directory.stray_logs();
     if (BrokerId(request.broker_id()) == self_ && logs != nullptr && logs->Contains(request.path()))
@@ -78,6 +79,7 @@ void ShardSet::DeleteStrayLog(const v1::DeleteStrayLogRequest& request,
 }
 
 void ShardSet::Start() {
+  executor_.CheckCurrent();
   for (ServedDirectory& directory : directories_) directory.Start();
   OnProgress();
   executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
@@ -152,20 +154,24 @@ void ShardSet::WatchHang(ServedDirectory& directory) {
 }
 
 void ShardSet::Close(std::function<void(const absl::Status&)> done) {
-  const auto open = std::make_shared<size_t>(directories_.size());
-  const auto first_error = std::make_shared<absl::Status>();
+  executor_.CheckCurrent();
+  FutureGroup<absl::Status> results;
   const MonotonicTime start = executor_.clock().Now();
   for (ServedDirectory& directory : directories_) {
-    directory.Close([=, this, &directory](const absl::Status& closed) {
-      first_error->Update(closed);
-      if (--*open == 0) return done(*first_error);
-      if (!closed.ok() || !directory.failure().ok()) return;
+    directory.Close([this, start, &directory, report = results.Add()](const absl::Status& closed) {
+      if (!closed.ok() || !directory.failure().ok()) return report(closed);
       // A disk that had no requests may hang without anybody having noticed, so the wait has a time
       // limit.
       const Duration patience = kClosePatience + (executor_.clock().Now() - start) * 4;
       executor_.PostAfter(patience, [this] { GiveUpClosing(); });
+      report(closed);
     });
   }
+  results.All().Then([done = std::move(done)](const auto& all) {
+    absl::Status first_error;
+    for (const absl::Status& closed : all) first_error.Update(closed);
+    done(first_error);
+  });
 }
 
 void ShardSet::GiveUpClosing() {
@@ -177,10 +183,12 @@ void ShardSet::GiveUpClosing() {
 }
 
 void ShardSet::PostToAll(const std::function<void(ReplicaSet&)>& task) {
+  executor_.CheckCurrent();
   for (Shard* shard : shards_) shard->executor().Post([shard, task] { task(shard->replicas()); });
 }
 
 void ShardSet::OnMetadata(const MetadataDelta& delta) {
+  executor_.CheckCurrent();
   for (ServedDirectory& directory : directories_) directory.StoreLevel();
   const auto image = std::make_shared<const MetadataImage>(image_);
   PostToAll([image, delta = std::make_shared<const MetadataDelta>(delta)](ReplicaSet& replicas) {
@@ -191,6 +199,7 @@ void ShardSet::OnMetadata(const MetadataDelta& delta) {
 }
 
 void ShardSet::SetBrokerEpoch(BrokerEpoch epoch) {
+  executor_.CheckCurrent();
   for (ServedDirectory& directory : directories_) directory.SetBrokerEpoch(epoch);
 }
 
@@ -217,6 +226,7 @@ v1::NodeVersion ShardSet::DescribeVersion() const {
 }
 
 void ShardSet::StoreMetadata(const std::vector<std::string>& controllers) {
+  executor_.CheckCurrent();
   history_ = image_.history();
   controllers_ = controllers;
   for (ServedDirectory& directory : directories_) {

@@ -11,6 +11,7 @@
 namespace conclave::broker {
 
 void StrayLogs::RefreshIfDue() {
+  executor_.CheckCurrent();
   if (executor_.clock().Now() < next_refresh_) return;
   next_refresh_ = MonotonicTime::Never();
   background_.Post([this, known = logs_] {
@@ -63,6 +64,7 @@ void StrayLogs::AddList(v1::DirectoryDescription& described) const {
 }
 
 void StrayLogs::Delete(const std::string& path, std::function<void(const absl::Status&)> done) {
+  executor_.CheckCurrent();
   LOG(WARNING) << "an operator deletes the stray log " << path;
   background_.Post([this, path, name = logs_.at(path).name, done = std::move(done)] {
     absl::Status deleted =

@@ -15,6 +15,7 @@
 #include "common/executor/executor.h"
 #include "common/rpc/controller_methods.h"
 #include "common/rpc/server.h"
+#include "common/testing/allow_all_gate.h"
 #include "common/transport/memory_transport.h"
 #include "conclave/v1/controller.pb.h"
 
@@ -55,7 +56,7 @@ class FakeController {
  public:
   FakeController(MemoryNetwork& network, const std::string& name, Executor& executor)
       : endpoint(name + ":7300"), transport_(network.Join(name)) {
-    MethodTable table;
+    MethodTable table{std::make_shared<AllowAllGate>()};
     table.Unary<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
         controller_methods::kRegisterBroker, executor,
         [this](v1::RegisterBrokerRequest request, RequestContext,

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/partition/replica/append_and_await.h"
 #include "common/record/batch_header.h"
 
 namespace conclave::broker {
@@ -10,17 +11,16 @@ void AppendMarker(Replica& leader, const TransactionMarker& marker, LeaderEpoch 
                   WallTime now, std::function<bool(const Replica&)> is_needed,
                   std::function<void(const absl::Status&)> done) {
   const Buffer batch = MarkerBatch(marker, coordinator_epoch, now);
-  const BatchHeader header = *ParseBatchHeader(batch, 0);
-  // The replica owns this function while it waits, so it exists when the function is called.
-  auto append = [&leader, batch, header, is_needed = std::move(is_needed),
-                 done = std::move(done)](absl::Status status) {
-    if (status.ok()) status = leader.leader()->CheckAppendToAll();
-    if (status.ok() && is_needed(leader)) status = leader.Append(batch, header).status();
-    if (!status.ok()) return done(status);
-    leader.AwaitCommit(leader.log().log_end(), done);
+  const auto prepare = [batch, is_needed = std::move(is_needed)](
+                           const Replica& replica) -> absl::StatusOr<PreparedAppend> {
+    RETURN_IF_ERROR(replica.leader()->CheckAppendToAll());
+    if (is_needed(replica)) return batch;
+    return log::AppendResult{replica.reader().end(), replica.reader().end()};
   };
-  if (leader.CanAppend(header, batch.size())) return append(absl::OkStatus());
-  leader.AppendLater(header, batch.size(), std::move(append));
+  const auto on_appended = [done](const absl::StatusOr<AppendedBatch>& appended) {
+    if (!appended.ok()) done(appended.status());
+  };
+  AppendAndAwait(leader, *ParseBatchHeader(batch, 0), v1::ACKS_ALL, prepare, on_appended, done);
 }
 
 }  // namespace conclave::broker

@@ -69,30 +69,28 @@ void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader,
     partition.set_topic_id(id.topic.ToBytes());
     partition.set_partition(id.index.value());
   }
-  peers_.Call(leader, transaction_methods::kWriteMarkers, std::move(request),
-              [this, weak = weak_from_this(),
-               partitions](const absl::StatusOr<v1::WriteMarkersResponse>& response) {
-                const auto self = weak.lock();
-                if (self == nullptr) return;
-                std::vector<PartitionId> failed;
-                for (int i = 0; i < std::ssize(partitions); ++i) {
-                  const PartitionId& id = partitions[static_cast<size_t>(i)];
-                  absl::Status status = response.status();
-                  if (status.ok())
-                    status = i < response->partitions_size()
-                                 ? StatusFromError(response->partitions(i).error())
-                                 : MalformedMessage("WriteMarkers");
-                  if (status.ok()) {
-                    markers_.partitions.erase(id);
-                    continue;
-                  }
-                  if (failed.empty())
-                    last_error_ = absl::StrCat("partition ", NameOf(id), ": ", Describe(status));
-                  failed.push_back(id);
-                }
-                if (failed.empty()) return FinishIfDone();
-                Retry([this, failed] { SendToPartitions(failed); });
-              });
+  peers_.Call(
+      leader, transaction_methods::kWriteMarkers, std::move(request),
+      lifetime_.Guard([this, partitions](const absl::StatusOr<v1::WriteMarkersResponse>& response) {
+        std::vector<PartitionId> failed;
+        for (int i = 0; i < std::ssize(partitions); ++i) {
+          const PartitionId& id = partitions[static_cast<size_t>(i)];
+          absl::Status status = response.status();
+          if (status.ok())
+            status = i < response->partitions_size()
+                         ? StatusFromError(response->partitions(i).error())
+                         : MalformedMessage("WriteMarkers");
+          if (status.ok()) {
+            markers_.partitions.erase(id);
+            continue;
+          }
+          if (failed.empty())
+            last_error_ = absl::StrCat("partition ", NameOf(id), ": ", Describe(status));
+          failed.push_back(id);
+        }
+        if (failed.empty()) return FinishIfDone();
+        Retry([this, failed] { SendToPartitions(failed); });
+      }));
 }
 
 void MarkerSender::SendToGroup(const std::string& group) {
@@ -103,25 +101,21 @@ void MarkerSender::SendToGroup(const std::string& group) {
   request.set_commit(markers_.marker.is_commit);
   peers_.Call(peers_.CoordinatorOf(kConsumerOffsetsTopic, group),
               transaction_methods::kEndGroupTransaction, std::move(request),
-              [this, weak = weak_from_this(), group](const auto& response) {
-                const auto self = weak.lock();
-                if (self == nullptr) return;
+              lifetime_.Guard([this, group](const auto& response) {
                 if (!response.ok()) {
                   last_error_ = absl::StrCat("group ", group, ": ", Describe(response.status()));
                   return Retry([this, group] { SendToGroup(group); });
                 }
                 markers_.groups.erase(group);
                 FinishIfDone();
-              });
+              }));
 }
 
 void MarkerSender::Retry(std::function<void()> task) {
   Executor& executor = peers_.executor();
   const Duration pause = std::clamp((executor.clock().Now() - started_at_) / 10,
                                     kShortestMarkerPause, kLongestMarkerPause);
-  executor.PostAfter(pause, [weak = weak_from_this(), task = std::move(task)] {
-    if (const auto self = weak.lock()) task();
-  });
+  executor.PostAfter(pause, lifetime_.Guard(std::move(task)));
 }
 
 void MarkerSender::FinishIfDone() {

@@ -11,6 +11,7 @@
 #include "absl/status/status.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/transaction/runtime_types.h"
+#include "common/executor/lifetime.h"
 #include "common/types/ids.h"
 #include "common/types/time.h"
 
@@ -19,9 +20,8 @@ namespace conclave::broker {
 // Writes the marker of one transaction to its partitions and groups. It sends one request to each
 // leader, and repeats it after every error (KAFKA-9749). Destroy it to stop that.
 //
-// Not thread-safe; use it on the executor of `peers`, and own it with a std::shared_ptr. `peers`
-// must outlive it.
-class MarkerSender : public std::enable_shared_from_this<MarkerSender> {
+// Not thread-safe; use it on the executor of `peers`, which must outlive it.
+class MarkerSender {
  public:
   // `done` is called once, in a later task, and may destroy this object.
   MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch, PeerCaller& peers,
@@ -51,6 +51,7 @@ class MarkerSender : public std::enable_shared_from_this<MarkerSender> {
   std::function<void()> done_;
   const MonotonicTime started_at_;
   std::string last_error_;
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave::broker

@@ -10,7 +10,9 @@
 #include "broker/server/transactions/marker_append.h"
 #include "broker/transaction/transaction.h"
 #include "common/error/error.h"
+#include "common/executor/future_group.h"
 #include "common/metadata/topic_name.h"
+#include "common/rpc/allow_all_guard.h"
 #include "common/rpc/transaction_methods.h"
 
 namespace conclave::broker {
@@ -80,17 +82,10 @@ void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request,
     return !leader.log().producers().HasEnded(marker.producer_id, marker.producer_epoch,
                                               marker.number);
   };
-  const auto response = std::make_shared<v1::WriteMarkersResponse>();
-  *response->mutable_partitions() = request.partitions();
-  if (request.partitions().empty()) return respond(*response);
-  const auto unanswered = std::make_shared<int>(request.partitions_size());
-  Permissions of_broker;
-  for (int i = 0; i < request.partitions_size(); ++i) {
-    auto done = [response, unanswered, respond, i](const absl::Status& status) mutable {
-      *response->mutable_partitions(i)->mutable_error() = ErrorFromStatus(status);
-      if (--*unanswered == 0) respond(std::move(*response));
-    };
-    const v1::TransactionPartition& asked = request.partitions(i);
+  FutureGroup<absl::Status> written;
+  AllowAllGuard of_broker;
+  for (const v1::TransactionPartition& asked : request.partitions()) {
+    auto done = written.Add();
     const auto leader = FindLeaderForUpdate(
         replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, of_broker);
     if (!leader.ok()) {
@@ -105,6 +100,13 @@ void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request,
     AppendMarker(**leader, marker, LeaderEpoch(request.coordinator_epoch()),
                  peers_.executor().clock().WallNow(), is_new, std::move(done));
   }
+  v1::WriteMarkersResponse response;
+  *response.mutable_partitions() = request.partitions();
+  written.All().Then([response = std::move(response), respond](const auto& results) mutable {
+    for (int i = 0; const absl::Status& result : results)
+      *response.mutable_partitions(i++)->mutable_error() = ErrorFromStatus(result);
+    respond(std::move(response));
+  });
 }
 
 absl::StatusOr<v1::DescribeProducersResponse> MarkerService::DescribeProducers(

@@ -32,7 +32,7 @@ void TransactionHost::Write(transaction::WriteMarkers markers) {
     senders_.erase(id);
     Coordinator()->MarkersWritten(id, number, Now());
   };
-  (senders_[id] = std::make_shared<MarkerSender>(std::move(markers), epoch(), peers_, done))
+  (senders_[id] = std::make_unique<MarkerSender>(std::move(markers), epoch(), peers_, done))
       ->Start();
 }
 

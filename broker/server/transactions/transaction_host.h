@@ -42,7 +42,7 @@ class TransactionHost final : public CoordinatorHost {
   const OnReply on_reply_;
   PeerCaller& peers_;
   transaction::TransactionCoordinator coordinator_;
-  std::map<std::string, std::shared_ptr<MarkerSender>> senders_;
+  std::map<std::string, std::unique_ptr<MarkerSender>> senders_;
 };
 
 }  // namespace conclave::broker

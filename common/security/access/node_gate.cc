@@ -18,7 +18,8 @@ void NodeGate::Admit(PeerProof proof, const std::string& caller, RequestContext 
                      Executor& executor, Admitted done) {
   context.client_id = ToValidUtf8(std::string_view(proof.client_id).substr(0, 255));
   if (shared_.mode == SecurityConfig::Mode::kOpen) {
-    return Gate::Admit({}, caller, std::move(context), executor, std::move(done));
+    ParseCaller(caller, context);
+    return done(std::move(context));
   }
   authenticator_.FromProof(
       proof, context, executor,

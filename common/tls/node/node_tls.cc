@@ -102,7 +102,7 @@ absl::Status NodeTls::Load(const NodeName& node, const std::vector<NodeListener>
       return CheckHosts(material, paths, served);
     };
     auto files = TlsFiles::Load(paths, check);
-    if (is_default && absl::StartsWith(files.status().message(), "cannot read")) {
+    if (is_default && CauseOf(files.status()) == v1::Error::FILE_UNREADABLE) {
       return MakeError(
           v1::INVALID_CONFIG,
           absl::StrCat(

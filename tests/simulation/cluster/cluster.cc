@@ -12,7 +12,7 @@
 #include "common/record/batch_header.h"
 #include "common/record/record_conversion.h"
 #include "common/rpc/client.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 
 namespace conclave::cluster_sim {
 

@@ -6,7 +6,7 @@
 
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/metadata_methods.h"
 #include "tests/simulation/cluster/scenario.h"

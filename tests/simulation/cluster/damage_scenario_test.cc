@@ -11,7 +11,7 @@
 #include "broker/partition/testing/blocking_read.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "conclave/v1/fetch.pb.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -12,7 +12,7 @@
 #include "client/consumer/consumer.h"
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/fetch.pb.h"
 #include "tests/simulation/cluster/offsets_workload.h"

@@ -15,7 +15,7 @@
 #include "common/error/error.h"
 #include "common/record/batch_builder.h"
 #include "common/rpc/client.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -15,10 +15,10 @@
 #include "common/metadata/acl.h"
 #include "common/metadata/testing.h"
 #include "common/rpc/admin_methods.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/metadata_methods.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/produce_payloads.h"
 #include "common/rpc/security_methods.h"
 #include "common/rpc/server.h"
 #include "common/rpc/transaction_methods.h"
@@ -72,7 +72,7 @@ class Operations : public Scenario {
   void SetUp() override {
     ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
     broker_ = cluster_.LeaderOf("t", 0);
-    plane().BrokerAt(broker_).AddMethods(table_);
+    plane().BrokerAt(broker_).AddMethods(table_.emplace(plane().BrokerAt(broker_).gate()));
     v1::CreateAclsRequest acls;
     for (const auto type : {v1::RESOURCE_TYPE_TOPIC, v1::RESOURCE_TYPE_GROUP,
                             v1::RESOURCE_TYPE_CLUSTER, v1::RESOURCE_TYPE_TRANSACTIONAL_ID}) {
@@ -91,8 +91,8 @@ class Operations : public Scenario {
     RequestContext context;
     context.login = LoginOf(principal);
     context.deadline = cluster_.scheduler().now() + kTimeout;
-    table_.Call(method, request, context,
-                [&](absl::StatusOr<Response> response) { answer = std::move(response); });
+    table_->Call(method, request, context,
+                 [&](absl::StatusOr<Response> response) { answer = std::move(response); });
     cluster_.RunUntil(kTimeout * 2, [&] { return answer.has_value(); });
     if (!answer) return absl::DeadlineExceededError("no answer");
     return *std::move(answer);
@@ -114,12 +114,12 @@ class Operations : public Scenario {
   Out TryStream(const Method<In, Out>& method, const In& message) {
     tried_.insert(method.name);
     const auto refused = std::make_shared<LocalClient<In, Out>>();
-    table_.Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(refused, kStranger));
+    table_->Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(refused, kStranger));
     EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return refused->finished.has_value(); }));
     EXPECT_EQ(ErrorCodeOf(*refused->finished), v1::AUTHENTICATION_FAILED) << method.name;
 
     const auto client = std::make_shared<LocalClient<In, Out>>();
-    table_.Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(client, kAlice));
+    table_->Open<In, Out>(method, std::make_unique<LocalStream<In, Out>>(client, kAlice));
     EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return client->handler != nullptr; }));
     client->handler->OnMessage(message);
     EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return !client->received.empty(); }))
@@ -154,7 +154,8 @@ class Operations : public Scenario {
               2);
     v1::FetchSessionRequest session;
     *session.mutable_fetch() = fetch;
-    EXPECT_EQ(TryStream(fetch_methods::kFetchSession, session).message.partitions_size(), 1);
+    EXPECT_EQ(
+        TryStream(fetch_methods::kFetchSessionWithPayloads, session).message.partitions_size(), 1);
     v1::ListOffsetsRequest offsets;
     offsets.add_partitions()->set_topic("t");
     EXPECT_EQ(Try(fetch_methods::kListOffsets, offsets).partitions(0).high_watermark(), 2);
@@ -369,7 +370,7 @@ class Operations : public Scenario {
   }
 
   int broker_ = -1;
-  MethodTable table_;
+  std::optional<MethodTable> table_;
   std::set<std::string> tried_;
 };
 
@@ -394,7 +395,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   no_log.set_broker_id(broker_);
   TryRefusal(admin_methods::kDeleteStrayLog, no_log);
   // The test must cover all operations except those that brokers call on each other.
-  for (const std::string& name : table_.Names()) {
+  for (const std::string& name : table_->Names()) {
     if (name.find("ReplicationService") != std::string::npos) continue;
     if (name.find("TransactionPeerService") != std::string::npos) continue;
     EXPECT_TRUE(tried_.contains(name)) << name;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/metadata/testing.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/security_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 

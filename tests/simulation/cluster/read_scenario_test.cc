@@ -8,7 +8,7 @@
 
 #include "common/error/error.h"
 #include "common/rpc/client.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "common/rpc/group_methods.h"
 #include "common/rpc/method.h"
 #include "conclave/v1/fetch.pb.h"

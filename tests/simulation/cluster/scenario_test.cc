@@ -18,7 +18,7 @@
 #include "common/record/batch_builder.h"
 #include "common/record/batch_check.h"
 #include "common/rpc/client.h"
-#include "common/rpc/replication_methods.h"
+#include "common/rpc/replication_payloads.h"
 #include "conclave/v1/replication.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/offsets_workload.h"
@@ -403,7 +403,7 @@ TEST_P(Scenario, AForgedReplicationStreamReplacesNoFollower) {
   auto stream =
       std::make_unique<TypedClientStream<v1::FollowerMessage, replication_methods::LeaderMessage>>(
           cluster_.transport(), ControlPlane::EndpointTextOf(leader),
-          replication_methods::kReplicate, CallOptions{}, cluster_.executor(), &forger);
+          replication_methods::kReplicateWithPayloads, CallOptions{}, cluster_.executor(), &forger);
   stream->Send(message);
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return forger.ended.has_value(); }));
   EXPECT_EQ(ErrorCodeOf(*forger.ended),

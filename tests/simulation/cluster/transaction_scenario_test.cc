@@ -9,8 +9,8 @@
 #include "common/metadata/offsets_topic.h"
 #include "common/record/batch_builder.h"
 #include "common/record/transaction_marker.h"
-#include "common/rpc/fetch_methods.h"
-#include "common/rpc/produce_methods.h"
+#include "common/rpc/fetch_payloads.h"
+#include "common/rpc/produce_payloads.h"
 #include "common/rpc/transaction_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -297,7 +297,7 @@ void ControlPlane::StartController(int node) {
   h.controller = *std::move(made);
   if (RaftOf(node).lacks_snapshot() && !h.has_damaged_snapshots)
     Break(NameOf(node) + " has removed entries that no durable snapshot covers");
-  MethodTable methods;
+  MethodTable methods(h.gate);
   h.controller->AddMethods(methods);
   h.server = *h.transport->Listen(ToString(h.endpoint),
                                   WithCertificates(methods.ServerMethods(), kCluster));
@@ -345,7 +345,7 @@ void ControlPlane::StartBroker(int node) {
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.broker = *std::move(made);
   ObserveReplicas(node);
-  MethodTable methods;
+  MethodTable methods(h.gate);
   h.broker->AddMethods(methods);
   h.server = *h.transport->Listen(ToString(EndpointOf(node)),
                                   WithCertificates(methods.ServerMethods(), kCluster));
@@ -366,10 +366,12 @@ void ControlPlane::CheckBlockingCall(int node, const char* operation, const std:
   const Host& h = host(node);
   if (h.broker == nullptr) return;
   for (broker::Shard* shard : h.broker->shards().shards()) {
-    if (!static_cast<SimExecutor&>(shard->executor()).is_running() ||
-        !shard->replicas().is_serving())
-      continue;
+    if (!shard->executor().IsCurrent() || !shard->replicas().is_serving()) continue;
     Break(NameOf(node) + ": the executor of a shard waits for the disk: " + operation + " " + path);
+  }
+  for (const auto& router : h.routers) {
+    if (router != nullptr && router->IsCurrent())
+      Break(NameOf(node) + ": a router waits for the disk: " + operation + " " + path);
   }
 }
 
@@ -389,7 +391,7 @@ void ControlPlane::ObserveReplicas(int node) {
 }
 
 void ControlPlane::Failed(int node, const absl::Status& why) {
-  if (ErrorCodeOf(why) == v1::POLICY_VIOLATION && options_.balance.interval > Duration()) {
+  if (CauseOf(why) == v1::Error::BROKER_DECOMMISSIONED && options_.balance.interval > Duration()) {
     scheduler_.After(Duration(), [this, node, life = host(node).starts] {
       if (host(node).starts != life) return;
       host(node).is_removed = true;

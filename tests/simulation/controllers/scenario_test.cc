@@ -69,8 +69,9 @@ class ForeignController {
          .planning_executor = storage_executor_,
          .fs = fs_,
          .random = Random(seed),
-         .on_fatal = [](const absl::Status& why) { ADD_FAILURE() << why; }});
-    MethodTable methods;
+         .on_fatal = [](const absl::Status& why) { ADD_FAILURE() << why; },
+         .gate = security::OpenGate(executor_)});
+    MethodTable methods(node_->gate());
     node_->AddMethods(methods);
     server_ = *transport_->Listen(endpoint, methods.ServerMethods());
     executor_.Post([this, endpoint] { node_->Start(endpoint); });

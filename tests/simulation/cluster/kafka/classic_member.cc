@@ -26,7 +26,7 @@ ClassicKafkaMember::ClassicKafkaMember(KafkaClient& client, GroupLedger& ledger,
       instance_id_(client.random().Chance(0.3) ? client.host().name() : ""),
       running_(Run()) {}
 
-kafka::Future<bool> ClassicKafkaMember::Run() {
+Future<bool> ClassicKafkaMember::Run() {
   for (;;) {
     while (coordinator_.empty()) {
       auto finding = client_.FindCoordinator(ledger_.group());
@@ -54,7 +54,7 @@ bool ClassicKafkaMember::HandleError(const char* api, kafka::ErrorCode code) {
   return true;
 }
 
-kafka::Future<bool> ClassicKafkaMember::Join() {
+Future<bool> ClassicKafkaMember::Join() {
   owned_.clear();
   kafka::JoinGroupRequest join;
   join.group_id = ledger_.group();
@@ -110,7 +110,7 @@ void ClassicKafkaMember::Adopt(const std::string& assignment) {
   ledger_.coverage().Count("classic assignments");
 }
 
-kafka::Future<bool> ClassicKafkaMember::Heartbeat() {
+Future<bool> ClassicKafkaMember::Heartbeat() {
   auto committing = ledger_.CommitAndCheck(client_, coordinator_, id_, generation_, owned_);
   co_await committing;
   kafka::HeartbeatRequest request;
@@ -122,7 +122,7 @@ kafka::Future<bool> ClassicKafkaMember::Heartbeat() {
   co_return response&& HandleError("Heartbeat", response->error_code);
 }
 
-kafka::Future<bool> ClassicKafkaMember::LeaveOrCrash() {
+Future<bool> ClassicKafkaMember::LeaveOrCrash() {
   kafka::LeaveGroupRequest request;
   request.group_id = ledger_.group();
   request.member_id = std::exchange(id_, "");

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/join_group.h"
 #include "common/kafka/messages/sync_group.h"
 #include "tests/simulation/cluster/kafka/group_ledger.h"
@@ -28,12 +28,12 @@ class ClassicKafkaMember {
   const GroupLedger::Owned& owned() const { return owned_; }
 
  private:
-  kafka::Future<bool> Run();
+  Future<bool> Run();
   // These three return false if the member must look for the coordinator again.
-  kafka::Future<bool> Join();
-  kafka::Future<bool> Heartbeat();
+  Future<bool> Join();
+  Future<bool> Heartbeat();
   bool HandleError(const char* api, kafka::ErrorCode code);
-  kafka::Future<bool> LeaveOrCrash();
+  Future<bool> LeaveOrCrash();
   kafka::SyncGroupRequest SyncFor(const kafka::JoinGroupResponse& joined);
   void Adopt(const std::string& assignment);
 
@@ -48,7 +48,7 @@ class ClassicKafkaMember {
   bool must_join_ = true;
   GroupLedger::Owned owned_;
   bool is_calm_ = false;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

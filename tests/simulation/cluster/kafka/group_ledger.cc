@@ -26,8 +26,8 @@ std::vector<kafka::ErrorCode> GroupLedger::CoordinatorErrorsAnd(
   return others;
 }
 
-kafka::Future<bool> GroupLedger::CommitAndCheck(KafkaClient& client, std::string coordinator,
-                                                std::string member, int32_t epoch, Owned owned) {
+Future<bool> GroupLedger::CommitAndCheck(KafkaClient& client, std::string coordinator,
+                                         std::string member, int32_t epoch, Owned owned) {
   if (owned.empty()) co_return true;
   kafka::OffsetCommitRequest request;
   request.group_id = group_;
@@ -52,7 +52,7 @@ kafka::Future<bool> GroupLedger::CommitAndCheck(KafkaClient& client, std::string
   co_return co_await checking;
 }
 
-kafka::Future<bool> GroupLedger::CheckCommitted(KafkaClient& client, std::string coordinator) {
+Future<bool> GroupLedger::CheckCommitted(KafkaClient& client, std::string coordinator) {
   const Owned at_least = acknowledged_;
   kafka::OffsetFetchRequest request;
   request.group_id = group_;

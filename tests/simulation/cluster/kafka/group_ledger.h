@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/error_code.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
@@ -30,8 +30,8 @@ class GroupLedger {
   Coverage& coverage() { return coverage_; }
 
   // Commits the numbers of a member, and reads the offsets of the group.
-  kafka::Future<bool> CommitAndCheck(KafkaClient& client, std::string coordinator,
-                                     std::string member, int32_t epoch, Owned owned);
+  Future<bool> CommitAndCheck(KafkaClient& client, std::string coordinator, std::string member,
+                              int32_t epoch, Owned owned);
   // Returns true if each partition has exactly one owner, whose commit was acknowledged.
   bool IsSettled(const std::vector<Owned>& members) const;
 
@@ -39,7 +39,7 @@ class GroupLedger {
   static std::vector<kafka::ErrorCode> CoordinatorErrorsAnd(std::vector<kafka::ErrorCode> others);
 
  private:
-  kafka::Future<bool> CheckCommitted(KafkaClient& client, std::string coordinator);
+  Future<bool> CheckCommitted(KafkaClient& client, std::string coordinator);
 
   const std::string group_;
   const int32_t partitions_;

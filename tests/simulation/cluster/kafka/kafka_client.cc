@@ -27,14 +27,14 @@ KafkaSocket& KafkaClient::AnySocket() {
       control_sim::SimKafkaListener::EndpointOn(control_sim::ControlPlane::NameOf(node)));
 }
 
-kafka::Future<bool> KafkaClient::Pause(int64_t max_ms) {
-  const kafka::Future<bool>::Promise over;
+Future<bool> KafkaClient::Pause(int64_t max_ms) {
+  const Future<bool>::Promise over;
   host_.executor().PostAfter(Duration::Microseconds(random_.Between(0, max_ms * 1000)),
                              [over] { over.Set(true); });
   return over.future();
 }
 
-kafka::Future<bool> KafkaClient::RefreshMetadata() {
+Future<bool> KafkaClient::RefreshMetadata() {
   co_await Pause(200);
   kafka::MetadataRequest request;
   request.topics->emplace_back().name = topic_;
@@ -52,7 +52,7 @@ kafka::Future<bool> KafkaClient::RefreshMetadata() {
   co_return true;
 }
 
-kafka::Future<std::string> KafkaClient::FindCoordinator(std::string key, bool is_transactional_id) {
+Future<std::string> KafkaClient::FindCoordinator(std::string key, bool is_transactional_id) {
   co_await Pause(300);
   kafka::FindCoordinatorRequest request;
   request.key = key;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/error_code.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
@@ -39,11 +39,11 @@ class KafkaClient {
   KafkaSocket& SocketTo(const std::string& endpoint);
   Leader LeaderOf(int32_t partition) { return leaders_[partition]; }
   // Waits a little, and asks a random broker for the leaders.
-  kafka::Future<bool> RefreshMetadata();
+  Future<bool> RefreshMetadata();
   // Waits a little, and asks a random broker. The result is empty if there is no answer.
-  kafka::Future<std::string> FindCoordinator(std::string key, bool is_transactional_id = false);
+  Future<std::string> FindCoordinator(std::string key, bool is_transactional_id = false);
   // Waits for a random time of at most `max_ms`.
-  kafka::Future<bool> Pause(int64_t max_ms);
+  Future<bool> Pause(int64_t max_ms);
 
   // Reports a violation unless `code` is NONE or one of `allowed`, which real clients handle.
   void ExpectOneOf(const char* api, kafka::ErrorCode code,

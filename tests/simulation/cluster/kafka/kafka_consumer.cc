@@ -23,7 +23,7 @@ KafkaConsumer::KafkaConsumer(KafkaClient& client, Recorder& recorder, Coverage& 
       next_(static_cast<size_t>(partitions)),
       running_(Run()) {}
 
-kafka::Future<bool> KafkaConsumer::Run() {
+Future<bool> KafkaConsumer::Run() {
   for (int32_t i = 0; i < std::ssize(next_); ++i) {
     auto position = recorder_.Completed<history::Position>(client_.host().name(), recorder_.Now());
     position.key = recorder_.KeyOf(client_.topic(), i);
@@ -72,7 +72,7 @@ kafka::FetchRequest KafkaConsumer::RequestFor(const Session& session, const Posi
   return request;
 }
 
-kafka::Future<bool> KafkaConsumer::FetchFrom(std::string leader, Positions wanted) {
+Future<bool> KafkaConsumer::FetchFrom(std::string leader, Positions wanted) {
   Session& session = sessions_[leader];
   const history::Time invoke = recorder_.Now();
   if (client_.topic_id().IsNone()) session.has_lacked_topic_id = true;

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/fetch.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
@@ -38,9 +38,9 @@ class KafkaConsumer {
     bool has_lacked_topic_id = false;
   };
 
-  kafka::Future<bool> Run();
+  Future<bool> Run();
   // Returns false if the metadata may be outdated.
-  kafka::Future<bool> FetchFrom(std::string leader, Positions wanted);
+  Future<bool> FetchFrom(std::string leader, Positions wanted);
   kafka::FetchRequest RequestFor(const Session& session, const Positions& wanted);
   void Take(const kafka::FetchResponse::Partition& result, history::Time invoke);
 
@@ -50,7 +50,7 @@ class KafkaConsumer {
   // The next offset of each partition.
   std::vector<int64_t> next_;
   std::map<std::string, Session> sessions_;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -32,7 +32,7 @@ KafkaProducer::KafkaProducer(KafkaClient& client, Recorder& recorder, Coverage& 
       partition_(partition),
       running_(Run()) {}
 
-kafka::Future<bool> KafkaProducer::Run() {
+Future<bool> KafkaProducer::Run() {
   int64_t producer_id = -1;
   while (producer_id < 0) {
     co_await client_.RefreshMetadata();
@@ -81,10 +81,10 @@ kafka::ProduceRequest KafkaProducer::RequestFor(const Batch& batch) const {
   return request;
 }
 
-kafka::Future<bool> KafkaProducer::SendAll() {
+Future<bool> KafkaProducer::SendAll() {
   const std::string leader = client_.LeaderOf(partition_).endpoint;
   if (leader.empty()) co_return false;
-  std::deque<kafka::Future<std::optional<kafka::ProduceResponse>>> responses;
+  std::deque<Future<std::optional<kafka::ProduceResponse>>> responses;
   for (const Batch& batch : unacknowledged_) {
     responses.push_back(
         client_.SocketTo(leader).Call(12, RequestFor(batch), KafkaClient::kTimeout));

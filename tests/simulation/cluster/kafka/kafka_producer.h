@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "broker/kafka/exchange/future.h"
 #include "common/buffer/buffer.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/produce.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
@@ -33,10 +33,10 @@ class KafkaProducer {
     size_t send = 0;
   };
 
-  kafka::Future<bool> Run();
+  Future<bool> Run();
   void AddBatch(int64_t producer_id);
   // Sends all unacknowledged batches at once. Returns false if one has failed.
-  kafka::Future<bool> SendAll();
+  Future<bool> SendAll();
   kafka::ProduceRequest RequestFor(const Batch& batch) const;
   void Acknowledge(const Batch& batch, int64_t offset);
 
@@ -47,7 +47,7 @@ class KafkaProducer {
   std::deque<Batch> unacknowledged_;
   int32_t next_sequence_ = 0;
   bool is_stopping_ = false;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

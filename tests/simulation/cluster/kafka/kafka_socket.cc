@@ -6,7 +6,7 @@
 
 namespace conclave::cluster_sim {
 
-kafka::Future<std::optional<Buffer>> KafkaSocket::Send(Buffer frame, Duration timeout) {
+Future<std::optional<Buffer>> KafkaSocket::Send(Buffer frame, Duration timeout) {
   if (stream_ == nullptr) {
     stream_ = host_.transport().OpenStream(endpoint_, control_sim::SimKafkaListener::kMethod, {},
                                            host_.executor(), this);

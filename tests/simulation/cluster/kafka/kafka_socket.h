@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/frame.h"
 #include "common/transport/transport.h"
 #include "tests/simulation/cluster/client_host.h"
@@ -26,8 +26,8 @@ class KafkaSocket : private StreamHandler {
 
   // The result is nullopt if the connection has ended before the response.
   template <class Request>
-  kafka::Future<std::optional<typename Request::Response>> Call(int16_t version, Request request,
-                                                                Duration timeout) {
+  Future<std::optional<typename Request::Response>> Call(int16_t version, Request request,
+                                                         Duration timeout) {
     const kafka::RequestHeader header = {0, version, ++last_id_, host_.name()};
     auto sent = Send(kafka::WriteRequest(header, request), timeout);
     const std::optional<Buffer> frame = co_await sent;
@@ -43,11 +43,11 @@ class KafkaSocket : private StreamHandler {
 
  private:
   struct Waiting {
-    kafka::Future<std::optional<Buffer>>::Promise response;
+    Future<std::optional<Buffer>>::Promise response;
     TimerId timeout;
   };
 
-  kafka::Future<std::optional<Buffer>> Send(Buffer frame, Duration timeout);
+  Future<std::optional<Buffer>> Send(Buffer frame, Duration timeout);
   void OnMessage(Buffer frame) override;
   void OnClosed(absl::Status) override;
 

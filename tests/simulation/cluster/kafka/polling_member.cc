@@ -26,7 +26,7 @@ PollingKafkaMember::PollingKafkaMember(KafkaClient& client, GroupLedger& ledger,
       id_(absl::StrCat(client.random().Next())),
       running_(Run()) {}
 
-kafka::Future<bool> PollingKafkaMember::Run() {
+Future<bool> PollingKafkaMember::Run() {
   for (;;) {
     while (coordinator_.empty()) {
       auto finding = client_.FindCoordinator(ledger_.group());
@@ -62,7 +62,7 @@ kafka::ConsumerGroupHeartbeatRequest PollingKafkaMember::NextHeartbeat() const {
   return request;
 }
 
-kafka::Future<bool> PollingKafkaMember::Heartbeat() {
+Future<bool> PollingKafkaMember::Heartbeat() {
   const MonotonicTime sent_at = client_.Now();
   auto sending = client_.SocketTo(coordinator_).Call(1, NextHeartbeat(), KafkaClient::kTimeout);
   const auto response = co_await sending;
@@ -116,7 +116,7 @@ void PollingKafkaMember::StartAgain() {
   must_send_all_ = true;
 }
 
-kafka::Future<bool> PollingKafkaMember::LeaveOrCrash() {
+Future<bool> PollingKafkaMember::LeaveOrCrash() {
   StartAgain();
   kafka::ConsumerGroupHeartbeatRequest request;
   request.group_id = ledger_.group();

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/messages/consumer_group_heartbeat.h"
 #include "tests/simulation/cluster/kafka/group_ledger.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
@@ -32,10 +32,10 @@ class PollingKafkaMember {
   const GroupLedger::Owned& owned() const { return owned_; }
 
  private:
-  kafka::Future<bool> Run();
+  Future<bool> Run();
   // Returns false if the member must look for the coordinator again.
-  kafka::Future<bool> Heartbeat();
-  kafka::Future<bool> LeaveOrCrash();
+  Future<bool> Heartbeat();
+  Future<bool> LeaveOrCrash();
   kafka::ConsumerGroupHeartbeatRequest NextHeartbeat() const;
   void Adopt(const kafka::ConsumerGroupHeartbeatResponse::Assignment& assignment);
   void GiveUp(int32_t partition);
@@ -54,7 +54,7 @@ class PollingKafkaMember {
   // Until then, the coordinator cannot have removed the member.
   MonotonicTime safe_until_;
   bool is_calm_ = false;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

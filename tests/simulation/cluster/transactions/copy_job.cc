@@ -43,7 +43,7 @@ CopyJob::CopyJob(TransactionContext& context, ClientHost& host, const std::strin
                 host.executor(), random_),
       running_(Run()) {}
 
-kafka::Future<bool> CopyJob::Run() {
+Future<bool> CopyJob::Run() {
   co_await RandomPause(host_.executor(), random_, 1);
   consumer_.Subscribe(std::vector<std::string>(1, TransactionContext::kTopic));
   while (true) {
@@ -67,7 +67,7 @@ absl::Status CopyJob::Send(const std::vector<client::PartitionRecords>& polled) 
   return absl::OkStatus();
 }
 
-kafka::Future<absl::Status> CopyJob::CopySome() {
+Future<absl::Status> CopyJob::CopySome() {
   auto begun = FutureOf<absl::Status>([this](auto done) { producer_.Begin(done); });
   absl::Status status = co_await begun;
   if (!status.ok()) co_return status;

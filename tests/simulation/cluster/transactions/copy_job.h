@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "broker/kafka/exchange/future.h"
 #include "client/group/group_consumer.h"
 #include "client/transaction/transactional_producer.h"
+#include "common/executor/future.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
@@ -24,8 +24,8 @@ class CopyJob {
   bool has_ended() const { return running_.is_ready(); }
 
  private:
-  kafka::Future<bool> Run();
-  kafka::Future<absl::Status> CopySome();
+  Future<bool> Run();
+  Future<absl::Status> CopySome();
   absl::Status Send(const std::vector<client::PartitionRecords>& polled);
 
   TransactionContext& context_;
@@ -33,7 +33,7 @@ class CopyJob {
   Random random_;
   client::GroupConsumer consumer_;
   client::TransactionalProducer producer_;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -57,8 +57,7 @@ std::vector<kafka::ErrorCode> FinalTransactionErrors(bool is_v2) {
 }
 
 template <class Request>
-kafka::Future<bool> SendLate(KafkaClient& client, std::string endpoint, int16_t version,
-                             Request request) {
+Future<bool> SendLate(KafkaClient& client, std::string endpoint, int16_t version, Request request) {
   co_await client.Pause(client.random().Chance(0.5) ? 100 : 5'000);
   const auto response =
       co_await client.SocketTo(endpoint).Call(version, std::move(request), KafkaClient::kTimeout);
@@ -75,7 +74,7 @@ KafkaTransactor::KafkaTransactor(TransactionContext& context, KafkaClient& clien
       late_(context.cluster, client.random(), "late-" + id_, client.topic()),
       running_(Run()) {}
 
-kafka::Future<std::string> KafkaTransactor::Find(Target target) {
+Future<std::string> KafkaTransactor::Find(Target target) {
   if (target == Target::kLeader) co_return client_.LeaderOf(partition_).endpoint;
   if (coordinators_[target].empty()) {
     const bool is_group = target == Target::kGroupCoordinator;
@@ -99,9 +98,9 @@ void KafkaTransactor::NoteLateRequest() {
 }
 
 template <class Request>
-kafka::Future<std::optional<typename Request::Response>> KafkaTransactor::Call(Target target,
-                                                                               int16_t version,
-                                                                               Request request) {
+Future<std::optional<typename Request::Response>> KafkaTransactor::Call(Target target,
+                                                                        int16_t version,
+                                                                        Request request) {
   was_unclear_ = false;
   for (int attempt = 0; attempt < kMaxTransactionAttempts; ++attempt) {
     const std::string endpoint = co_await Find(target);
@@ -140,7 +139,7 @@ void KafkaTransactor::Adopt(int64_t producer_id, int16_t epoch) {
   is_epoch_unsafe_ = false;
 }
 
-kafka::Future<bool> KafkaTransactor::Run() {
+Future<bool> KafkaTransactor::Run() {
   while (true) {
     co_await client_.Pause(500);
     bool is_usable = co_await Initialize();
@@ -152,7 +151,7 @@ kafka::Future<bool> KafkaTransactor::Run() {
   }
 }
 
-kafka::Future<bool> KafkaTransactor::Initialize() {
+Future<bool> KafkaTransactor::Initialize() {
   // A producer either recovers (KIP-360), or starts again.
   const bool recovers = producer_id_ >= 0 && client_.random().Chance(0.6);
   if (!recovers) instance_ = context_.checker.NewInstance(id_);
@@ -172,7 +171,7 @@ kafka::Future<bool> KafkaTransactor::Initialize() {
   co_return true;
 }
 
-kafka::Future<bool> KafkaTransactor::RunTransaction() {
+Future<bool> KafkaTransactor::RunTransaction() {
   number_ = context_.checker.Begin(instance_);
   if (is_epoch_unsafe_) context_.checker.Excuse(number_);
   added_.clear();
@@ -187,7 +186,7 @@ kafka::Future<bool> KafkaTransactor::RunTransaction() {
   co_return co_await End(number_, is_ok && client_.random().Chance(0.75));
 }
 
-kafka::Future<bool> KafkaTransactor::Send(client::ProducerRecord record) {
+Future<bool> KafkaTransactor::Send(client::ProducerRecord record) {
   partition_ = record.partition->value();
   if (!is_v2_ && added_.insert(partition_).second) {
     kafka::AddPartitionsToTxnRequest add;
@@ -214,7 +213,7 @@ kafka::Future<bool> KafkaTransactor::Send(client::ProducerRecord record) {
   co_return Succeeded(response);
 }
 
-kafka::Future<bool> KafkaTransactor::SendOffset(Number number) {
+Future<bool> KafkaTransactor::SendOffset(Number number) {
   if (!is_v2_) {
     kafka::AddOffsetsToTxnRequest add;
     add.transactional_id = id_;
@@ -236,7 +235,7 @@ kafka::Future<bool> KafkaTransactor::SendOffset(Number number) {
   co_return Succeeded(response);
 }
 
-kafka::Future<bool> KafkaTransactor::End(Number number, bool commit) {
+Future<bool> KafkaTransactor::End(Number number, bool commit) {
   kafka::EndTxnRequest request;
   request.transactional_id = id_;
   request.producer_id = producer_id_;

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 #include "common/kafka/error_code.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
@@ -32,21 +32,21 @@ class KafkaTransactor {
   using Code = kafka::ErrorCode;
   enum class Target { kTransactionCoordinator, kGroupCoordinator, kLeader };
 
-  kafka::Future<bool> Run();
+  Future<bool> Run();
   // These return false if the producer needs a new epoch.
-  kafka::Future<bool> Initialize();
-  kafka::Future<bool> RunTransaction();
-  kafka::Future<bool> End(Number number, bool commit);
+  Future<bool> Initialize();
+  Future<bool> RunTransaction();
+  Future<bool> End(Number number, bool commit);
   // These return false if the transaction must be aborted.
-  kafka::Future<bool> Send(client::ProducerRecord record);
-  kafka::Future<bool> SendOffset(Number number);
+  Future<bool> Send(client::ProducerRecord record);
+  Future<bool> SendOffset(Number number);
 
   // Sends the request until the response has no retriable error. Returns nullopt after too many
   // attempts.
   template <class Request>
-  kafka::Future<std::optional<typename Request::Response>> Call(Target target, int16_t version,
-                                                                Request request);
-  kafka::Future<std::string> Find(Target target);
+  Future<std::optional<typename Request::Response>> Call(Target target, int16_t version,
+                                                         Request request);
+  Future<std::string> Find(Target target);
   // Notes that a request may still arrive after its transaction has ended.
   template <class Request>
   void NoteLateRequest();
@@ -70,8 +70,8 @@ class KafkaTransactor {
   // True if the last Call() had an attempt that the server may have executed.
   bool was_unclear_ = false;
   KafkaClient late_;
-  std::list<kafka::Future<bool>> late_calls_;
-  kafka::Future<bool> running_;
+  std::list<Future<bool>> late_calls_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

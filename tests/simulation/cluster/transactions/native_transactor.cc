@@ -27,7 +27,7 @@ client::TransactionOptions NativeTransactor::DrawOptions() {
   return options;
 }
 
-kafka::Future<bool> NativeTransactor::Run() {
+Future<bool> NativeTransactor::Run() {
   while (true) {
     co_await RandomPause(host_.executor(), random_, random_.Chance(0.5) ? 1 : 1'500);
     const absl::Status status = co_await RunTransaction();
@@ -37,7 +37,7 @@ kafka::Future<bool> NativeTransactor::Run() {
   }
 }
 
-kafka::Future<absl::Status> NativeTransactor::RunTransaction() {
+Future<absl::Status> NativeTransactor::RunTransaction() {
   auto begun = FutureOf<absl::Status>([this](auto done) { producer_.Begin(done); });
   absl::Status status = co_await begun;
   if (!status.ok()) co_return status;
@@ -56,7 +56,7 @@ kafka::Future<absl::Status> NativeTransactor::RunTransaction() {
   co_return co_await aborted;
 }
 
-kafka::Future<absl::Status> NativeTransactor::Commit(Number number) {
+Future<absl::Status> NativeTransactor::Commit(Number number) {
   v1::CommitOffsetsRequest offsets;
   if (random_.Chance(0.5)) {
     context_.checker.AddOffset(number);

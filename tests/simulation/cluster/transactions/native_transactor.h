@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "broker/kafka/exchange/future.h"
 #include "client/transaction/transactional_producer.h"
+#include "common/executor/future.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
@@ -24,9 +24,9 @@ class NativeTransactor {
   using Number = history::TransactionChecker::Number;
 
   client::TransactionOptions DrawOptions();
-  kafka::Future<bool> Run();
-  kafka::Future<absl::Status> RunTransaction();
-  kafka::Future<absl::Status> Commit(Number number);
+  Future<bool> Run();
+  Future<absl::Status> RunTransaction();
+  Future<absl::Status> Commit(Number number);
 
   TransactionContext& context_;
   ClientHost& host_;
@@ -34,7 +34,7 @@ class NativeTransactor {
   Random random_;
   const history::TransactionChecker::Instance instance_;
   client::TransactionalProducer producer_;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

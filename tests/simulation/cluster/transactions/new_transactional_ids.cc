@@ -24,7 +24,7 @@ NewTransactionalIds::NewTransactionalIds(TransactionContext& context, const Rand
           random.Fork("caller")),
       running_(Run()) {}
 
-kafka::Future<bool> NewTransactionalIds::Run() {
+Future<bool> NewTransactionalIds::Run() {
   Cluster& cluster = context_.cluster;
   for (int number = 0;; ++number) {
     co_await RandomPause(cluster.executor(), random_, 1'000);

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "broker/kafka/exchange/future.h"
 #include "client/group/coordinator_caller.h"
+#include "common/executor/future.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 
@@ -19,13 +19,13 @@ class NewTransactionalIds {
   NewTransactionalIds(TransactionContext& context, const Random& random);
 
  private:
-  kafka::Future<bool> Run();
+  Future<bool> Run();
 
   TransactionContext& context_;
   Random random_;
   client::CoordinatorCaller coordinator_;
   std::map<int64_t, std::string> owners_;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -19,7 +19,7 @@ std::vector<client::ProducerRecord> TransactionContext::DrawRecords(
   return records;
 }
 
-kafka::Future<bool> RandomPause(Executor& executor, Random& random, int64_t max_ms) {
+Future<bool> RandomPause(Executor& executor, Random& random, int64_t max_ms) {
   const Duration pause = Duration::Microseconds(random.Between(0, max_ms * 1000));
   return FutureOf<bool>([&](auto done) { executor.PostAfter(pause, [done] { done(true); }); });
 }

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "broker/kafka/exchange/future.h"
 #include "client/producer/producer_record.h"
+#include "common/executor/future.h"
 #include "common/random/random.h"
 #include "tests/history/transaction_checker.h"
 #include "tests/simulation/cluster/cluster.h"
@@ -41,15 +41,15 @@ struct TransactionContext {
 
 // Calls `start` with a callback, and returns the future argument of that callback.
 template <class Result, class Start>
-kafka::Future<Result> FutureOf(Start start) {
-  const typename kafka::Future<Result>::Promise promise;
-  kafka::Future<Result> future = promise.future();
+Future<Result> FutureOf(Start start) {
+  const typename Future<Result>::Promise promise;
+  Future<Result> future = promise.future();
   start([promise](Result result) { promise.Set(std::move(result)); });
   return future;
 }
 
 // Waits for a random time of at most `max_ms`.
-kafka::Future<bool> RandomPause(Executor& executor, Random& random, int64_t max_ms);
+Future<bool> RandomPause(Executor& executor, Random& random, int64_t max_ms);
 
 }  // namespace conclave::cluster_sim
 

@@ -33,7 +33,7 @@ void TransactionObserver::Forget() {
   ++round_;
 }
 
-kafka::Future<bool> TransactionObserver::Run() {
+Future<bool> TransactionObserver::Run() {
   while (true) {
     co_await RandomPause(context_.cluster.executor(), random_, 400);
     const std::string id = ids_[random_.Below(ids_.size())];
@@ -49,7 +49,7 @@ kafka::Future<bool> TransactionObserver::Run() {
   }
 }
 
-kafka::Future<bool> TransactionObserver::ReadStableOffset(int partition) {
+Future<bool> TransactionObserver::ReadStableOffset(int partition) {
   const int64_t lowest = context_.checker.LowestStableOffset(partition);
   auto call = FutureOf<absl::StatusOr<client::OffsetAnswer>>([&](auto done) {
     consumer_.ListOffsets(
@@ -61,7 +61,7 @@ kafka::Future<bool> TransactionObserver::ReadStableOffset(int partition) {
   co_return answer.ok();
 }
 
-kafka::Future<bool> TransactionObserver::ReadOffset(std::string id) {
+Future<bool> TransactionObserver::ReadOffset(std::string id) {
   const int64_t lowest = context_.checker.LowestOffset(id);
   const int round = round_;
   auto call = FutureOf<absl::StatusOr<v1::FetchOffsetsResponse>>([&](auto done) {

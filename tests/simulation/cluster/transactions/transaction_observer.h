@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "broker/kafka/exchange/future.h"
 #include "client/consumer/consumer.h"
 #include "client/group/coordinator_caller.h"
 #include "client/transaction/transaction_admin.h"
+#include "common/executor/future.h"
 #include "common/random/random.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 
@@ -27,9 +27,9 @@ class TransactionObserver {
   void Forget();
 
  private:
-  kafka::Future<bool> Run();
-  kafka::Future<bool> ReadStableOffset(int partition);
-  kafka::Future<bool> ReadOffset(std::string id);
+  Future<bool> Run();
+  Future<bool> ReadStableOffset(int partition);
+  Future<bool> ReadOffset(std::string id);
   MonotonicTime Deadline() { return context_.cluster.scheduler().now() + Duration::Seconds(2); }
 
   TransactionContext& context_;
@@ -40,7 +40,7 @@ class TransactionObserver {
   std::map<std::string, client::CoordinatorCaller> groups_;
   std::map<std::string, int64_t> offsets_;
   int round_ = 0;
-  kafka::Future<bool> running_;
+  Future<bool> running_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/error/status_macros.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 
 namespace conclave::tools::console {
 

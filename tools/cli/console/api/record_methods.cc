@@ -7,7 +7,7 @@
 #include "common/error/error.h"
 #include "common/error/status_macros.h"
 #include "common/executor/mutex.h"
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "tools/cli/console/api/leader_requests.h"
 #include "tools/cli/console/api/range_scanner.h"
 

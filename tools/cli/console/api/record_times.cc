@@ -1,6 +1,6 @@
 #include "tools/cli/console/api/record_times.h"
 
-#include "common/rpc/fetch_methods.h"
+#include "common/rpc/fetch_payloads.h"
 #include "tools/cli/console/api/leader_requests.h"
 
 namespace conclave::tools::console {

@@ -1,11 +1,11 @@
-#include "broker/kafka/exchange/future.h"
+#include "common/executor/future.h"
 
 #include <gtest/gtest.h>
 
 #include <memory>
 #include <optional>
 
-namespace conclave::kafka {
+namespace conclave {
 namespace {
 
 Future<int> Doubled(Future<int> input, std::shared_ptr<int>) {
@@ -45,4 +45,4 @@ TEST(FutureTest, DestroyingAFutureDestroysItsWaitingCoroutine) {
 
 }  // namespace
 
-}  // namespace conclave::kafka
+}  // namespace conclave

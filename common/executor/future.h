@@ -1,5 +1,7 @@
-#ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_FUTURE_H_
-#define CONCLAVE_BROKER_KAFKA_EXCHANGE_FUTURE_H_
+#ifndef CONCLAVE_COMMON_EXECUTOR_FUTURE_H_
+#define CONCLAVE_COMMON_EXECUTOR_FUTURE_H_
+
+#include <glog/logging.h>
 
 #include <coroutine>
 #include <exception>
@@ -9,7 +11,7 @@
 
 #include "absl/functional/any_invocable.h"
 
-namespace conclave::kafka {
+namespace conclave {
 
 // A value that arrives later. It comes from a Future::Promise, or from a coroutine that returns
 // Future<T>. Such a coroutine starts at once, and can wait for other futures with `co_await`.
@@ -57,6 +59,17 @@ class [[nodiscard]] Future {
   bool is_ready() const { return state_->value.has_value(); }
   // Calls `callback` when the value arrives. The future must not be ready yet.
   void OnReady(absl::AnyInvocable<void()> callback) { state_->on_ready = std::move(callback); }
+  // Calls `done` with the value, at once if it is ready. The promise owns `done` from now on; use
+  // Lifetime::Guard() to cancel it. The future of a coroutine needs an owner, so use OnReady()
+  // there.
+  void Then(absl::AnyInvocable<void(T)> done) && {
+    CHECK(!coroutine_) << "a coroutine would end with this future";
+    if (is_ready()) return done(Take());
+    OnReady([state = state_.get(), done = std::move(done)]() mutable {
+      done(*std::move(state->value));
+    });
+    state_.reset();
+  }
   // Moves the value out. The future must be ready.
   T Take() { return std::move(*state_->value); }
 
@@ -100,6 +113,6 @@ class [[nodiscard]] Future {
   std::coroutine_handle<> coroutine_;
 };
 
-}  // namespace conclave::kafka
+}  // namespace conclave
 
-#endif  // CONCLAVE_BROKER_KAFKA_EXCHANGE_FUTURE_H_
+#endif  // CONCLAVE_COMMON_EXECUTOR_FUTURE_H_
