@@ -2,11 +2,11 @@
 
 #include <utility>
 
-#include "common/error/status_macros.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_filter.h"
-#include "common/record/batch_header.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_filter.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::compaction {
 

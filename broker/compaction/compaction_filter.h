@@ -11,8 +11,8 @@
 #include "broker/compaction/segment_reader.h"
 #include "broker/log/derived/aborted_transactions.h"
 #include "broker/log/derived/producer_state.h"
-#include "common/record/record_view.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::compaction {
 

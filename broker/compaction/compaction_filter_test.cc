@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "broker/log/testing/keyed_records.h"
-#include "common/record/batch_check.h"
-#include "common/record/transaction_marker.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::compaction {
 namespace {

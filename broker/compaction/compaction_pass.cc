@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/log/small_files/compaction_state.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::compaction {
 namespace {

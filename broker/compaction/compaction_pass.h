@@ -16,8 +16,8 @@
 #include "broker/log/changes/file_change.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/segments/closed_segment.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::compaction {
 

@@ -10,11 +10,11 @@
 
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/keyed_records.h"
-#include "common/error/status_macros.h"
-#include "common/fs/sim_file_system.h"
-#include "common/random/random.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_scheduler.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::compaction {
 namespace {

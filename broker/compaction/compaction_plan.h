@@ -7,9 +7,9 @@
 
 #include "broker/log/segments/closed_segment.h"
 #include "broker/log/small_files/compaction_state.h"
-#include "common/config/topic_config.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/config/topic_config.h"
 
 // Pure functions that decide when a log is compacted, and which of its segments are merged. *Dirty*
 // records have never been compacted.

@@ -1,6 +1,6 @@
 #include "broker/compaction/latest_offsets.h"
 
-#include "common/record/batch_header.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::compaction {
 namespace {

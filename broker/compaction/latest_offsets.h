@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "absl/container/flat_hash_set.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::compaction {
 

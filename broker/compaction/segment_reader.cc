@@ -3,7 +3,7 @@
 #include <string>
 
 #include "broker/log/segments/log_damage.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::compaction {
 

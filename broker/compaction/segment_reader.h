@@ -9,9 +9,9 @@
 #include "absl/status/statusor.h"
 #include "broker/log/segments/batch_scanner.h"
 #include "broker/log/segments/closed_segment.h"
-#include "common/buffer/buffer.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::compaction {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_filter.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_filter.h"
 
 namespace conclave::compaction {
 

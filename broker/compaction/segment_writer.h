@@ -10,8 +10,8 @@
 #include "absl/status/status.h"
 #include "broker/compaction/segment_reader.h"
 #include "broker/log/segments/segment.h"
-#include "common/buffer/buffer.h"
-#include "common/record/batch_header.h"
+#include "common/base/buffer/buffer.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::compaction {
 

@@ -6,8 +6,8 @@
 
 #include "broker/compaction/segment_reader.h"
 #include "broker/log/segments/log_damage.h"
-#include "common/fs/sim_file_system.h"
-#include "common/record/batch_filter.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/data/record/batch_filter.h"
 
 namespace conclave::compaction {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "absl/status/status.h"
 #include "broker/coordinator/types.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::coordinator {

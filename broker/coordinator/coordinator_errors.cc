@@ -1,7 +1,7 @@
 #include "broker/coordinator/coordinator_errors.h"
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::coordinator {
 

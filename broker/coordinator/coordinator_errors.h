@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "absl/status/status.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::coordinator {

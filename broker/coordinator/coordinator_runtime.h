@@ -19,7 +19,7 @@
 #include "broker/coordinator/read_rounds.h"
 #include "broker/coordinator/types.h"
 #include "broker/coordinator/waiting_requests.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::coordinator {
 

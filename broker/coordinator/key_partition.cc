@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <limits>
 
-#include "common/bytes/utf8.h"
+#include "common/base/bytes/utf8.h"
 
 namespace conclave::coordinator {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/coordinator/types.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::coordinator {
 

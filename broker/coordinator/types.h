@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "common/types/strong_int.h"
-#include "common/types/time.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
 
 namespace conclave::coordinator {
 

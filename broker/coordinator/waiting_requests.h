@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/coordinator/types.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::coordinator {
 

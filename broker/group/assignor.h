@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 // The assignment strategies. They are pure functions: every coordinator computes the same result
 // from the same input. If the result is passed in again as the previous assignment, it does not

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::group {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::group {
 

@@ -3,8 +3,8 @@
 
 #include <cstddef>
 
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::group {
 

@@ -13,7 +13,7 @@
 
 #include "broker/group/group_coordinator.h"
 #include "broker/group/heartbeat_adapter.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::group {
 

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::group {
 namespace {

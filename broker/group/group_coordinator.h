@@ -24,8 +24,8 @@
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
-#include "common/random/random.h"
-#include "common/types/ids.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/group.pb.h"
 

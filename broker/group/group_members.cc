@@ -6,9 +6,9 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/group/names.h"
 #include "broker/group/rebalance.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/types/uuid.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/uuid.h"
 
 namespace conclave::group {
 namespace {

@@ -5,9 +5,9 @@
 #include "broker/group/names.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::group {
 namespace {

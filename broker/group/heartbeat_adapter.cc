@@ -5,8 +5,8 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::group {
 namespace {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/coordinator_harness.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::group {
 namespace {

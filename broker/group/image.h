@@ -12,9 +12,9 @@
 #include "broker/group/classic_generation.h"
 #include "broker/group/records.h"
 #include "broker/group/types.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::group {
 

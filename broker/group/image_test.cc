@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "broker/group/rebalance.h"
-#include "common/error/error.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
 #include "conclave/v1/group_records.pb.h"
 
 namespace conclave::group {

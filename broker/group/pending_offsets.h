@@ -8,8 +8,8 @@
 #include "broker/group/image.h"
 #include "broker/group/record_writer.h"
 #include "broker/group/records.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::group {
 

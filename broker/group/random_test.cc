@@ -1,7 +1,7 @@
 // Tests groups with random faults. Members disappear, stop, come back and are slow. Coordinators
 // fail and lose records that were not committed. Appends fail. Topics grow, are deleted and are
 // created again.
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 #include <gtest/gtest.h>
 

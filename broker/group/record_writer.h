@@ -11,7 +11,7 @@
 #include "broker/group/image.h"
 #include "broker/group/records.h"
 #include "broker/group/types.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::group {
 

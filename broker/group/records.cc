@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/image.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/feature/level_gate.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/feature/level_gate.h"
 #include "conclave/v1/group_records.pb.h"
 
 namespace conclave::group {

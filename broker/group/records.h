@@ -13,10 +13,10 @@
 #include "broker/group/assignor.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/types.h"
-#include "common/feature/release.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/partition.h"
 
 // Creates and parses the records of __consumer_offsets, which are defined in
 // proto/conclave/v1/group_records.proto.

@@ -11,7 +11,7 @@
 #include "broker/group/actions.h"
 #include "broker/group/image.h"
 #include "broker/group/types.h"
-#include "common/metadata/offsets_topic.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::group {

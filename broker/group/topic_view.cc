@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
 
 namespace conclave::group {
 namespace {

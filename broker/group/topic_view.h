@@ -8,7 +8,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::group {
 

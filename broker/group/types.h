@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "broker/coordinator/types.h"
-#include "common/types/strong_int.h"
-#include "common/types/time.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
 
 // Common types of group coordination.
 namespace conclave::group {

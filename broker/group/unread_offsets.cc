@@ -11,7 +11,7 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::group {
 namespace {

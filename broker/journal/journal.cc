@@ -7,9 +7,9 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/random/entropy.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/random/entropy.h"
 
 namespace conclave::journal {
 namespace {

@@ -14,11 +14,11 @@
 #include "absl/status/statusor.h"
 #include "broker/journal/journal_contents.h"
 #include "broker/journal/journal_format.h"
-#include "common/executor/mutex.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/partition.h"
-#include "common/metadata/shard_scope.h"
-#include "common/types/ids.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::journal {
 

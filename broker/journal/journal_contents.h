@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "common/metadata/partition.h"
-#include "common/metadata/shard_scope.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::journal {
 

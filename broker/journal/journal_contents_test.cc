@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::journal {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/bytes/crc32c.h"
-#include "common/record/batch_header.h"
+#include "common/base/bytes/crc32c.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::journal {
 namespace {

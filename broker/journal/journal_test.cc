@@ -12,11 +12,11 @@
 #include "broker/journal/journal_format.h"
 #include "broker/journal/journaled_records.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/fs/sim_file_system.h"
-#include "common/metadata/partition.h"
-#include "common/random/random.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::journal {
 namespace {

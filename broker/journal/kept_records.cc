@@ -5,11 +5,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/journal/journal_format.h"
-#include "common/buffer/buffer.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::journal {
 namespace {

@@ -8,11 +8,11 @@
 #include <string_view>
 
 #include "absl/base/thread_annotations.h"
-#include "common/executor/mutex.h"
-#include "common/feature/release.h"
-#include "common/metadata/broker.h"
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/types/ids.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/broker.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::broker {

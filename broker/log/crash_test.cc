@@ -13,11 +13,11 @@
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/metadata/partition.h"
-#include "common/random/random.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 namespace {

@@ -11,10 +11,10 @@
 
 #include "broker/log/partition_log.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/error/error.h"
-#include "common/fs/sim_file_system.h"
-#include "common/random/random.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::log {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "absl/status/statusor.h"
 #include "broker/log/segments/segment_view.h"
-#include "common/buffer/buffer.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

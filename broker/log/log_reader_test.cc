@@ -8,8 +8,8 @@
 #include "broker/log/partition_log.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/fs/sim_file_system.h"
-#include "common/record/batch_check.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::log {
 

@@ -13,10 +13,10 @@
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/error/error.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 namespace {

@@ -7,8 +7,8 @@
 #include <map>
 #include <optional>
 
-#include "common/buffer/buffer.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

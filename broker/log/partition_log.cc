@@ -12,8 +12,8 @@
 #include "broker/log/changes/segment_replacement.h"
 #include "broker/log/segments/segment_swap.h"
 #include "broker/log/small_files/known_damage.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

@@ -35,13 +35,13 @@
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment.h"
 #include "broker/log/small_files/compaction_state.h"
-#include "common/buffer/buffer.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/partition.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

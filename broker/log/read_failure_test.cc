@@ -6,9 +6,9 @@
 #include "broker/log/partition_log.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/error/error.h"
-#include "common/fs/sim_file_system.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 namespace {

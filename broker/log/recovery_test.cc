@@ -15,11 +15,11 @@
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/filled_log.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/error/error.h"
-#include "common/fs/sim_file_system.h"
-#include "common/random/random.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 namespace {

@@ -13,8 +13,8 @@
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/filled_log.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/rpc/controller_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/controller_methods.h"
 
 namespace conclave::broker {
 namespace {

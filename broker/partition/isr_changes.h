@@ -9,10 +9,10 @@
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
-#include "common/rpc/failover_caller.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "common/network/rpc/failover_caller.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::broker {

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "broker/partition/testing/partition_world.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

@@ -18,8 +18,8 @@
 #include "broker/partition/replica/replica_changes.h"
 #include "broker/partition/streams/replication_receiver.h"
 #include "broker/partition/streams/replication_sender.h"
-#include "common/executor/executor.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

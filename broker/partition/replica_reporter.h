@@ -7,9 +7,9 @@
 #include "broker/partition/disk/replica_report.h"
 #include "broker/partition/disk/set_aside_store.h"
 #include "broker/partition/replica/partition_states.h"
-#include "common/metadata/image.h"
-#include "common/metadata/shard_scope.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 

@@ -8,9 +8,9 @@
 
 #include "broker/log/small_files/partition_file.h"
 #include "broker/partition/replica/replica_visitor.h"
-#include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/rpc/replication_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/network/rpc/replication_payloads.h"
 
 namespace conclave::broker {
 namespace {

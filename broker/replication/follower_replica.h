@@ -6,8 +6,8 @@
 
 #include "absl/status/status.h"
 #include "broker/replication/types.h"
-#include "common/buffer/buffer.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
 #include "conclave/v1/replication.pb.h"
 
 namespace conclave::replication {

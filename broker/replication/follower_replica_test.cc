@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::replication {
 namespace {

@@ -14,9 +14,9 @@
 #include "broker/replication/join_attempt.h"
 #include "broker/replication/log_end_history.h"
 #include "broker/replication/types.h"
-#include "common/types/ids.h"
-#include "common/types/strong_int.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
 
 namespace conclave::replication {
 

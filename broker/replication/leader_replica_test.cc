@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::replication {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "common/types/ids.h"
-#include "common/types/strong_int.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
 
 // Common types of replication.
 namespace conclave::replication {

@@ -8,9 +8,9 @@
 
 #include "broker/partition/replica/replica.h"
 #include "broker/server/shards/shard_survey.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/metrics/duration_histogram.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/metrics/duration_histogram.h"
 
 namespace conclave::broker {
 

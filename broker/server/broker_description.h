@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "broker/server/shards/shard_set.h"
-#include "common/config/broker_config.h"
-#include "common/metadata/image.h"
-#include "common/rpc/method_statistics.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/method_statistics.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {

@@ -11,14 +11,14 @@
 #include "broker/server/handover.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/client.h"
-#include "common/rpc/metadata_methods.h"
-#include "common/rpc/produce_payloads.h"
-#include "common/rpc/replication_payloads.h"
-#include "common/rpc/routes.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/metadata_methods.h"
+#include "common/network/rpc/produce_payloads.h"
+#include "common/network/rpc/replication_payloads.h"
+#include "common/network/rpc/routes.h"
 
 namespace conclave::broker {
 namespace {

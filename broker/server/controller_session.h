@@ -9,12 +9,12 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/rpc/endpoint_chooser.h"
-#include "common/rpc/reconnecting_stream.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/network/rpc/endpoint_chooser.h"
+#include "common/network/rpc/reconnecting_stream.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::broker {

@@ -6,8 +6,8 @@
 #include <map>
 #include <optional>
 
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

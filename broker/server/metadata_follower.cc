@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "broker/server/metadata_update.h"
-#include "common/error/error.h"
-#include "common/rpc/controller_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/controller_methods.h"
 
 namespace conclave::broker {
 

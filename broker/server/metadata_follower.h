@@ -7,16 +7,16 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/executor/executor.h"
-#include "common/metadata/delta.h"
-#include "common/metadata/history_mark.h"
-#include "common/metadata/image.h"
-#include "common/random/random.h"
-#include "common/rpc/endpoint_chooser.h"
-#include "common/rpc/reconnecting_stream.h"
-#include "common/rpc/transfer_meter.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/delta.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/endpoint_chooser.h"
+#include "common/network/rpc/reconnecting_stream.h"
+#include "common/network/rpc/transfer_meter.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::broker {

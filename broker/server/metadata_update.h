@@ -2,8 +2,8 @@
 #define CONCLAVE_BROKER_SERVER_METADATA_UPDATE_H_
 
 #include "absl/status/status.h"
-#include "common/metadata/delta.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/delta.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::broker {

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "broker/transaction/transaction.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::transaction {
 

@@ -12,7 +12,7 @@
 #include "absl/status/status.h"
 #include "broker/coordinator/types.h"
 #include "broker/transaction/transaction.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::transaction {
 

@@ -10,9 +10,9 @@
 #include "broker/coordinator/coordinator_errors.h"
 #include "broker/coordinator/types.h"
 #include "broker/transaction/image.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/metadata/partition.h"
-#include "common/record/transaction_marker.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/record/transaction_marker.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "broker/transaction/image.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::transaction {
 

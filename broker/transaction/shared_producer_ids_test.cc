@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/record/transaction_marker.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::transaction {
 namespace {

@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/feature/level_gate.h"
-#include "common/record/transaction_marker.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/feature/level_gate.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::transaction {
 namespace {

@@ -10,10 +10,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/coordinator/types.h"
-#include "common/feature/release.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/transaction_records.pb.h"
 
 namespace conclave::transaction {

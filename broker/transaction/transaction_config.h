@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::transaction {
 

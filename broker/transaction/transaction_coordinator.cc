@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "broker/transaction/description.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::transaction {
 namespace {

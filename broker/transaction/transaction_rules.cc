@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/transaction_marker.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::transaction {
 namespace {

@@ -11,7 +11,7 @@
 #include "broker/transaction/shared_producer_ids.h"
 #include "broker/transaction/transaction.h"
 #include "broker/transaction/transaction_config.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {

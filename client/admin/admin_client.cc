@@ -8,10 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "client/admin/leader_offsets.h"
 #include "client/admin/record_deletion.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/client.h"
-#include "common/rpc/security_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/security_methods.h"
 
 namespace conclave::client {
 

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/call_nodes.h"
-#include "common/rpc/client.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/call_nodes.h"
+#include "common/network/rpc/client.h"
 
 namespace conclave::client {
 namespace {

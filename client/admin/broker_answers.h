@@ -5,10 +5,10 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/health.pb.h"
 

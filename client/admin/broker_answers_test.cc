@@ -5,9 +5,9 @@
 #include <optional>
 
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/server.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave::client {
 namespace {

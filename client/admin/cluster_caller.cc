@@ -5,11 +5,11 @@
 
 #include "absl/status/statusor.h"
 #include "client/base/option_check.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/client.h"
-#include "common/rpc/endpoint_chooser.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/endpoint_chooser.h"
+#include "common/network/rpc/metadata_methods.h"
 #include "conclave/v1/metadata.pb.h"
 
 namespace conclave::client {

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/executor/executor.h"
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/method.h"
-#include "common/transport/transport.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/method.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::client {

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/metadata_methods.h"
 
 namespace conclave::client {
 namespace {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/rpc/call_nodes.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/call_nodes.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::client {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 
 #include "absl/functional/any_invocable.h"
-#include "common/executor/executor.h"
-#include "common/transport/transport.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::client {

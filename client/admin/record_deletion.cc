@@ -5,9 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/admin/admin_client.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/client.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
 
 namespace conclave::client {
 namespace {

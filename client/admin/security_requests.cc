@@ -1,8 +1,8 @@
 #include "client/admin/security_requests.h"
 
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/metadata/acl.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/acl.h"
 #include "common/security/scram/scram_keys.h"
 
 namespace conclave::client {

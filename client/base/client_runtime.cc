@@ -9,8 +9,8 @@
 #include "absl/strings/str_cat.h"
 #include "client/base/refusing_transport.h"
 #include "client/config/credentials.h"
-#include "common/error/error.h"
-#include "common/transport/grpc_transport.h"
+#include "common/base/error/error.h"
+#include "common/network/grpc/grpc_transport.h"
 
 namespace conclave::client {
 namespace {

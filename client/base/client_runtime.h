@@ -12,12 +12,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "client/config/client_config.h"
-#include "common/clock/system_clock.h"
-#include "common/executor/executor.h"
-#include "common/executor/thread_executor.h"
-#include "common/random/entropy.h"
-#include "common/random/random.h"
-#include "common/transport/transport.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/base/random/entropy.h"
+#include "common/base/random/random.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::client {
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::client {
 namespace {

@@ -2,8 +2,8 @@
 #define CONCLAVE_CLIENT_BASE_DENIAL_H_
 
 #include "absl/status/status.h"
-#include "common/error/error.h"
-#include "common/types/time.h"
+#include "common/base/error/error.h"
+#include "common/base/types/time.h"
 
 namespace conclave::client {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::client {
 

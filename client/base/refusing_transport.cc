@@ -1,6 +1,6 @@
 #include "client/base/refusing_transport.h"
 
-#include "common/executor/lifetime.h"
+#include "common/base/executor/lifetime.h"
 
 namespace conclave::client {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/transport/transport.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::client {
 

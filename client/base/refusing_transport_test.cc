@@ -5,7 +5,7 @@
 #include <future>
 
 #include "client/base/client_runtime.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client {
 namespace {

@@ -5,7 +5,7 @@
 #include <ostream>
 #include <string>
 
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::client {
 

@@ -12,7 +12,7 @@
 #include "client/config/client_config.h"
 #include "client/consumer/consumer.h"
 #include "client/group/group_consumer.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::client {
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "common/error/error.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::client {

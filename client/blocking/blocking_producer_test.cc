@@ -11,7 +11,7 @@
 
 #include "client/base/client_runtime.h"
 #include "client/testing/fake_broker.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client {
 namespace {

@@ -6,11 +6,11 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "common/config/definitions.h"
-#include "common/config/endpoint.h"
-#include "common/config/settings_file.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/definitions.h"
+#include "common/data/config/endpoint.h"
+#include "common/data/config/settings_file.h"
 
 namespace conclave::client {
 namespace {

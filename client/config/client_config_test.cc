@@ -7,7 +7,7 @@
 #include <fstream>
 #include <map>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client {
 namespace {

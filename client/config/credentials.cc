@@ -10,9 +10,9 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "client/config/secret_file.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/tls/tls_files.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/tls/tls_files.h"
 
 namespace conclave::client {
 namespace {

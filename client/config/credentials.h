@@ -3,7 +3,7 @@
 
 #include "absl/status/statusor.h"
 #include "client/config/client_config.h"
-#include "common/transport/client_security.h"
+#include "common/network/transport/client_security.h"
 
 namespace conclave::client {
 

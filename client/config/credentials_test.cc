@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "common/tls/authority.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/network/tls/authority.h"
 
 namespace conclave::client {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/statusor.h"
-#include "common/executor/mutex.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::client {
 

@@ -11,7 +11,7 @@
 #include "client/base/denial.h"
 #include "client/base/option_check.h"
 #include "client/consumer/unreadable_records.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client {
 namespace {

@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/consumer/consumer.h"
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 // The part of Consumer that checks, after a change of leader, whether the records that were read
 // are still in the log (KIP-320).

@@ -8,8 +8,8 @@
 
 #include "client/consumer/consumer.h"
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
-#include "common/record/batch_builder.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_builder.h"
 
 namespace conclave::client {
 namespace {

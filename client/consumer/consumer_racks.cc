@@ -1,7 +1,7 @@
 #include <glog/logging.h>
 
 #include "client/consumer/consumer.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 // The part of Consumer that leaves a follower in its rack when that follower fails (KIP-392).
 namespace conclave::client {

@@ -4,7 +4,7 @@
 #include "client/consumer/consumer.h"
 #include "client/testing/fake_broker.h"
 #include "client/testing/fake_cluster.h"
-#include "common/record/batch_builder.h"
+#include "common/data/record/batch_builder.h"
 
 namespace conclave::client {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/consumer/consumer.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 // The part of Consumer that opens streams to the brokers and handles the fetched records.
 namespace conclave::client {

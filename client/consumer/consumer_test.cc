@@ -11,9 +11,9 @@
 
 #include "client/consumer/unreadable_records.h"
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_header.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::client {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::client {
 

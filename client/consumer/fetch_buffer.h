@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/buffer/buffer.h"
-#include "common/record/batch_header.h"
-#include "common/record/batch_reader.h"
-#include "common/record/record_view.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::client {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_filter.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_filter.h"
 
 namespace conclave::client {
 namespace {

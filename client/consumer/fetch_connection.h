@@ -8,13 +8,13 @@
 
 #include "absl/status/status.h"
 #include "client/base/topic_partition.h"
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/reconnecting_stream.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/reconnecting_stream.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::client {

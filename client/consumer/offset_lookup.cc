@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::client {
 namespace {

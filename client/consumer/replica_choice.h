@@ -6,7 +6,7 @@
 
 #include "client/base/topic_partition.h"
 #include "client/metadata/metadata_cache.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::client {
 

@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "client/base/topic_partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::client {
 

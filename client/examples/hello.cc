@@ -10,7 +10,7 @@
 #include "client/base/client_runtime.h"
 #include "client/consumer/consumer.h"
 #include "client/producer/producer.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace {
 

@@ -2,9 +2,9 @@
 
 #include <glog/logging.h>
 
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::client {
 

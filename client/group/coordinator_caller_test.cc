@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/server.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave::client {
 

@@ -5,12 +5,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/admin/broker_answers.h"
-#include "common/error/error.h"
-#include "common/rpc/backoff.h"
-#include "common/rpc/call_nodes.h"
-#include "common/rpc/client.h"
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/group_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/backoff.h"
+#include "common/network/rpc/call_nodes.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::client {
 namespace {

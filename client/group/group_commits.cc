@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/group/group_consumer.h"
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/group_methods.h"
 
 // The part of GroupConsumer that commits offsets. Only one commit runs at a time: of two parallel
 // commits the older one could be applied last.

@@ -8,10 +8,10 @@
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/base/option_check.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/group_methods.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::client {
 namespace {

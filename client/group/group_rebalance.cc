@@ -5,8 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/group/group_consumer.h"
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/group_methods.h"
 
 // The part of GroupConsumer that changes the owned partitions until they match the target
 // assignment.

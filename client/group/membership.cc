@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
-#include "common/types/uuid.h"
+#include "common/base/error/error.h"
+#include "common/base/types/uuid.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::client {
 namespace {

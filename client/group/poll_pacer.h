@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <optional>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::client {
 

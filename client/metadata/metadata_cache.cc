@@ -8,9 +8,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/option_check.h"
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/metadata_methods.h"
 
 namespace conclave::client {
 namespace {

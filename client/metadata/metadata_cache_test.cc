@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client {
 namespace {

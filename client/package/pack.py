@@ -17,6 +17,15 @@ TARGETS = {
     "ConclaveConfig.cmake": ("lib/cmake/Conclave/ConclaveConfig.cmake", ";"),
     "conclave.pc": ("lib/pkgconfig/conclave.pc", " "),
 }
+# The public headers that had other names in version 0.2. Programs may still include those.
+FORMER_NAMES = {
+    "common/clock/system_clock.h": "common/base/clock/system_clock.h",
+    "common/error/error.h": "common/base/error/error.h",
+    "common/executor/thread_executor.h": "common/base/executor/thread_executor.h",
+    "common/random/entropy.h": "common/base/random/entropy.h",
+    "common/random/random.h": "common/base/random/random.h",
+    "common/transport/grpc_transport.h": "common/network/grpc/grpc_transport.h",
+}
 
 
 def installed_name(name):
@@ -65,6 +74,8 @@ def main(description, output):
     headers = collect_headers(
         {include_name(name): path for name, path in package["headers"].items()},
         [include_name(name) for name in package["public_headers"]])
+    for former, name in FORMER_NAMES.items():
+        headers[installed_name(former)] = f'#include "{installed_name(name)}"\n'
     files = {"include/" + name: text.encode() for name, text in headers.items()}
     files["lib/libconclave.a"] = merge_archives(package["archives"])
     for name, path in package["templates"].items():

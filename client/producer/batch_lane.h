@@ -10,9 +10,9 @@
 #include "absl/functional/function_ref.h"
 #include "client/producer/produce_batch.h"
 #include "client/producer/producer_record.h"
-#include "common/record/batch_header.h"
-#include "common/record/record_view.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::client {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::client {
 namespace {

@@ -9,11 +9,11 @@
 #include "client/base/denial.h"
 #include "client/metadata/metadata_cache.h"
 #include "client/producer/produce_batch.h"
-#include "common/executor/executor.h"
-#include "common/executor/lifetime.h"
-#include "common/random/random.h"
-#include "common/rpc/backoff.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/random/random.h"
+#include "common/network/rpc/backoff.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::client {

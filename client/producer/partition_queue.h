@@ -12,9 +12,9 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "client/producer/produce_batch.h"
-#include "common/random/random.h"
-#include "common/rpc/backoff.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/backoff.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::client {

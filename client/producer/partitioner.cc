@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "common/bytes/murmur2.h"
+#include "common/base/bytes/murmur2.h"
 
 namespace conclave::client {
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/types/ids.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::client {
 

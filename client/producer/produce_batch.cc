@@ -5,11 +5,11 @@
 #include <string>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_reader.h"
-#include "common/record/record_view.h"
-#include "common/record/transaction_marker.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/record_view.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::client {
 namespace {

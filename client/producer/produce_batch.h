@@ -10,11 +10,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "client/producer/producer_record.h"
-#include "common/buffer/buffer.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_header.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::client {

@@ -7,8 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
-#include "common/error/error.h"
-#include "common/transport/not_sent.h"
+#include "common/base/error/error.h"
+#include "common/network/transport/not_sent.h"
 
 namespace conclave::client {
 namespace {

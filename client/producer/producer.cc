@@ -6,8 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "client/base/option_check.h"
 #include "client/producer/producer_core.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::client {
 namespace {

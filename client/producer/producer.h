@@ -10,12 +10,12 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "client/producer/producer_record.h"
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/record/batch_header.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::client {

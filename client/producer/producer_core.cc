@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/record/record_view.h"
+#include "common/base/error/error.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::client {
 namespace {

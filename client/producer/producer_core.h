@@ -19,7 +19,7 @@
 #include "client/producer/produce_connection.h"
 #include "client/producer/producer.h"
 #include "client/producer/record_accumulator.h"
-#include "common/executor/lifetime.h"
+#include "common/base/executor/lifetime.h"
 
 namespace conclave::client {
 

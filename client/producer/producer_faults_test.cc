@@ -11,7 +11,7 @@
 
 #include "client/producer/producer.h"
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client {
 namespace {

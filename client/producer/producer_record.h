@@ -11,9 +11,9 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "client/base/topic_partition.h"
-#include "common/error/error.h"
-#include "common/record/record_view.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::client {
 

@@ -7,7 +7,7 @@
 
 #include "client/producer/producer.h"
 #include "client/producer/producer_testing.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client_testing {
 namespace {

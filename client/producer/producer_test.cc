@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "client/producer/producer_testing.h"
-#include "common/record/batch_reader.h"
+#include "common/data/record/batch_reader.h"
 
 namespace conclave::client {
 namespace {

@@ -11,10 +11,10 @@
 
 #include "client/producer/producer.h"
 #include "client/testing/fake_broker.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/executor/thread_executor.h"
-#include "common/transport/memory_transport.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/network/transport/memory_transport.h"
 
 namespace conclave::client {
 namespace {

@@ -18,13 +18,13 @@
 #include "client/producer/batch_lane.h"
 #include "client/producer/partitioner.h"
 #include "client/producer/producer_record.h"
-#include "common/executor/executor.h"
-#include "common/executor/mutex.h"
-#include "common/random/random.h"
-#include "common/record/record_view.h"
-#include "common/types/ids.h"
-#include "common/types/strong_int.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::client {
 

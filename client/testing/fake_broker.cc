@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/metadata_methods.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/metadata_methods.h"
+#include "common/network/rpc/produce_payloads.h"
 #include "common/testing/allow_all_gate.h"
 
 namespace conclave::client_testing {

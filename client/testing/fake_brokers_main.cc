@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "client/testing/fake_broker.h"
-#include "common/clock/system_clock.h"
-#include "common/executor/thread_executor.h"
-#include "common/transport/grpc_transport.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/network/grpc/grpc_transport.h"
 
 int main(int argc, char** argv) {
   using namespace conclave;

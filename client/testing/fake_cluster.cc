@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::client_testing {
 

@@ -9,13 +9,13 @@
 #include <vector>
 
 #include "client/testing/fake_broker.h"
-#include "common/executor/executor.h"
-#include "common/rpc/server.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
-#include "common/sim/sim_wire.h"
-#include "common/transport/memory_transport.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/server.h"
+#include "common/network/transport/memory_transport.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
+#include "common/testing/sim/sim_wire.h"
 
 namespace conclave::client_testing {
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_reader.h"
-#include "common/record/refused_records.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/refused_records.h"
 
 namespace conclave::client_testing {
 namespace {

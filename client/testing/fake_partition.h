@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "common/buffer/buffer.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/produce.pb.h"

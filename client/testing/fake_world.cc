@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/testing/fake_broker.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::client_testing {
 

@@ -5,10 +5,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/admin/broker_answers.h"
-#include "common/error/error.h"
-#include "common/rpc/call_nodes.h"
-#include "common/rpc/client.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/call_nodes.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::client {
 

@@ -10,10 +10,10 @@
 #include "client/admin/cluster_caller.h"
 #include "client/group/coordinator_caller.h"
 #include "client/group/group_admin.h"
-#include "common/executor/executor.h"
-#include "common/executor/lifetime.h"
-#include "common/random/random.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/random/random.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::client {

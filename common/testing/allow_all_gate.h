@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "common/rpc/allow_all_guard.h"
-#include "common/rpc/gate.h"
+#include "common/network/rpc/allow_all_guard.h"
+#include "common/network/rpc/gate.h"
 
 namespace conclave {
 

@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
-#include "common/config/balance_config.h"
-#include "common/metadata/image.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/config/balance_config.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::controller {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "common/config/balance_config.h"
-#include "common/metadata/contents.h"
+#include "common/data/config/balance_config.h"
+#include "common/data/metadata/contents.h"
 #include "controller/balance/broker_watch.h"
 #include "controller/balance/load_tracker.h"
 

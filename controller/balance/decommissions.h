@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/config/balance_config.h"
-#include "common/metadata/image.h"
+#include "common/data/config/balance_config.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/balance.pb.h"
 #include "controller/balance/broker_watch.h"
 #include "controller/balance/load_tracker.h"

@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "common/metadata/contents.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/contents.h"
 #include "controller/core/health.h"
 
 namespace conclave::controller {

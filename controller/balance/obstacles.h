@@ -6,8 +6,8 @@
 #include <tuple>
 #include <vector>
 
-#include "common/config/balance_config.h"
-#include "common/metadata/contents.h"
+#include "common/data/config/balance_config.h"
+#include "common/data/metadata/contents.h"
 #include "conclave/v1/balance.pb.h"
 
 namespace conclave::controller {

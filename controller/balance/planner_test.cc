@@ -9,7 +9,7 @@
 #include <numeric>
 #include <set>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "controller/balance/test_cluster.h"
 
 namespace conclave::controller {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 #include "controller/balance/planner.h"
 
 namespace conclave::controller {

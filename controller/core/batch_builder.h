@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "controller/core/change.h"
 

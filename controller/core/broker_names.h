@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::controller {
 

@@ -6,8 +6,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::controller {

@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "controller/core/core_harness.h"
 
 // Tests heartbeats, sessions, controlled shutdown and changes of the active controller with the

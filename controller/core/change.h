@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/metadata_records.pb.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 #include "controller/core/controller_core.h"
 
 namespace conclave::controller {

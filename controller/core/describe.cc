@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
+#include "common/base/error/error.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "controller/core/broker_names.h"
 #include "controller/core/health.h"
 #include "controller/core/unknown_topic.h"

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_DESCRIBE_H_
 #define CONCLAVE_CONTROLLER_CORE_DESCRIBE_H_
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/replica_reports.h"
 

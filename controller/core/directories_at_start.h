@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/directory_chooser.h"
 #include "controller/core/leadership_plan.h"

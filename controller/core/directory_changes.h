@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/metadata/broker.h"
+#include "common/data/metadata/broker.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/replica_reports.h"
 

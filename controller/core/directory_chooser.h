@@ -5,7 +5,7 @@
 #include <map>
 #include <set>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "controller/core/replica_reports.h"
 
 namespace conclave::controller {

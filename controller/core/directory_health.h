@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/core/replica_reports.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/metadata/topic_name.h"
+#include "common/data/metadata/topic_name.h"
 
 namespace conclave::controller {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::controller {
 

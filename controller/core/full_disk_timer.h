@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::controller {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::controller {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
+#include "common/data/config/topic_config.h"
 #include "controller/core/directory_health.h"
 #include "controller/core/listener_health.h"
 

@@ -2,8 +2,8 @@
 #define CONCLAVE_CONTROLLER_CORE_HISTORY_CHECK_H_
 
 #include "absl/status/status.h"
-#include "common/metadata/history_mark.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::controller {

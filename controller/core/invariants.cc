@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/topic_config.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
 
 namespace conclave::controller {
 namespace {

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 
 // Rules that the metadata must always satisfy. Tests and simulations check them after every event.
 // The checks are independent of the controller's own code, so that they detect its errors.

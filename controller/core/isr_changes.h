@@ -2,7 +2,7 @@
 #define CONCLAVE_CONTROLLER_CORE_ISR_CHANGES_H_
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/change.h"
 

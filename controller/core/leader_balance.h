@@ -4,10 +4,10 @@
 #include <map>
 #include <vector>
 
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::controller {
 

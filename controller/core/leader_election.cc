@@ -3,8 +3,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/leadership_plan.h"
 #include "controller/core/named_partitions.h"

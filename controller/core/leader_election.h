@@ -2,7 +2,7 @@
 #define CONCLAVE_CONTROLLER_CORE_LEADER_ELECTION_H_
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
 #include "controller/core/replica_reports.h"

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/topic_config.h"
-#include "common/metadata/offsets_topic.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "controller/core/broker_names.h"
 #include "controller/core/moves.h"
 #include "controller/core/reassignment.h"

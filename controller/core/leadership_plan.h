@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/power_loss.h"
 #include "controller/core/replica_reports.h"

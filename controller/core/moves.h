@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "controller/core/batch_builder.h"
 
 namespace conclave::controller {

@@ -1,7 +1,7 @@
 #include "controller/core/named_partitions.h"
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "controller/core/unknown_topic.h"
 
 namespace conclave::controller {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::controller {
 

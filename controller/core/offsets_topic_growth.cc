@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "common/config/replication_factor.h"
-#include "common/metadata/offsets_topic.h"
+#include "common/data/config/replication_factor.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/reassign_partitions.h"
 

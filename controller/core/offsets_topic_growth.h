@@ -1,8 +1,8 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_OFFSETS_TOPIC_GROWTH_H_
 #define CONCLAVE_CONTROLLER_CORE_OFFSETS_TOPIC_GROWTH_H_
 
-#include "common/metadata/image.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
 #include "controller/core/change.h"
 #include "controller/core/replica_reports.h"
 

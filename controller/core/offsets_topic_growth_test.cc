@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/metadata/offsets_topic.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "controller/core/core_harness.h"
 
 namespace conclave::controller {

@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
-#include "common/random/random.h"
-#include "common/types/ids.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
 #include "controller/core/directory_chooser.h"

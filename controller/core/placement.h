@@ -8,10 +8,10 @@
 #include <set>
 #include <vector>
 
-#include "common/metadata/image.h"
-#include "common/metadata/topic.h"
-#include "common/random/random.h"
-#include "common/types/ids.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/topic.h"
 
 namespace conclave::controller {
 

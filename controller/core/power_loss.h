@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 #include "controller/core/replica_reports.h"
 
 namespace conclave::controller {

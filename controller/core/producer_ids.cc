@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/types/producer_id_ranges.h"
+#include "common/base/error/error.h"
+#include "common/base/types/producer_id_ranges.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/broker_records.h"
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/change.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::controller {

@@ -1,4 +1,4 @@
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 #include "controller/core/controller_core.h"
 #include "controller/core/invariants.h"
 

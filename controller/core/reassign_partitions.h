@@ -2,8 +2,8 @@
 #define CONCLAVE_CONTROLLER_CORE_REASSIGN_PARTITIONS_H_
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
 #include "controller/core/replica_reports.h"

@@ -4,8 +4,8 @@
 #include <functional>
 #include <vector>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::controller {
 

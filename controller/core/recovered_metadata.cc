@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/error/error.h"
-#include "common/metadata/history_mark.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/history_mark.h"
 #include "controller/core/producer_ids.h"
 
 namespace conclave::controller {

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/history_check.h"
 

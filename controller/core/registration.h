@@ -2,8 +2,8 @@
 #define CONCLAVE_CONTROLLER_CORE_REGISTRATION_H_
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/change.h"
 #include "controller/core/replica_reports.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/core_harness.h"
 

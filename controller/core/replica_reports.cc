@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "common/bytes/utf8.h"
+#include "common/base/bytes/utf8.h"
 
 namespace conclave::controller {
 namespace {

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/full_disk_timer.h"
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/metadata_lag.h"
 #include "controller/core/placement.h"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
+#include "common/data/config/topic_config.h"
 
 namespace conclave::controller {
 namespace {

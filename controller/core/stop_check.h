@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::controller {

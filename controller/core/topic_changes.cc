@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/retention_changes.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/metadata/topic_name.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/retention_changes.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/topic_name.h"
 #include "controller/core/batch_builder.h"
 #include "controller/core/leadership_plan.h"
 #include "controller/core/unknown_topic.h"

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/replication_factor.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/topic_name.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/replication_factor.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/topic_name.h"
 #include "controller/core/creation_limits.h"
 #include "controller/core/partition_creation.h"
 #include "controller/core/placement.h"

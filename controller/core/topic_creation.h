@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "common/metadata/image.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
 #include "controller/core/replica_reports.h"

@@ -2,8 +2,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/metadata/topic_name.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/topic_name.h"
 
 namespace conclave::controller {
 

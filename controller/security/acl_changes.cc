@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/ip_address.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/acl.h"
-#include "common/metadata/certificate_subject.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/ip_address.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/certificate_subject.h"
 #include "controller/core/batch_builder.h"
 
 namespace conclave::controller {

@@ -2,7 +2,7 @@
 #define CONCLAVE_CONTROLLER_SECURITY_ACL_CHANGES_H_
 
 #include "absl/status/statusor.h"
-#include "common/metadata/security_metadata.h"
+#include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/security.pb.h"
 #include "controller/core/change.h"
 

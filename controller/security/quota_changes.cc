@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/metadata/certificate_subject.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/certificate_subject.h"
 #include "controller/core/batch_builder.h"
 
 namespace conclave::controller {

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/metadata/acl.h"
-#include "common/metadata/certificate_subject.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/certificate_subject.h"
 
 namespace conclave::controller {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/metadata/security_metadata.h"
+#include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/core/health.h"
 #include "controller/core/quorum_health.h"

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 
 namespace conclave::controller {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/acl.h"
-#include "common/metadata/secrets.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/secrets.h"
 #include "controller/core/batch_builder.h"
 
 namespace conclave::controller {

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/security_metadata.h"
+#include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/security.pb.h"
 #include "controller/core/change.h"
 

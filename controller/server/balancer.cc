@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "controller/balance/balance_status.h"
 #include "controller/balance/decommissions.h"
 #include "controller/balance/move_records.h"

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/config/balance_config.h"
-#include "common/executor/executor.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/data/config/balance_config.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/balance.pb.h"
 #include "controller/balance/broker_watch.h"
 #include "controller/balance/load_tracker.h"

@@ -8,8 +8,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/rpc/server.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::controller {

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <span>
 
-#include "common/metadata/image.h"
-#include "common/metrics/metric_samples.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/balance.pb.h"
 #include "conclave/v1/metadata_records.pb.h"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 
 namespace conclave::controller {
 namespace {

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/controller_methods.h"
-#include "common/rpc/security_methods.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/controller_methods.h"
+#include "common/network/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
 #include "controller/balance/balance_status.h"
 #include "controller/balance/decommissions.h"

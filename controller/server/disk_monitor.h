@@ -8,9 +8,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/fs/file_system.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/time.h"
 
 namespace conclave::controller {
 

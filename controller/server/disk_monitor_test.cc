@@ -2,10 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "common/fs/sim_file_system.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::controller {
 

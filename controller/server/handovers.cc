@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/rpc/call_nodes.h"
-#include "common/rpc/client.h"
-#include "common/rpc/replication_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/call_nodes.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/replication_payloads.h"
 #include "controller/server/survey.h"
 
 namespace conclave::controller {

@@ -6,9 +6,9 @@
 #include <set>
 
 #include "absl/status/status.h"
-#include "common/executor/executor.h"
-#include "common/metadata/image.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/data/metadata/image.h"
+#include "common/network/transport/transport.h"
 #include "controller/core/change.h"
 
 namespace conclave::controller {

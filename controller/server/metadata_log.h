@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/position.h"
+#include "common/data/metadata/position.h"
 #include "conclave/v1/controller.pb.h"
 #include "raft/node/raft_node.h"
 

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/image.h"
-#include "common/metadata/position.h"
-#include "common/rpc/server.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/position.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::controller {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/admin.pb.h"
 #include "raft/node/raft_node.h"
 

@@ -6,10 +6,10 @@
 #include <type_traits>
 #include <utility>
 
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/call_nodes.h"
-#include "common/rpc/client.h"
-#include "common/rpc/controller_methods.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/call_nodes.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/controller_methods.h"
 
 namespace conclave::controller {
 

@@ -3,10 +3,10 @@
 
 #include <functional>
 
-#include "common/executor/executor.h"
-#include "common/metadata/image.h"
-#include "common/transport/transport.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/health.h"
 #include "controller/core/quorum_health.h"

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "common/security/access/denied_items.h"
 #include "common/security/access/topic_permission.h"
 

@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "common/metadata/image.h"
-#include "common/rpc/permissions.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/permissions.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::controller {

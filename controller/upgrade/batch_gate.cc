@@ -1,8 +1,8 @@
 #include "controller/upgrade/batch_gate.h"
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/feature/level_gate.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/feature/level_gate.h"
 
 namespace conclave::controller {
 

@@ -2,7 +2,7 @@
 #define CONCLAVE_CONTROLLER_UPGRADE_BATCH_GATE_H_
 
 #include "absl/status/status.h"
-#include "common/feature/release.h"
+#include "common/data/feature/release.h"
 #include "controller/core/change.h"
 
 namespace conclave::controller {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/feature/release.h"
-#include "common/metadata/image.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/health.h"
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/change.h"
 #include "controller/upgrade/node_versions.h"

@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
-#include "common/metadata/testing.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/testing.h"
 #include "controller/upgrade/batch_gate.h"
 #include "controller/upgrade/upgrade_step.h"
 #include "controller/upgrade/version_health.h"

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/upgrade/node_versions.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "raft/core/quorum.h"
 
 namespace conclave::raft {

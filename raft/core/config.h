@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "raft/core/types.h"
 
 namespace conclave::raft {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "raft/core/test_cluster.h"
 
 namespace conclave::raft {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 #include "raft/core/commit_rule.h"
 #include "raft/core/quorum.h"
 #include "raft/core/raft_core.h"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "raft/core/bootstrap.h"
 
 namespace conclave::raft {

@@ -6,7 +6,7 @@
 #include <deque>
 #include <optional>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "raft/core/snapshot_sender.h"
 #include "raft/core/types.h"
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::raft {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/raft.pb.h"
 #include "raft/core/admission.h"
 #include "raft/core/bootstrap.h"

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "raft/core/progress.h"
 #include "raft/core/reads.h"
 #include "raft/core/types.h"

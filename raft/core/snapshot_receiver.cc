@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "common/bytes/crc32c.h"
+#include "common/base/bytes/crc32c.h"
 
 namespace conclave::raft {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "common/bytes/crc32c.h"
+#include "common/base/bytes/crc32c.h"
 
 namespace conclave::raft {
 

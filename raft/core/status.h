@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "raft/core/rejection.h"
 #include "raft/core/types.h"
 #include "raft/core/voter_set.h"

@@ -9,8 +9,8 @@
 #include <ostream>
 #include <string>
 
-#include "common/types/ids.h"
-#include "common/types/strong_int.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
 
 // Basic value types of the Raft core. All of them may be copied between threads.
 namespace conclave::raft {

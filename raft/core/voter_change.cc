@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "raft/core/quorum.h"
 
 namespace conclave::raft {

@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "raft/core/status.h"
 #include "raft/core/types.h"
 #include "raft/core/voter_set.h"

@@ -4,7 +4,7 @@
 #include <deque>
 #include <optional>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "raft/core/types.h"
 
 namespace conclave::raft {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/raft.pb.h"
 #include "raft/core/types.h"
 #include "raft/core/voter_set.h"

@@ -9,9 +9,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "raft/core/raft_core.h"
 #include "raft/core/voter_change.h"
 #include "raft/node/address_book.h"

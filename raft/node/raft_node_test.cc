@@ -8,13 +8,13 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/fs/sim_file_system.h"
-#include "common/random/random.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
+#include "common/data/snapshot/snapshot_directory.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 #include "raft/core/voter_set.h"
 
 namespace conclave::raft {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "raft/storage/snapshot_codec.h"
 
 namespace conclave::raft {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/executor/executor.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/executor/executor.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "raft/core/snapshot.h"
 
 namespace conclave::raft {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
 #include "raft/storage/rocksdb_log_storage.h"
 #include "raft/storage/testing/faulty_disk.h"
 #include "raft/storage/testing/history.h"

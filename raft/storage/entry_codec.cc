@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/crc32c.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/crc32c.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "conclave/v1/raft.pb.h"
 
 namespace conclave::raft::codec {

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "common/bytes/crc32c.h"
-#include "common/error/error.h"
+#include "common/base/bytes/crc32c.h"
+#include "common/base/error/error.h"
 #include "raft/storage/testing/history.h"
 
 namespace conclave::raft::codec {

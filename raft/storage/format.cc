@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/endpoint.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/endpoint.h"
 #include "raft/core/bootstrap.h"
 #include "raft/storage/rocksdb_log_storage.h"
 

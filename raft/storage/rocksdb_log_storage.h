@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/metrics/duration_histogram.h"
+#include "common/base/metrics/duration_histogram.h"
 #include "raft/core/bootstrap.h"
 #include "raft/storage/log_storage.h"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <utility>
 
-#include "common/bytes/crc32c.h"
-#include "common/error/error.h"
+#include "common/base/bytes/crc32c.h"
+#include "common/base/error/error.h"
 #include "raft/core/voter_set.h"
 #include "raft/storage/entry_codec.h"
 #include "raft/storage/testing/faulty_disk.h"

@@ -2,7 +2,7 @@
 #define CONCLAVE_RAFT_STORAGE_SNAPSHOT_CODEC_H_
 
 #include "absl/status/statusor.h"
-#include "common/snapshot/snapshot_file.h"
+#include "common/data/snapshot/snapshot_file.h"
 #include "raft/core/snapshot.h"
 
 namespace conclave::raft {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "common/bytes/crc32c.h"
+#include "common/base/bytes/crc32c.h"
 
 namespace conclave::raft {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/rpc/backoff.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/backoff.h"
 
 namespace conclave::raft {
 namespace {

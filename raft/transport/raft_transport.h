@@ -7,12 +7,12 @@
 #include <string>
 #include <utility>
 
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/rpc/client.h"
-#include "common/rpc/raft_methods.h"
-#include "common/rpc/server.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/raft_methods.h"
+#include "common/network/rpc/server.h"
+#include "common/network/transport/transport.h"
 #include "raft/core/types.h"
 #include "raft/node/message_port.h"
 

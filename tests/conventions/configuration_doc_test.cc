@@ -6,10 +6,10 @@
 #include <sstream>
 #include <string>
 
-#include "common/config/broker_config.h"
-#include "common/config/controller_config.h"
-#include "common/config/setting.h"
-#include "common/config/topic_config.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/config/controller_config.h"
+#include "common/data/config/setting.h"
+#include "common/data/config/topic_config.h"
 
 namespace conclave {
 namespace {

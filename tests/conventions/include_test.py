@@ -28,7 +28,7 @@ LIBRARIES = [
 ]
 
 COMMON = [
-    r"common/(types|random|error|metadata|config|buffer|record|bytes|feature)/[a-z0-9_]+\.h",
+    r"common/(base/(types|random|error|buffer|bytes)|data/(metadata|config|record|feature))/[a-z0-9_]+\.h",
 ]
 
 # Messages, but no services.
@@ -41,10 +41,10 @@ CORES = {
     "broker/replication": [r"broker/replication/.*\.h"],
     "broker/coordinator": [r"broker/coordinator/.*\.h"],
     "broker/group": [r"broker/(coordinator|group)/.*\.h", r"re2/re2\.h"],
-    "broker/group/classic": [r"broker/group/.*\.h", r"common/kafka/.*\.h"],
+    "broker/group/classic": [r"broker/group/.*\.h", r"common/data/kafka/.*\.h"],
     "broker/transaction": [r"broker/(coordinator|transaction)/.*\.h"],
     # Several state machines use the metadata image, so the same rules apply to it.
-    "common/metadata": [r"common/.*\.h"],
+    "common/data/metadata": [r"common/.*\.h"],
 }
 
 TEST_FILE = re.compile(r"(_test|_harness|testing|test_cluster|test_\w+)\.(cc|h)$")
@@ -86,7 +86,7 @@ class IncludeTest(unittest.TestCase):
         for header in ("thread", "mutex", "chrono", "fstream", "iostream", "random", "atomic",
                        "grpcpp/grpcpp.h", "rocksdb/db.h", "unistd.h", "absl/time/time.h",
                        "absl/synchronization/mutex.h", "conclave/v1/raft_service.pb.h",
-                       "common/executor/executor.h", "common/transport/transport.h"):
+                       "common/base/executor/executor.h", "common/network/transport/transport.h"):
             self.assertFalse(
                 header in STANDARD or any(p.match(header) for p in allowed), header)
 

@@ -11,15 +11,15 @@
 
 #include "broker/log/partition_log.h"
 #include "broker/log/segments/dump.h"
-#include "common/buffer/buffer.h"
-#include "common/fs/posix_file_system.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
-#include "common/record/batch_reader.h"
-#include "common/record/record_view.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave {
 namespace {

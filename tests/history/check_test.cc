@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/history/testing/generator.h"
 #include "tests/history/testing/mutations.h"
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/history/check.h"
 #include "tests/history/testing/generator.h"
 

@@ -110,7 +110,7 @@ class ExamplesTest(unittest.TestCase):
                          env={**os.environ, "PKG_CONFIG_PATH": f"{prefix}/lib/pkgconfig"}).split()
         source = os.path.join(os.environ["TEST_TMPDIR"], "uuid.cc")
         with open(source, "w", encoding="utf-8") as file:
-            file.write("#include <conclave/common/types/uuid.h>\n"
+            file.write("#include <conclave/common/base/types/uuid.h>\n"
                        "int main() { return conclave::Uuid<int>().ToString().empty() ? 1 : 0; }\n")
         program = source[:-len(".cc")]
         must_run("g++", "-std=c++20", source, "-o", program, *flags)

@@ -13,8 +13,8 @@
 
 #include "client/group/group_consumer.h"
 #include "client/testing/fake_cluster.h"
-#include "common/error/error.h"
-#include "common/record/batch_builder.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_builder.h"
 #include "tests/integration/group_service_testing.h"
 
 namespace conclave {

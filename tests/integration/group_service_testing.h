@@ -15,11 +15,11 @@
 
 #include "broker/group/group_coordinator.h"
 #include "client/testing/fake_broker.h"
-#include "common/error/error.h"
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/server.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave {
 

@@ -9,10 +9,10 @@ import sys
 
 from conclave_cluster import runfile
 
-sys.path.append(runfile("common/kafka/generator"))
+sys.path.append(runfile("common/data/kafka/generator"))
 from definitions import read_definition, read_table  # noqa: E402
 
-_FOLDER = runfile("common/kafka/definitions")
+_FOLDER = runfile("common/data/kafka/definitions")
 APIS = {api.name: api for api in map(read_definition, glob.glob(os.path.join(_FOLDER, "*.def")))
         if api.key is not None}
 ERRORS = read_table(os.path.join(_FOLDER, "error_codes.txt"))

@@ -18,12 +18,12 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/executor/thread_executor.h"
-#include "common/random/entropy.h"
-#include "common/random/random.h"
-#include "common/transport/grpc_transport.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/base/random/entropy.h"
+#include "common/base/random/random.h"
+#include "common/network/grpc/grpc_transport.h"
 #include "tests/history/text.h"
 #include "tests/rounds/load.h"
 

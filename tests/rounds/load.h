@@ -12,9 +12,9 @@
 #include "client/consumer/consumer.h"
 #include "client/group/group_consumer.h"
 #include "client/producer/producer.h"
-#include "common/executor/executor.h"
-#include "common/random/random.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/network/transport/transport.h"
 #include "tests/history/history.h"
 #include "tests/history/recording.h"
 

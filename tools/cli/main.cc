@@ -2,8 +2,8 @@
 // cluster on this machine.
 #include <string>
 
-#include "common/feature/release.h"
-#include "common/transport/grpc_log.h"
+#include "common/data/feature/release.h"
+#include "common/network/grpc/grpc_log.h"
 #include "tools/cli/balance/commands.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"

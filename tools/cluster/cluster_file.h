@@ -8,9 +8,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/config/endpoint.h"
-#include "common/fs/file_system.h"
-#include "common/identity/identity.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/config/endpoint.h"
+#include "common/data/identity/identity.h"
 #include "tools/cluster/process.h"
 
 namespace conclave::tools {

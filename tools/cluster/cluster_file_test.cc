@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
-#include "common/fs/posix_file_system.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/posix_file_system.h"
 
 namespace conclave::tools {
 namespace {

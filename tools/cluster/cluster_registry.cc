@@ -10,10 +10,10 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/types/time.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/time.h"
 #include "tools/cluster/cluster_file.h"
 
 namespace conclave::tools {

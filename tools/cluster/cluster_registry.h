@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::tools {
 

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "common/fs/posix_file_system.h"
+#include "common/base/fs/posix_file_system.h"
 #include "tools/cluster/cluster_file.h"
 
 namespace conclave::tools {

@@ -3,8 +3,8 @@
 #include <string>
 #include <utility>
 
-#include "common/error/status_macros.h"
-#include "common/transport/listening_sockets.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/sockets/listening_sockets.h"
 
 namespace conclave::tools {
 

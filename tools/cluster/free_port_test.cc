@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "common/network/sockets/listening_sockets.h"
 #include "common/testing/loopback_host.h"
-#include "common/transport/listening_sockets.h"
 
 namespace conclave::tools {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
-#include "common/process/file_descriptor.h"
+#include "common/base/process/file_descriptor.h"
 
 namespace conclave::tools {
 

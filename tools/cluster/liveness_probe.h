@@ -1,8 +1,8 @@
 #ifndef CONCLAVE_TOOLS_CLUSTER_LIVENESS_PROBE_H_
 #define CONCLAVE_TOOLS_CLUSTER_LIVENESS_PROBE_H_
 
-#include "common/config/endpoint.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/config/endpoint.h"
 
 namespace conclave::tools {
 

@@ -4,9 +4,9 @@
 
 #include <atomic>
 
-#include "common/http/http_server.h"
+#include "common/network/http/http_server.h"
+#include "common/network/sockets/listening_sockets.h"
 #include "common/testing/loopback_host.h"
-#include "common/transport/listening_sockets.h"
 
 namespace conclave::tools {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/identity/identity.h"
-#include "common/random/random.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/random/random.h"
+#include "common/data/identity/identity.h"
 #include "tools/cluster/cluster_registry.h"
 #include "tools/cluster/local_console.h"
 #include "tools/cluster/local_node.h"

@@ -7,9 +7,9 @@
 #include <set>
 
 #include "broker/log/small_files/boot_file.h"
-#include "common/config/endpoint.h"
-#include "common/error/error.h"
-#include "common/fs/posix_file_system.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/data/config/endpoint.h"
 #include "common/testing/loopback_host.h"
 
 namespace conclave::tools {

@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/transport/listening_sockets.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/sockets/listening_sockets.h"
 #include "tools/cluster/liveness_probe.h"
 #include "tools/cluster/log_file.h"
 #include "tools/cluster/process.h"

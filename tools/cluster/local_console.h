@@ -5,9 +5,9 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/config/endpoint.h"
-#include "common/fs/file_system.h"
-#include "common/types/time.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/time.h"
+#include "common/data/config/endpoint.h"
 #include "tools/cluster/cluster_file.h"
 
 namespace conclave::tools {

@@ -9,10 +9,10 @@
 #include <filesystem>
 
 #include "client/config/client_config.h"
-#include "common/error/error.h"
-#include "common/fs/posix_file_system.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/network/sockets/listening_sockets.h"
 #include "common/testing/loopback_host.h"
-#include "common/transport/listening_sockets.h"
 
 namespace conclave::tools {
 namespace {

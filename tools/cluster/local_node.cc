@@ -6,12 +6,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "common/config/broker_config.h"
-#include "common/config/controller_config.h"
-#include "common/config/settings_file.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/tls/tls_paths.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/config/controller_config.h"
+#include "common/data/config/settings_file.h"
+#include "common/network/tls/tls_paths.h"
 
 namespace conclave::tools {
 namespace {

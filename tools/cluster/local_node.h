@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/config/endpoint.h"
-#include "common/fs/file_system.h"
-#include "common/identity/identity.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/config/endpoint.h"
+#include "common/data/identity/identity.h"
 #include "tools/cluster/cluster_file.h"
 #include "tools/cluster/process.h"
 

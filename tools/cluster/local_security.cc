@@ -9,11 +9,11 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "client/config/secret_file.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/tls/authority.h"
-#include "common/tls/pem_file.h"
-#include "common/tls/tls_paths.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/tls/authority.h"
+#include "common/network/tls/pem_file.h"
+#include "common/network/tls/tls_paths.h"
 #include "tools/cluster/password_file.h"
 
 namespace conclave::tools {

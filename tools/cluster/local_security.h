@@ -8,8 +8,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "client/config/client_config.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 #include "tools/cluster/local_node.h"
 
 namespace conclave::tools {

@@ -6,8 +6,8 @@
 
 #include "client/config/credentials.h"
 #include "client/config/secret_file.h"
-#include "common/fs/posix_file_system.h"
-#include "common/tls/tls_files.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/network/tls/tls_files.h"
 
 namespace conclave::tools {
 namespace {

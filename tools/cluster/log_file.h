@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::tools {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/fs/posix_file_system.h"
+#include "common/base/fs/posix_file_system.h"
 
 namespace conclave::tools {
 namespace {

@@ -2,10 +2,10 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/tls/pem_file.h"
 #include "common/security/scram/scram_keys.h"
-#include "common/tls/pem_file.h"
 
 namespace conclave::tools {
 

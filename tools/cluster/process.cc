@@ -18,8 +18,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools {
 namespace {

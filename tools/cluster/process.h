@@ -10,7 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::tools {
 

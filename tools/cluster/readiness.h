@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/fs/file_system.h"
-#include "common/transport/client_security.h"
-#include "common/types/time.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/time.h"
+#include "common/network/transport/client_security.h"
 #include "tools/cluster/local_cluster.h"
 
 namespace conclave::tools {

@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::tools {
 

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::tools {
 namespace {

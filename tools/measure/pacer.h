@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <functional>
 
-#include "common/clock/clock.h"
-#include "common/types/time.h"
+#include "common/base/clock/clock.h"
+#include "common/base/types/time.h"
 
 namespace conclave::tools {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/config/endpoint.h"
-#include "common/types/node_name.h"
+#include "common/base/types/node_name.h"
+#include "common/data/config/endpoint.h"
 
 namespace conclave::tools {
 

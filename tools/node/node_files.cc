@@ -3,11 +3,11 @@
 #include <filesystem>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/broker_config.h"
-#include "common/config/controller_config.h"
-#include "common/config/settings_file.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/config/controller_config.h"
+#include "common/data/config/settings_file.h"
 
 namespace conclave::tools {
 namespace {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/config/security_config.h"
-#include "common/types/node_name.h"
+#include "common/base/types/node_name.h"
+#include "common/data/config/security_config.h"
 
 namespace conclave::tools {
 

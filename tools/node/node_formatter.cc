@@ -3,11 +3,11 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/identity/identity.h"
-#include "common/tls/certificate.h"
-#include "common/tls/tls_paths.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/identity/identity.h"
+#include "common/network/tls/certificate.h"
+#include "common/network/tls/tls_paths.h"
 #include "tools/storage/format.h"
 
 namespace conclave::tools {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/random/random.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
 #include "tools/node/node_files.h"
 
 namespace conclave::tools {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "common/fs/posix_file_system.h"
-#include "common/identity/identity.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/data/identity/identity.h"
 #include "tools/node/prepared_cluster.h"
 
 namespace conclave::tools {

@@ -7,11 +7,11 @@
 #include <filesystem>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/fs/file_system.h"
-#include "common/tls/authority.h"
-#include "common/tls/pem_file.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/fs/file_system.h"
+#include "common/network/tls/authority.h"
+#include "common/network/tls/pem_file.h"
 #include "tools/node/node_files.h"
 
 namespace conclave::tools {

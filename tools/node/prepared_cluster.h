@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/random/random.h"
-#include "common/types/ids.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
 #include "tools/node/cluster_plan.h"
 
 namespace conclave::tools {

@@ -6,9 +6,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/identity/identity.h"
-#include "common/random/random.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/random/random.h"
+#include "common/data/identity/identity.h"
 
 namespace conclave::tools {
 

@@ -4,8 +4,8 @@
 
 #include <cstdlib>
 
-#include "common/error/error.h"
-#include "common/fs/posix_file_system.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/posix_file_system.h"
 #include "raft/storage/format.h"
 #include "raft/storage/rocksdb_log_storage.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "common/config/retention_changes.h"
+#include "common/data/config/retention_changes.h"
 
 namespace conclave::tools {
 namespace {

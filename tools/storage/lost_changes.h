@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::tools {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::tools {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/types/time.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/time.h"
 #include "tools/storage/stored_metadata.h"
 
 namespace conclave::tools {

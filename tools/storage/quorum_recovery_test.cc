@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/fs/posix_file_system.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "tools/storage/format.h"
 
 namespace conclave::tools {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/identity/stored_level.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/identity/stored_level.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "raft/storage/rocksdb_log_storage.h"
 #include "raft/storage/snapshot_codec.h"
 #include "tools/storage/format.h"

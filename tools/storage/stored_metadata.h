@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/identity/identity.h"
-#include "common/metadata/image.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/identity/identity.h"
+#include "common/data/metadata/image.h"
 #include "raft/storage/format.h"
 
 namespace conclave::tools {

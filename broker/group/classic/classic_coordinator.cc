@@ -7,8 +7,8 @@
 #include "broker/group/classic/classic_description.h"
 #include "broker/group/classic/join_check.h"
 #include "broker/group/names.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::group {
 namespace {

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/classic/classic_harness.h"
-#include "common/kafka/frame.h"
-#include "common/kafka/messages/consumer_protocol.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/messages/consumer_protocol.h"
 
 namespace conclave::group {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "common/bytes/utf8.h"
-#include "common/kafka/frame.h"
-#include "common/kafka/messages/consumer_protocol.h"
+#include "common/base/bytes/utf8.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/messages/consumer_protocol.h"
 
 namespace conclave::group {
 namespace {

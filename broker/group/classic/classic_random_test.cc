@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/classic/classic_harness.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::group {
 namespace {

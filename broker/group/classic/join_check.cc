@@ -5,8 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/classic/protocol_selection.h"
 #include "broker/group/names.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::group {
 namespace {

@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_ALTER_CONFIGS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/alter_configs.h"
-#include "common/kafka/messages/incremental_alter_configs.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/alter_configs.h"
+#include "common/data/kafka/messages/incremental_alter_configs.h"
 
 namespace conclave::kafka {
 

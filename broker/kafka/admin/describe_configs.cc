@@ -12,13 +12,13 @@
 #include "broker/kafka/admin/config_resources.h"
 #include "broker/kafka/admin/topic_settings.h"
 #include "broker/kafka/exchange/conversions.h"
-#include "common/config/broker_config.h"
-#include "common/config/replication_factor.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/metadata/topic_name.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/config/replication_factor.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/metadata_methods.h"
 
 namespace conclave::kafka {
 namespace {

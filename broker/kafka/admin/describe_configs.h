@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_DESCRIBE_CONFIGS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/describe_configs.h"
-#include "common/kafka/messages/list_config_resources.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/describe_configs.h"
+#include "common/data/kafka/messages/list_config_resources.h"
 
 namespace conclave::kafka {
 

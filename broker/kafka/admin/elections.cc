@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "broker/kafka/exchange/conversions.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/metadata_methods.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,8 +2,8 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_ELECTIONS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/elect_leaders.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/elect_leaders.h"
 
 namespace conclave::kafka {
 

@@ -2,10 +2,10 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_METADATA_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/describe_cluster.h"
-#include "common/kafka/messages/describe_topic_partitions.h"
-#include "common/kafka/messages/metadata.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/describe_cluster.h"
+#include "common/data/kafka/messages/describe_topic_partitions.h"
+#include "common/data/kafka/messages/metadata.h"
 
 namespace conclave::kafka {
 

@@ -2,10 +2,10 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_NODES_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/describe_log_dirs.h"
-#include "common/kafka/messages/describe_quorum.h"
-#include "common/kafka/messages/unregister_broker.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/describe_log_dirs.h"
+#include "common/data/kafka/messages/describe_quorum.h"
+#include "common/data/kafka/messages/unregister_broker.h"
 
 namespace conclave::kafka {
 

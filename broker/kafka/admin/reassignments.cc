@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/kafka/exchange/conversions.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_REASSIGNMENTS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/alter_partition_reassignments.h"
-#include "common/kafka/messages/list_partition_reassignments.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/alter_partition_reassignments.h"
+#include "common/data/kafka/messages/list_partition_reassignments.h"
 
 namespace conclave::kafka {
 

@@ -6,9 +6,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "common/bytes/utf8.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/data/config/topic_config.h"
 
 namespace conclave::kafka {
 namespace {

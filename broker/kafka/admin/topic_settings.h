@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/config/setting.h"
+#include "common/data/config/setting.h"
 
 namespace conclave::kafka {
 

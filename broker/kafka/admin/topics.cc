@@ -11,12 +11,12 @@
 #include "absl/strings/str_cat.h"
 #include "broker/kafka/admin/topic_settings.h"
 #include "broker/kafka/exchange/conversions.h"
-#include "common/bytes/utf8.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/metadata_methods.h"
 
 namespace conclave::kafka {
 namespace {

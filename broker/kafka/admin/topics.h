@@ -2,10 +2,10 @@
 #define CONCLAVE_BROKER_KAFKA_ADMIN_TOPICS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/create_partitions.h"
-#include "common/kafka/messages/create_topics.h"
-#include "common/kafka/messages/delete_topics.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/create_partitions.h"
+#include "common/data/kafka/messages/create_topics.h"
+#include "common/data/kafka/messages/delete_topics.h"
 
 namespace conclave::kafka {
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/rpc/admin_methods.h"
+#include "common/network/rpc/admin_methods.h"
 
 namespace conclave::kafka {
 namespace {

@@ -4,9 +4,9 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
-#include "common/feature/release.h"
-#include "common/kafka/api.h"
-#include "common/kafka/messages/api_versions.h"
+#include "common/data/feature/release.h"
+#include "common/data/kafka/api.h"
+#include "common/data/kafka/messages/api_versions.h"
 
 namespace conclave::kafka {
 

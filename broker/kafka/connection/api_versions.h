@@ -3,9 +3,9 @@
 
 #include "broker/kafka/exchange/api_table.h"
 #include "broker/kafka/exchange/environment.h"
-#include "common/buffer/buffer.h"
-#include "common/kafka/frame.h"
-#include "common/kafka/reader.h"
+#include "common/base/buffer/buffer.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/reader.h"
 
 namespace conclave::kafka {
 

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "common/kafka/frame.h"
-#include "common/kafka/messages/sasl_authenticate.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/messages/sasl_authenticate.h"
 
 namespace conclave::kafka {
 

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_CONNECTION_BARE_TOKENS_H_
 #define CONCLAVE_BROKER_KAFKA_CONNECTION_BARE_TOKENS_H_
 
-#include "common/buffer/buffer.h"
+#include "common/base/buffer/buffer.h"
 
 namespace conclave::kafka {
 

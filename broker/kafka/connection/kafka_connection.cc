@@ -6,11 +6,11 @@
 #include "absl/strings/str_cat.h"
 #include "broker/kafka/connection/api_versions.h"
 #include "broker/kafka/connection/bare_tokens.h"
-#include "common/bytes/printable.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/kafka/api.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/kafka/api.h"
 #include "common/security/access/authenticator.h"
 
 namespace conclave::kafka {

@@ -15,10 +15,10 @@
 #include "broker/kafka/connection/request_memory.h"
 #include "broker/kafka/exchange/api_table.h"
 #include "broker/kafka/exchange/exchange.h"
-#include "common/buffer/buffer.h"
-#include "common/kafka/frame.h"
-#include "common/kafka/reader.h"
-#include "common/transport/transport.h"
+#include "common/base/buffer/buffer.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/reader.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::kafka {
 

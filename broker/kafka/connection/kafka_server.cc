@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/printable.h"
-#include "common/config/ip_address.h"
-#include "common/error/error.h"
-#include "common/transport/foreign_bytes.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/data/config/ip_address.h"
+#include "common/network/sockets/foreign_bytes.h"
 
 namespace conclave::kafka {
 namespace {

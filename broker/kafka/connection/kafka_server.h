@@ -15,11 +15,11 @@
 #include "broker/kafka/connection/request_memory.h"
 #include "broker/kafka/exchange/api_table.h"
 #include "broker/kafka/exchange/environment.h"
-#include "common/budget/connection_slots.h"
-#include "common/budget/memory_share.h"
-#include "common/config/broker_config.h"
-#include "common/metrics/metric_samples.h"
-#include "common/transport/transport.h"
+#include "common/base/budget/connection_slots.h"
+#include "common/base/budget/memory_share.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/data/config/broker_config.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::kafka {
 

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/error/error.h"
-#include "common/kafka/messages/api_versions.h"
-#include "common/kafka/messages/init_producer_id.h"
-#include "common/kafka/messages/produce.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/kafka/messages/api_versions.h"
+#include "common/data/kafka/messages/init_producer_id.h"
+#include "common/data/kafka/messages/produce.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {

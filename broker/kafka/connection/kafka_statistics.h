@@ -8,11 +8,11 @@
 #include <string>
 #include <utility>
 
-#include "common/kafka/api_key.h"
-#include "common/kafka/error_code.h"
-#include "common/metrics/duration_histogram.h"
-#include "common/metrics/metric_samples.h"
-#include "common/types/time.h"
+#include "common/base/metrics/duration_histogram.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/base/types/time.h"
+#include "common/data/kafka/api_key.h"
+#include "common/data/kafka/error_code.h"
 
 namespace conclave::kafka {
 

@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-#include "common/executor/executor.h"
+#include "common/base/executor/executor.h"
 
 namespace conclave::kafka {
 

@@ -8,11 +8,11 @@
 
 #include "absl/status/status.h"
 #include "broker/kafka/exchange/exchange.h"
-#include "common/buffer/buffer.h"
-#include "common/executor/future.h"
-#include "common/kafka/api_key.h"
-#include "common/kafka/frame.h"
-#include "common/kafka/reader.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/api_key.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/reader.h"
 
 namespace conclave::kafka {
 

@@ -1,7 +1,7 @@
 #include "broker/kafka/exchange/connection_access.h"
 
-#include "common/error/error.h"
-#include "common/rpc/method_rule.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/method_rule.h"
 
 namespace conclave::kafka {
 namespace {

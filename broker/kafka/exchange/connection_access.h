@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "common/kafka/api_key.h"
-#include "common/rpc/call_guard.h"
-#include "common/rpc/gate.h"
-#include "common/rpc/request_context.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/kafka/api_key.h"
+#include "common/network/rpc/call_guard.h"
+#include "common/network/rpc/gate.h"
+#include "common/network/rpc/request_context.h"
 
 namespace conclave::kafka {
 

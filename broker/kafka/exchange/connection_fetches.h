@@ -7,12 +7,12 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/kafka/exchange/environment.h"
-#include "common/executor/future.h"
-#include "common/kafka/error_code.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/local_stream.h"
-#include "common/rpc/request_context.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/error_code.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/local_stream.h"
+#include "common/network/rpc/request_context.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::kafka {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/config/endpoint.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/config/endpoint.h"
 
 namespace conclave::kafka {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/bytes/utf8.h"
-#include "common/metadata/topic_name.h"
+#include "common/base/bytes/utf8.h"
+#include "common/data/metadata/topic_name.h"
 
 namespace conclave::kafka {
 namespace {

@@ -7,10 +7,10 @@
 #include <string>
 
 #include "broker/listener/advertised_addresses.h"
-#include "common/executor/executor.h"
-#include "common/rpc/server.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave::security {
 class Authenticator;

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_EXCHANGE_ERRORS_H_
 #define CONCLAVE_BROKER_KAFKA_EXCHANGE_ERRORS_H_
 
-#include "common/kafka/error_code.h"
+#include "common/data/kafka/error_code.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::kafka {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "broker/kafka/exchange/errors.h"
-#include "common/rpc/request_account.h"
+#include "common/network/rpc/request_account.h"
 
 namespace conclave::kafka {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::kafka {
 

@@ -7,8 +7,8 @@
 
 #include "absl/status/statusor.h"
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/rpc/method.h"
+#include "common/base/executor/future.h"
+#include "common/network/rpc/method.h"
 
 namespace conclave::kafka {
 

@@ -9,11 +9,11 @@
 #include "broker/kafka/groups/call_each.h"
 #include "broker/kafka/groups/group_errors.h"
 #include "broker/kafka/groups/group_strings.h"
-#include "common/bytes/printable.h"
-#include "common/config/endpoint.h"
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/data/config/endpoint.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 namespace {

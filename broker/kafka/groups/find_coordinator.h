@@ -2,8 +2,8 @@
 #define CONCLAVE_BROKER_KAFKA_GROUPS_FIND_COORDINATOR_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/find_coordinator.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/find_coordinator.h"
 
 namespace conclave::kafka {
 

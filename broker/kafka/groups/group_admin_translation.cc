@@ -8,10 +8,10 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/groups/group_errors.h"
 #include "broker/kafka/groups/group_strings.h"
-#include "common/error/error.h"
-#include "common/kafka/frame.h"
-#include "common/kafka/messages/consumer_protocol.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/messages/consumer_protocol.h"
 
 namespace conclave::kafka {
 namespace {

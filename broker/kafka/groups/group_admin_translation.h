@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/kafka/messages/consumer_group_describe.h"
-#include "common/kafka/messages/delete_groups.h"
-#include "common/kafka/messages/describe_groups.h"
-#include "common/kafka/messages/list_groups.h"
+#include "common/data/kafka/messages/consumer_group_describe.h"
+#include "common/data/kafka/messages/delete_groups.h"
+#include "common/data/kafka/messages/describe_groups.h"
+#include "common/data/kafka/messages/list_groups.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::kafka {

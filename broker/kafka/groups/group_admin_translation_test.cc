@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/kafka/frame.h"
-#include "common/kafka/messages/consumer_protocol.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/messages/consumer_protocol.h"
 
 namespace conclave::kafka {
 namespace {

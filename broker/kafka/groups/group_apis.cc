@@ -12,7 +12,7 @@
 #include "broker/kafka/groups/group_admin_translation.h"
 #include "broker/kafka/groups/membership_translation.h"
 #include "broker/kafka/groups/offset_translation.h"
-#include "common/rpc/group_methods.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::kafka {
 namespace {

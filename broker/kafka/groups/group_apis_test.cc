@@ -3,11 +3,11 @@
 #include <gtest/gtest.h>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/error/error.h"
-#include "common/kafka/messages/delete_groups.h"
-#include "common/kafka/messages/find_coordinator.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/data/kafka/messages/delete_groups.h"
+#include "common/data/kafka/messages/find_coordinator.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 namespace {

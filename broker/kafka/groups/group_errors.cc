@@ -1,7 +1,7 @@
 #include "broker/kafka/groups/group_errors.h"
 
 #include "broker/kafka/exchange/errors.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::kafka {
 

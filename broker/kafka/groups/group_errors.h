@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_GROUPS_GROUP_ERRORS_H_
 
 #include "absl/status/status.h"
-#include "common/kafka/error_code.h"
+#include "common/data/kafka/error_code.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::kafka {

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::kafka {
 namespace {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "common/bytes/utf8.h"
+#include "common/base/bytes/utf8.h"
 
 namespace conclave::kafka {
 

@@ -4,11 +4,11 @@
 #include <cstdint>
 
 #include "absl/status/statusor.h"
-#include "common/kafka/messages/consumer_group_heartbeat.h"
-#include "common/kafka/messages/heartbeat.h"
-#include "common/kafka/messages/join_group.h"
-#include "common/kafka/messages/leave_group.h"
-#include "common/kafka/messages/sync_group.h"
+#include "common/data/kafka/messages/consumer_group_heartbeat.h"
+#include "common/data/kafka/messages/heartbeat.h"
+#include "common/data/kafka/messages/join_group.h"
+#include "common/data/kafka/messages/leave_group.h"
+#include "common/data/kafka/messages/sync_group.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::kafka {

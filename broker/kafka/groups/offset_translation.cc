@@ -10,8 +10,8 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/groups/group_errors.h"
 #include "broker/kafka/groups/group_strings.h"
-#include "common/error/error.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::kafka {
 namespace {

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/kafka/messages/offset_commit.h"
-#include "common/kafka/messages/offset_delete.h"
-#include "common/kafka/messages/offset_fetch.h"
+#include "common/data/kafka/messages/offset_commit.h"
+#include "common/data/kafka/messages/offset_delete.h"
+#include "common/data/kafka/messages/offset_fetch.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::kafka {

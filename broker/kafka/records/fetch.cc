@@ -8,10 +8,10 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/exchange/errors.h"
 #include "broker/kafka/records/leader_hints.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/record/batch_header.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_header.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::kafka {
 namespace {

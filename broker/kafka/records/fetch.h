@@ -2,8 +2,8 @@
 #define CONCLAVE_BROKER_KAFKA_RECORDS_FETCH_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/fetch.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/fetch.h"
 
 namespace conclave::kafka {
 

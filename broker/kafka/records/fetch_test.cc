@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/error/error.h"
-#include "common/kafka/messages/produce.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/kafka/messages/produce.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {

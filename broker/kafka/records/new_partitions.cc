@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::kafka {
 namespace {

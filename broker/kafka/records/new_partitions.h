@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_RECORDS_NEW_PARTITIONS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
+#include "common/base/executor/future.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::kafka {

@@ -7,9 +7,9 @@
 
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/exchange/errors.h"
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,10 +2,10 @@
 #define CONCLAVE_BROKER_KAFKA_RECORDS_OFFSETS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/delete_records.h"
-#include "common/kafka/messages/list_offsets.h"
-#include "common/kafka/messages/offset_for_leader_epoch.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/delete_records.h"
+#include "common/data/kafka/messages/list_offsets.h"
+#include "common/data/kafka/messages/offset_for_leader_epoch.h"
 
 namespace conclave::kafka {
 

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::kafka {
 namespace {

@@ -9,11 +9,11 @@
 #include "broker/kafka/records/new_partitions.h"
 #include "broker/kafka/transactions/producer_apis.h"
 #include "broker/kafka/transactions/transaction_errors.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {

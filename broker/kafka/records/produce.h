@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_RECORDS_PRODUCE_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/init_producer_id.h"
-#include "common/kafka/messages/produce.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/init_producer_id.h"
+#include "common/data/kafka/messages/produce.h"
 
 namespace conclave::kafka {
 

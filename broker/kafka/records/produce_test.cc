@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/error/error.h"
-#include "common/metadata/testing.h"
-#include "common/record/batch_builder.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/testing.h"
+#include "common/data/record/batch_builder.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::kafka {
 namespace {

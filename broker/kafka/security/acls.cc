@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "broker/kafka/exchange/conversions.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/rpc/security_methods.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/security_methods.h"
 
 namespace conclave::kafka {
 namespace {

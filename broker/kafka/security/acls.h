@@ -2,10 +2,10 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/create_acls.h"
-#include "common/kafka/messages/delete_acls.h"
-#include "common/kafka/messages/describe_acls.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/create_acls.h"
+#include "common/data/kafka/messages/delete_acls.h"
+#include "common/data/kafka/messages/describe_acls.h"
 
 namespace conclave::kafka {
 

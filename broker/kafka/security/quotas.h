@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_QUOTAS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/alter_client_quotas.h"
-#include "common/kafka/messages/describe_client_quotas.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/alter_client_quotas.h"
+#include "common/data/kafka/messages/describe_client_quotas.h"
 
 namespace conclave::kafka {
 

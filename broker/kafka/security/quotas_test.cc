@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/rpc/security_methods.h"
+#include "common/network/rpc/security_methods.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_SASL_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/sasl_authenticate.h"
-#include "common/kafka/messages/sasl_handshake.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/sasl_authenticate.h"
+#include "common/data/kafka/messages/sasl_handshake.h"
 
 namespace conclave::kafka {
 

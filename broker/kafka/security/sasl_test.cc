@@ -6,9 +6,9 @@
 #include <string>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/kafka/messages/metadata.h"
-#include "common/rpc/metadata_methods.h"
-#include "common/rpc/security_methods.h"
+#include "common/data/kafka/messages/metadata.h"
+#include "common/network/rpc/metadata_methods.h"
+#include "common/network/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
 
 namespace conclave::kafka {

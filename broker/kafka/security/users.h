@@ -2,9 +2,9 @@
 #define CONCLAVE_BROKER_KAFKA_SECURITY_USERS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/alter_user_scram_credentials.h"
-#include "common/kafka/messages/describe_user_scram_credentials.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/alter_user_scram_credentials.h"
+#include "common/data/kafka/messages/describe_user_scram_credentials.h"
 
 namespace conclave::kafka {
 

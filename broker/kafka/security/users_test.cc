@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/rpc/security_methods.h"
+#include "common/network/rpc/security_methods.h"
 
 namespace conclave::kafka {
 namespace {

@@ -16,14 +16,14 @@
 #include "broker/kafka/connection/kafka_server.h"
 #include "broker/kafka/served_apis.h"
 #include "broker/listener/advertised_addresses.h"
-#include "common/kafka/frame.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/server.h"
+#include "common/data/kafka/frame.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/server.h"
+#include "common/network/transport/transport.h"
 #include "common/security/access/node_gate.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
-#include "common/transport/transport.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::kafka {
 

@@ -14,8 +14,8 @@
 #include "broker/kafka/groups/call_each.h"
 #include "broker/kafka/groups/group_errors.h"
 #include "broker/kafka/groups/group_strings.h"
-#include "common/error/error.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 namespace {

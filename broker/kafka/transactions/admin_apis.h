@@ -2,11 +2,11 @@
 #define CONCLAVE_BROKER_KAFKA_TRANSACTIONS_ADMIN_APIS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/describe_producers.h"
-#include "common/kafka/messages/describe_transactions.h"
-#include "common/kafka/messages/list_transactions.h"
-#include "common/kafka/messages/write_txn_markers.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/describe_producers.h"
+#include "common/data/kafka/messages/describe_transactions.h"
+#include "common/data/kafka/messages/list_transactions.h"
+#include "common/data/kafka/messages/write_txn_markers.h"
 
 namespace conclave::kafka {
 

@@ -7,9 +7,9 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/groups/group_strings.h"
 #include "broker/kafka/transactions/transaction_errors.h"
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 namespace {

@@ -2,12 +2,12 @@
 #define CONCLAVE_BROKER_KAFKA_TRANSACTIONS_PRODUCER_APIS_H_
 
 #include "broker/kafka/exchange/exchange.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/add_offsets_to_txn.h"
-#include "common/kafka/messages/add_partitions_to_txn.h"
-#include "common/kafka/messages/end_txn.h"
-#include "common/kafka/messages/init_producer_id.h"
-#include "common/kafka/messages/txn_offset_commit.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/add_offsets_to_txn.h"
+#include "common/data/kafka/messages/add_partitions_to_txn.h"
+#include "common/data/kafka/messages/end_txn.h"
+#include "common/data/kafka/messages/init_producer_id.h"
+#include "common/data/kafka/messages/txn_offset_commit.h"
 
 namespace conclave::kafka {
 

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "broker/kafka/testing/kafka_testing.h"
-#include "common/error/error.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
 

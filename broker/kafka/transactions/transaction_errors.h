@@ -3,8 +3,8 @@
 
 #include <cstdint>
 
-#include "common/kafka/api_key.h"
-#include "common/kafka/error_code.h"
+#include "common/data/kafka/api_key.h"
+#include "common/data/kafka/error_code.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::kafka {

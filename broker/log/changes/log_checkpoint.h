@@ -8,7 +8,7 @@
 #include "broker/log/changes/log_durability.h"
 #include "broker/log/changes/log_files.h"
 #include "broker/log/derived/derived_state.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

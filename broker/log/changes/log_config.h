@@ -4,12 +4,12 @@
 #include <cstdint>
 #include <optional>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::log {
 
 // The topic settings that a log needs: when to start a new segment, and how long to keep records.
-// See common/config/topic_config.h.
+// See common/data/config/topic_config.h.
 struct LogConfig {
   int64_t segment_bytes = int64_t{1} << 30;
   Duration segment_age = Duration::Seconds(7 * 24 * 3600);

@@ -13,9 +13,9 @@
 #include "broker/journal/journal.h"
 #include "broker/log/changes/log_sync.h"
 #include "broker/log/segments/segment.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::log {
 

@@ -16,8 +16,8 @@
 #include "broker/log/segments/segment_swap.h"
 #include "broker/log/small_files/known_damage.h"
 #include "broker/log/small_files/sealed_json.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

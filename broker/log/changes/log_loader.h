@@ -13,8 +13,8 @@
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/segments/segment.h"
 #include "broker/log/small_files/compaction_state.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

@@ -9,7 +9,7 @@
 
 #include "broker/log/changes/log_loader.h"
 #include "broker/log/small_files/known_damage.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 

@@ -10,7 +10,7 @@
 #include "broker/log/changes/log_checkpoint.h"
 #include "broker/log/changes/log_durability.h"
 #include "broker/log/changes/log_files.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

@@ -1,6 +1,6 @@
 #include "broker/log/changes/log_sync.h"
 
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

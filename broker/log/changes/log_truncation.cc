@@ -7,8 +7,8 @@
 
 #include "broker/log/changes/log_loader.h"
 #include "broker/log/changes/segment_replacement.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 

@@ -9,8 +9,8 @@
 #include "broker/log/changes/log_durability.h"
 #include "broker/log/changes/log_files.h"
 #include "broker/log/derived/producer_state.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::log {
 

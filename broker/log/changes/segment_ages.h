@@ -5,8 +5,8 @@
 
 #include "broker/log/changes/log_files.h"
 #include "broker/log/segments/closed_segment.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::log {
 

@@ -4,8 +4,8 @@
 
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment_swap.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 

@@ -8,8 +8,8 @@
 #include "absl/status/status.h"
 #include "broker/log/changes/log_files.h"
 #include "broker/log/segments/segment.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

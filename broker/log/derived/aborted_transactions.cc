@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <iterator>
 
-#include "common/record/batch_filter.h"
+#include "common/data/record/batch_filter.h"
 
 namespace conclave::log {
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "common/buffer/buffer.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

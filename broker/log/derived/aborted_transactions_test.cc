@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "common/record/batch_builder.h"
-#include "common/record/batch_check.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::log {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "broker/log/derived/producer_json.h"
 #include "broker/log/small_files/sealed_json.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

@@ -10,9 +10,9 @@
 #include "broker/log/derived/epoch_cache.h"
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/derived/transaction_index.h"
-#include "common/fs/file_system.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/record/transaction_marker.h"
+#include "common/base/error/error.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::log {
 namespace {

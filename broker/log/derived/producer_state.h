@@ -9,8 +9,8 @@
 
 #include "absl/status/status.h"
 #include "broker/log/derived/transaction_index.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/record/batch_builder.h"
-#include "common/record/transaction_marker.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::log {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/record/transaction_marker.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::log {
 namespace {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "broker/log/derived/aborted_transactions.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

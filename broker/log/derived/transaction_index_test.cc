@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "common/record/transaction_marker.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::log {
 namespace {

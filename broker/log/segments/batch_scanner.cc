@@ -5,9 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::log {
 namespace {

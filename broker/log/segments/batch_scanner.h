@@ -7,8 +7,8 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/record/batch_header.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <memory>
 
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::log {
 

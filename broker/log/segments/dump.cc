@@ -11,13 +11,13 @@
 #include "broker/log/segments/batch_scanner.h"
 #include "broker/log/segments/segment.h"
 #include "broker/log/segments/segment_index.h"
-#include "common/buffer/buffer.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_header.h"
-#include "common/record/batch_reader.h"
-#include "common/record/record_view.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::log {
 namespace {

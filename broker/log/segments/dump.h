@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 // Writes the files of a log as JSON, one object per line, for operators and tools. Files are only
 // read. The log may be in use; its last batch may then be incomplete.

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/buffer/buffer.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::log {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 namespace {

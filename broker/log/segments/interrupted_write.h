@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::log {
 

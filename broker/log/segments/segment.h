@@ -17,11 +17,11 @@
 #include "broker/log/segments/index_file.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment_view.h"
-#include "common/buffer/buffer.h"
-#include "common/fs/file_system.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

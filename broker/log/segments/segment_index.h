@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/record/batch_header.h"
+#include "common/data/record/batch_header.h"
 
 // The entries of the two index files of a segment, in Kafka's format. Numbers are big-endian.
 namespace conclave::log {

@@ -6,7 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "broker/log/segments/segment.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

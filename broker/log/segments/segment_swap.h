@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 // Functions that replace consecutive segments of a log by one compacted segment. After a crash at
 // any step, the log has either all of the old segments or only the new one. They block on disk I/O

@@ -9,11 +9,11 @@
 #include "absl/strings/str_format.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment_index.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_reader.h"
-#include "common/record/record_view.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::log {
 namespace {

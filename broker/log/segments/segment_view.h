@@ -13,10 +13,10 @@
 #include "absl/status/statusor.h"
 #include "broker/log/segments/batch_scanner.h"
 #include "broker/log/segments/index_view.h"
-#include "common/buffer/buffer.h"
-#include "common/fs/file_system.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log {
 

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::log {
 

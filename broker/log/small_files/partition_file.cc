@@ -5,8 +5,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "broker/log/small_files/sealed_json.h"
-#include "common/buffer/buffer.h"
-#include "common/error/status_macros.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

@@ -4,9 +4,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "common/bytes/crc32c.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/crc32c.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::log {
 namespace {

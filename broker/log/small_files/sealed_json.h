@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 // The format of the small files in a data directory: a JSON object with the additional fields
 // "version" and "crc32c". The checksum is written as eight hex digits. It covers the compact form

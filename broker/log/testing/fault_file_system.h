@@ -12,9 +12,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 
 namespace conclave::log {
 

@@ -10,9 +10,9 @@
 #include "broker/log/partition_log.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/random/random.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::log_testing {
 

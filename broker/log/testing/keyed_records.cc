@@ -5,8 +5,8 @@
 #include <sstream>
 #include <string_view>
 
-#include "common/record/batch_builder.h"
-#include "common/record/batch_filter.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_filter.h"
 
 namespace conclave::log_testing {
 namespace {

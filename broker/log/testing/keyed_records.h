@@ -6,7 +6,7 @@
 
 #include "broker/log/partition_log.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/buffer/buffer.h"
+#include "common/base/buffer/buffer.h"
 
 // Helpers for the tests of compaction. They write records as text: "a=1" has the key a and the
 // value 1, "a" is a tombstone, and "=1" has no key. Spaces separate the records.

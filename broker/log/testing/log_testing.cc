@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "broker/log/segments/segment.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_check.h"
-#include "common/record/record_view.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::log_testing {
 

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "broker/log/partition_log.h"
-#include "common/buffer/buffer.h"
-#include "common/fs/file_system.h"
-#include "common/record/batch_header.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
 
 // Helpers for the tests of the log.
 namespace conclave::log_testing {

@@ -10,10 +10,10 @@
 #include "broker/log/partition_log.h"
 #include "broker/log/small_files/boot_file.h"
 #include "broker/log/small_files/clean_stop.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/identity/identity.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/identity/identity.h"
+#include "common/data/snapshot/snapshot_directory.h"
 
 namespace conclave::broker {
 namespace {

@@ -17,10 +17,10 @@
 #include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/partition_list.h"
 #include "broker/partition/disk/shared_checkpoint.h"
-#include "common/executor/mutex.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "broker/log/partition_log.h"
-#include "common/error/error.h"
-#include "common/fs/sim_file_system.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
 
 namespace conclave::broker {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
-#include "common/executor/mutex.h"
-#include "common/types/time.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
+#include "common/base/executor/executor.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::broker {
 

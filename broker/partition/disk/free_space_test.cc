@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "common/error/error.h"
-#include "common/fs/sim_file_system.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/sim_file_system.h"
 
 namespace conclave::broker {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "absl/base/thread_annotations.h"
 #include "broker/partition/disk/sync_job.h"
-#include "common/executor/cond_var.h"
-#include "common/executor/mutex.h"
+#include "common/base/executor/cond_var.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::broker {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "broker/log/small_files/sealed_json.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 namespace {

@@ -11,9 +11,9 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "broker/log/small_files/partition_file.h"
-#include "common/executor/mutex.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

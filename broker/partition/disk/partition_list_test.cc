@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "common/fs/sim_file_system.h"
-#include "common/random/random.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/random/random.h"
 
 namespace conclave::broker {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

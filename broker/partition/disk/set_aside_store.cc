@@ -10,8 +10,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "broker/log/segments/segment.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 

@@ -14,9 +14,9 @@
 #include "broker/log/changes/file_change.h"
 #include "broker/log/partition_log.h"
 #include "broker/partition/disk/replica_report.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

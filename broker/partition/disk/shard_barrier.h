@@ -6,7 +6,7 @@
 #include <functional>
 #include <vector>
 
-#include "common/executor/mutex.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::broker {
 

@@ -3,7 +3,7 @@
 #include <map>
 #include <utility>
 
-#include "common/metadata/shard_scope.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 

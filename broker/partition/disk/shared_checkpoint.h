@@ -7,8 +7,8 @@
 
 #include "absl/status/status.h"
 #include "broker/log/small_files/offset_checkpoint.h"
-#include "common/executor/mutex.h"
-#include "common/fs/file_system.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::broker {
 

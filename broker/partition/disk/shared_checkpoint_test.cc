@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "common/fs/sim_file_system.h"
-#include "common/metadata/shard_scope.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/status/status.h"
 #include "broker/log/changes/log_sync.h"
 #include "broker/partition/disk/sync_runner.h"
-#include "common/executor/executor.h"
+#include "common/base/executor/executor.h"
 
 namespace conclave::broker {
 

@@ -13,8 +13,8 @@
 #include "broker/partition/disk/journal_thread.h"
 #include "broker/partition/disk/sync_job.h"
 #include "broker/partition/disk/sync_runner.h"
-#include "common/executor/cond_var.h"
-#include "common/executor/mutex.h"
+#include "common/base/executor/cond_var.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::broker {
 

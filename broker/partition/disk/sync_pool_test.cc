@@ -14,10 +14,10 @@
 
 #include "broker/log/partition_log.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/executor/thread_executor.h"
-#include "common/fs/posix_file_system.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/base/fs/posix_file_system.h"
 
 namespace conclave::broker {
 namespace {

@@ -4,7 +4,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "broker/log/changes/log_sync.h"
-#include "common/executor/executor.h"
+#include "common/base/executor/executor.h"
 
 namespace conclave::broker {
 

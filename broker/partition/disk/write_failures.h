@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "common/metadata/partition.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

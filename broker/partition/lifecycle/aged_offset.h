@@ -4,8 +4,8 @@
 #include <deque>
 #include <utility>
 
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

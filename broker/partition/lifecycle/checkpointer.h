@@ -14,7 +14,7 @@
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
-#include "common/executor/executor.h"
+#include "common/base/executor/executor.h"
 
 namespace conclave::broker {
 

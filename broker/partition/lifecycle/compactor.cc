@@ -9,8 +9,8 @@
 #include "broker/compaction/compaction_pass.h"
 #include "broker/compaction/compaction_plan.h"
 #include "broker/log/segments/log_damage.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 namespace {

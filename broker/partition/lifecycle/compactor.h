@@ -18,9 +18,9 @@
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica/replica_changes.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

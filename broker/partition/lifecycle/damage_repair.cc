@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/log/segments/log_damage.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

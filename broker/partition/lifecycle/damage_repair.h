@@ -16,10 +16,10 @@
 #include "broker/partition/lifecycle/partition_remover.h"
 #include "broker/partition/lifecycle/replica_opener.h"
 #include "broker/partition/replica/partition_states.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/image.h"
-#include "common/metadata/shard_scope.h"
-#include "common/types/ids.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 

@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "broker/partition/disk/data_directory.h"
-#include "common/executor/mutex.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::broker {
 

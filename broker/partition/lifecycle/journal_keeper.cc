@@ -4,7 +4,7 @@
 
 #include <limits>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 namespace {

@@ -11,10 +11,10 @@
 #include "broker/partition/lifecycle/log_remover.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
-#include "common/metadata/shard_scope.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 

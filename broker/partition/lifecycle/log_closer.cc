@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/executor/future_group.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/executor/future_group.h"
 
 namespace conclave::broker {
 namespace {

@@ -12,8 +12,8 @@
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/lifecycle/checkpointer.h"
 #include "broker/partition/replica/partition_states.h"
-#include "common/executor/executor.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

@@ -10,8 +10,8 @@
 #include "absl/strings/match.h"
 #include "broker/partition/lifecycle/checkpointer.h"
 #include "broker/partition/testing/partition_world.h"
-#include "common/error/error.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
 
 namespace conclave::broker {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 namespace {

@@ -16,9 +16,9 @@
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/disk/sync_runner.h"
-#include "common/executor/executor.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/partition.h"
+#include "common/base/executor/executor.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

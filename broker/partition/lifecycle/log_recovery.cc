@@ -7,8 +7,8 @@
 #include "absl/strings/str_format.h"
 #include "broker/journal/kept_records.h"
 #include "broker/log/segments/log_damage.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 namespace {

@@ -19,9 +19,9 @@
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/lifecycle/replica_opener.h"
-#include "common/executor/executor.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/shard_scope.h"
+#include "common/base/executor/executor.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 

@@ -14,9 +14,9 @@
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/run_state.h"
-#include "common/executor/executor.h"
-#include "common/metadata/shard_scope.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/shard_scope.h"
 
 namespace conclave::broker {
 

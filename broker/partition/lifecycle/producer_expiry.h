@@ -12,7 +12,7 @@
 
 #include "broker/partition/lifecycle/aged_offset.h"
 #include "broker/partition/replica/partition_states.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

@@ -18,9 +18,9 @@
 #include "broker/partition/disk/write_failures.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
-#include "common/clock/clock.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/clock/clock.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 

@@ -12,7 +12,7 @@
 #include "broker/partition/reads/file_read.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/replica.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

@@ -6,7 +6,7 @@
 
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/partition/testing/partition_world.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

@@ -12,8 +12,8 @@
 
 #include "absl/functional/any_invocable.h"
 #include "broker/partition/reads/fair_queue.h"
-#include "common/executor/executor.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/partition/replica/replica.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::broker {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/partition/testing/partition_world.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 namespace {

@@ -15,7 +15,7 @@
 #include "broker/log/small_files/partition_file.h"
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/replica.h"
-#include "common/metadata/partition.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

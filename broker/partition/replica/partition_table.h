@@ -7,7 +7,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/hash/hash.h"
-#include "common/metadata/partition.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

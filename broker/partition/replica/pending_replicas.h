@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "broker/partition/replica/replica.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
+#include "common/base/executor/executor.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -10,9 +10,9 @@
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/partition_log.h"
 #include "broker/partition/disk/set_aside_store.h"
-#include "common/error/error.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

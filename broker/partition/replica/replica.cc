@@ -7,10 +7,10 @@
 #include "absl/strings/str_cat.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/partition/replica/remembered_producers.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/topic_name.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::broker {
 namespace {

@@ -31,10 +31,10 @@
 #include "broker/partition/replica/waiting_appends.h"
 #include "broker/replication/follower_replica.h"
 #include "broker/replication/leader_replica.h"
-#include "common/clock/clock.h"
-#include "common/config/topic_config.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/clock/clock.h"
+#include "common/base/types/ids.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -9,8 +9,8 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "broker/replication/leader_replica.h"
-#include "common/types/ids.h"
-#include "common/types/strong_int.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
 
 namespace conclave::broker {
 

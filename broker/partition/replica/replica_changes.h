@@ -15,7 +15,7 @@
 #include "broker/partition/disk/run_state.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
-#include "common/clock/clock.h"
+#include "common/base/clock/clock.h"
 
 namespace conclave::broker {
 

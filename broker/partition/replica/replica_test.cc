@@ -8,8 +8,8 @@
 
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_scheduler.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::broker {
 namespace {

@@ -5,7 +5,7 @@
 #include <map>
 #include <vector>
 
-#include "common/metadata/partition.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

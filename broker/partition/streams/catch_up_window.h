@@ -7,8 +7,8 @@
 #include <map>
 #include <vector>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

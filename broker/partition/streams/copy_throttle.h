@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "common/metadata/partition.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -11,8 +11,8 @@
 #include "absl/status/status.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/replication/follower_replica.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "broker/partition/testing/partition_world.h"
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::broker {
 

@@ -14,8 +14,8 @@
 #include "broker/partition/reads/batch_source.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/replica.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -6,10 +6,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/partition/replica/remembered_producers.h"
-#include "common/buffer/buffer.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_filter.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_filter.h"
 
 namespace conclave::broker {
 

@@ -19,11 +19,11 @@
 #include "broker/partition/streams/move_limits.h"
 #include "broker/partition/streams/send_scheduler.h"
 #include "broker/replication/leader_replica.h"
-#include "common/executor/executor.h"
-#include "common/metadata/image.h"
-#include "common/rpc/replication_payloads.h"
-#include "common/rpc/server.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/replication_payloads.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/replication.pb.h"
 
 namespace conclave::broker {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/config/topic_config.h"
+#include "common/data/config/topic_config.h"
 
 namespace conclave::broker {
 

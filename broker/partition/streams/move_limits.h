@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::broker {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/metadata/testing.h"
+#include "common/data/metadata/testing.h"
 
 namespace conclave::broker {
 

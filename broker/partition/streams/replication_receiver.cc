@@ -12,10 +12,10 @@
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/streams/follower_appends.h"
 #include "broker/partition/streams/replication_sender.h"
-#include "common/buffer/buffer.h"
-#include "common/error/error.h"
-#include "common/rpc/reconnecting_stream.h"
-#include "common/rpc/replication_payloads.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/reconnecting_stream.h"
+#include "common/network/rpc/replication_payloads.h"
 
 namespace conclave::broker {
 namespace {

@@ -11,11 +11,11 @@
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
-#include "common/random/random.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::broker {
 

@@ -10,9 +10,9 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/streams/follower_stream.h"
-#include "common/executor/executor.h"
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::broker {
 

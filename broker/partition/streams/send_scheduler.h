@@ -8,9 +8,9 @@
 
 #include "broker/partition/replica/partition_table.h"
 #include "broker/replication/types.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

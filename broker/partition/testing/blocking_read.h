@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/partition/replica/replica.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 

@@ -19,12 +19,12 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica_changes.h"
 #include "broker/partition/testing/executor_syncs.h"
-#include "common/config/topic_config.h"
-#include "common/fs/sim_file_system.h"
-#include "common/metadata/testing.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/testing.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::broker {
 

@@ -5,11 +5,11 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_check.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::broker {
 

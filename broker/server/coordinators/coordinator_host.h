@@ -18,9 +18,9 @@
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/replayer.h"
-#include "common/executor/executor.h"
-#include "common/executor/lifetime.h"
-#include "common/feature/release.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/data/feature/release.h"
 
 namespace conclave::broker {
 

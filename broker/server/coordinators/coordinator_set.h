@@ -13,8 +13,8 @@
 #include "broker/server/coordinators/coordinator_host.h"
 #include "broker/server/coordinators/coordinator_topic.h"
 #include "broker/server/coordinators/replayer.h"
-#include "common/error/status_macros.h"
-#include "common/executor/executor.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/executor/executor.h"
 
 namespace conclave::broker {
 

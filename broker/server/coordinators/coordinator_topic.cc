@@ -6,11 +6,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/coordinator/key_partition.h"
-#include "common/config/replication_factor.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/rpc/controller_methods.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/replication_factor.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/network/rpc/controller_methods.h"
 
 namespace conclave::broker {
 namespace {

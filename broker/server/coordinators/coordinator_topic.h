@@ -8,9 +8,9 @@
 #include "absl/status/statusor.h"
 #include "broker/coordinator/coordinator_errors.h"
 #include "broker/partition/replica_set.h"
-#include "common/executor/executor.h"
-#include "common/metadata/image.h"
-#include "common/rpc/failover_caller.h"
+#include "common/base/executor/executor.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/failover_caller.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::broker {

@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/coordinator/key_partition.h"
-#include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/record/transaction_marker.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/record/transaction_marker.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 namespace {

@@ -9,11 +9,11 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/metadata/image.h"
-#include "common/rpc/client.h"
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/client.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_reader.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_reader.h"
 
 namespace conclave::broker {
 namespace {

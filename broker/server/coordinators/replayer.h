@@ -13,10 +13,10 @@
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/replica.h"
-#include "common/buffer/buffer.h"
-#include "common/executor/executor.h"
-#include "common/executor/lifetime.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

@@ -9,7 +9,7 @@
 #include "broker/group/runtime_types.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/partition/testing/partition_world.h"
-#include "common/record/batch_builder.h"
+#include "common/data/record/batch_builder.h"
 
 namespace conclave::broker {
 namespace {

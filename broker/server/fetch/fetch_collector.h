@@ -16,8 +16,8 @@
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_cursor.h"
-#include "common/executor/executor.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

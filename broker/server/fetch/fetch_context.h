@@ -12,7 +12,7 @@
 #include "broker/partition/replica/replica.h"
 #include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/services/partition_lookup.h"
-#include "common/executor/executor.h"
+#include "common/base/executor/executor.h"
 
 namespace conclave::broker {
 

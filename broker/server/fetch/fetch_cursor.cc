@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/services/request_limits.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 

@@ -16,7 +16,7 @@
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/fetch/partition_read.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

@@ -8,9 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/request_limits.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

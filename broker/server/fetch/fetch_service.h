@@ -16,8 +16,8 @@
 #include "broker/server/fetch/offset_listing.h"
 #include "broker/server/fetch/replica_selector.h"
 #include "broker/server/fetch/waiting_fetch.h"
-#include "common/executor/executor.h"
-#include "common/rpc/server.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

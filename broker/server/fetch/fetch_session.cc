@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/services/request_limits.h"
-#include "common/budget/request_weight.h"
-#include "common/error/error.h"
+#include "common/base/budget/request_weight.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

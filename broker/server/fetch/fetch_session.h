@@ -15,9 +15,9 @@
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_wait.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/server_stream.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/server_stream.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "broker/server/fetch/fetch_testing.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_filter.h"
-#include "common/record/transaction_marker.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_filter.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::broker {
 namespace {

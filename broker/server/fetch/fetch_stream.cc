@@ -1,7 +1,7 @@
 #include "broker/server/fetch/fetch_stream.h"
 
 #include "broker/server/services/request_limits.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

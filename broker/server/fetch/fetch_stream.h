@@ -9,9 +9,9 @@
 #include "absl/status/status.h"
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/server_stream.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/server_stream.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

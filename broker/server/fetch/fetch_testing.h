@@ -10,8 +10,8 @@
 #include "broker/partition/reads/read_budget.h"
 #include "broker/partition/testing/partition_world.h"
 #include "broker/server/fetch/fetch_context.h"
-#include "common/error/error.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

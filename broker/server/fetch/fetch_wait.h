@@ -7,11 +7,11 @@
 #include <optional>
 
 #include "broker/server/fetch/fetch_collector.h"
-#include "common/executor/executor.h"
-#include "common/executor/lifetime.h"
-#include "common/rpc/joint_wait.h"
-#include "common/rpc/request_context.h"
-#include "common/types/time.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/joint_wait.h"
+#include "common/network/rpc/request_context.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

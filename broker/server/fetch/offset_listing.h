@@ -11,8 +11,8 @@
 #include "broker/partition/reads/file_read.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/server/fetch/fetch_context.h"
-#include "common/rpc/request_context.h"
-#include "common/rpc/responder.h"
+#include "common/network/rpc/request_context.h"
+#include "common/network/rpc/responder.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
-#include "common/record/batch_reader.h"
-#include "common/record/record_conversion.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/batch_reader.h"
+#include "common/data/record/record_conversion.h"
 
 namespace conclave::broker {
 

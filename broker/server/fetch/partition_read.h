@@ -10,8 +10,8 @@
 #include "absl/status/status.h"
 #include "broker/log/derived/aborted_transactions.h"
 #include "broker/log/log_reader.h"
-#include "common/buffer/buffer.h"
-#include "common/types/ids.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

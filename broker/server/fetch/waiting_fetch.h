@@ -7,9 +7,9 @@
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_wait.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/request_context.h"
-#include "common/rpc/responder.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/request_context.h"
+#include "common/network/rpc/responder.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

@@ -3,8 +3,8 @@
 #include <string_view>
 
 #include "broker/group/names.h"
-#include "common/bytes/utf8.h"
-#include "common/config/ip_address.h"
+#include "common/base/bytes/utf8.h"
+#include "common/data/config/ip_address.h"
 
 namespace conclave::broker {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/rpc/request_context.h"
+#include "common/network/rpc/request_context.h"
 
 namespace conclave::broker {
 

@@ -4,7 +4,7 @@
 #include <variant>
 #include <vector>
 
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::broker {
 

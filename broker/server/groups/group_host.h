@@ -13,7 +13,7 @@
 #include "broker/server/coordinators/coordinator_host.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/groups/member_memory.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace conclave::broker {
 

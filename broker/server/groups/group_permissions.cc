@@ -2,8 +2,8 @@
 
 #include <optional>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "common/security/access/denied_items.h"
 #include "common/security/access/topic_permission.h"
 

@@ -8,8 +8,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/rpc/permissions.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/permissions.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::broker {

@@ -11,11 +11,11 @@
 #include "broker/server/groups/client_names.h"
 #include "broker/server/groups/group_permissions.h"
 #include "broker/server/services/partition_lookup.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/executor/future_group.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/executor/future_group.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 namespace {

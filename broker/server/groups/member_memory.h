@@ -12,8 +12,8 @@
 #include "absl/status/status.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/image.h"
-#include "common/budget/fair_budget.h"
-#include "common/types/time.h"
+#include "common/base/budget/fair_budget.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::broker {

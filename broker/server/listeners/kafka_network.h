@@ -9,12 +9,12 @@
 #include "absl/status/statusor.h"
 #include "broker/kafka/connection/kafka_server.h"
 #include "broker/kafka/exchange/environment.h"
-#include "common/config/broker_config.h"
-#include "common/config/endpoint.h"
-#include "common/executor/executor.h"
-#include "common/metrics/metric_samples.h"
-#include "common/tcp/frame_server.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/config/endpoint.h"
+#include "common/network/tcp/frame_server.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::broker {
 

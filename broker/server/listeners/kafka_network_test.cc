@@ -10,9 +10,9 @@
 #include <future>
 #include <optional>
 
-#include "common/clock/system_clock.h"
-#include "common/executor/thread_executor.h"
-#include "common/process/file_descriptor.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/base/process/file_descriptor.h"
 #include "common/testing/allow_all_gate.h"
 
 namespace conclave::broker {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <utility>
 
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::broker {
 

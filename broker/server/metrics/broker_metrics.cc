@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "broker/partition/replica/replica.h"
-#include "common/error/error.h"
-#include "common/metrics/node_metrics.h"
+#include "common/base/error/error.h"
+#include "common/node/monitoring/node_metrics.h"
 
 namespace conclave::broker {
 namespace {

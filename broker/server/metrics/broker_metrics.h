@@ -8,9 +8,9 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/fetch/replica_selector.h"
 #include "broker/server/metrics/topic_series.h"
-#include "common/executor/executor.h"
-#include "common/metrics/metric_samples.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

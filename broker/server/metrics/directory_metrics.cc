@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
-#include "common/metrics/node_metrics.h"
+#include "common/node/monitoring/node_metrics.h"
 
 namespace conclave::broker {
 namespace {

@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "common/clock/clock.h"
-#include "common/metrics/metric_samples.h"
+#include "common/base/clock/clock.h"
+#include "common/base/metrics/metric_samples.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {

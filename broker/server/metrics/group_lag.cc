@@ -13,9 +13,9 @@
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/metrics/group_ranking.h"
 #include "broker/server/metrics/topic_lag.h"
-#include "common/executor/future_group.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/executor/future_group.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 namespace {

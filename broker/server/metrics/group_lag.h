@@ -7,9 +7,9 @@
 
 #include "broker/group/image.h"
 #include "broker/partition/replica_set.h"
-#include "common/executor/executor.h"
-#include "common/metrics/metric_samples.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::broker {
 

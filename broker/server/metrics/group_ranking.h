@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "broker/group/image.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "broker/partition/replica_set.h"
-#include "common/executor/executor.h"
-#include "common/metrics/metric_samples.h"
+#include "common/base/executor/executor.h"
+#include "common/base/metrics/metric_samples.h"
 
 namespace conclave::broker {
 

@@ -7,8 +7,8 @@
 
 #include "broker/server/metrics/topic_series.h"
 #include "broker/server/shards/shard_set.h"
-#include "common/metrics/metric_samples.h"
-#include "common/transport/transport.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::broker {
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "broker/server/shards/shard.h"
-#include "common/metrics/metric_samples.h"
+#include "common/base/metrics/metric_samples.h"
 
 namespace conclave::broker {
 

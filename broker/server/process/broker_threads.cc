@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/partition/disk/free_space.h"
 #include "broker/server/metrics/directory_metrics.h"
-#include "common/process/cpu_count.h"
+#include "common/base/process/cpu_count.h"
 
 namespace conclave::broker {
 namespace {

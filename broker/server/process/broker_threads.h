@@ -9,9 +9,9 @@
 #include "broker/server/process/directory_claims.h"
 #include "broker/server/process/thread_plan.h"
 #include "broker/server/shards/shard_set.h"
-#include "common/clock/clock.h"
-#include "common/executor/thread_executor.h"
-#include "common/metrics/metric_samples.h"
+#include "common/base/clock/clock.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/base/metrics/metric_samples.h"
 
 namespace conclave::broker {
 

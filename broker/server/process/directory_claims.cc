@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/identity/stored_level.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/identity/stored_level.h"
 
 namespace conclave::broker {
 namespace {

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/config/broker_config.h"
-#include "common/fs/posix_file_system.h"
-#include "common/identity/identity.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/identity/identity.h"
 
 namespace conclave::broker {
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "common/config/broker_config.h"
+#include "common/data/config/broker_config.h"
 
 namespace conclave::broker {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/server/services/request_limits.h"
-#include "common/record/batch_header.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::broker {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "common/buffer/payload.h"
+#include "common/base/buffer/payload.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::broker {

@@ -4,7 +4,7 @@
 
 #include "broker/server/routing/fetch_limits.h"
 #include "broker/server/routing/request_items.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

@@ -10,7 +10,7 @@
 #include "broker/server/routing/routed_stream.h"
 #include "broker/server/routing/session_routes.h"
 #include "broker/server/routing/shard_stream.h"
-#include "common/rpc/joint_wait.h"
+#include "common/network/rpc/joint_wait.h"
 
 namespace conclave::broker {
 

@@ -8,7 +8,7 @@
 
 #include "broker/server/routing/routed_stream.h"
 #include "broker/server/routing/shard_stream.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

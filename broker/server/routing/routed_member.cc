@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/rpc/group_methods.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::broker {
 

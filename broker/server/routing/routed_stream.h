@@ -7,7 +7,7 @@
 
 #include "broker/server/routing/shard_caller.h"
 #include "broker/server/routing/shard_finder.h"
-#include "common/rpc/server_stream.h"
+#include "common/network/rpc/server_stream.h"
 
 namespace conclave::broker {
 

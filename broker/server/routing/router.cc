@@ -11,11 +11,11 @@
 #include "broker/server/routing/routed_member.h"
 #include "broker/server/routing/split_request.h"
 #include "broker/server/services/request_limits.h"
-#include "common/error/error.h"
-#include "common/executor/future_group.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/joint_wait.h"
-#include "common/rpc/routes.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/future_group.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/joint_wait.h"
+#include "common/network/rpc/routes.h"
 
 namespace conclave::broker {
 

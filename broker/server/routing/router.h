@@ -12,9 +12,9 @@
 #include "broker/server/routing/shard_caller.h"
 #include "broker/server/routing/shard_finder.h"
 #include "broker/server/services/produce_service.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/server.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave::broker {
 

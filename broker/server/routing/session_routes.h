@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/server/routing/shard_finder.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
 

@@ -1,6 +1,6 @@
 #include "broker/server/routing/shard_caller.h"
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

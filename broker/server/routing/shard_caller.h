@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/rpc/server.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave::broker {
 

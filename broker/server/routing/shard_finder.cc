@@ -1,10 +1,10 @@
 #include "broker/server/routing/shard_finder.h"
 
 #include "broker/coordinator/key_partition.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/metadata/shard_scope.h"
-#include "common/metadata/topic_name.h"
-#include "common/record/transaction_marker.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/shard_scope.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::broker {
 

@@ -5,7 +5,7 @@
 
 #include "broker/server/routing/shard_caller.h"
 #include "broker/server/services/partition_lookup.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::broker {
 

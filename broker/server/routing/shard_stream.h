@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "broker/server/routing/shard_caller.h"
-#include "common/rpc/local_stream.h"
+#include "common/network/rpc/local_stream.h"
 
 namespace conclave::broker {
 

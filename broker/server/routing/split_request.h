@@ -10,8 +10,8 @@
 #include "broker/server/routing/request_items.h"
 #include "broker/server/routing/shard_caller.h"
 #include "broker/server/routing/shard_finder.h"
-#include "common/error/error.h"
-#include "common/executor/future_group.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/future_group.h"
 
 namespace conclave::broker {
 

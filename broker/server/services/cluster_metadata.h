@@ -4,8 +4,8 @@
 #include <set>
 #include <string_view>
 
-#include "common/metadata/image.h"
-#include "common/metadata/partition.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/metadata.pb.h"
 
 namespace conclave::broker {

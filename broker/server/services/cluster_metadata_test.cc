@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/metadata/testing.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/testing.h"
 
 namespace conclave::broker {
 namespace {

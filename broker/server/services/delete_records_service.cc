@@ -9,12 +9,12 @@
 #include "absl/strings/str_cat.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/request_limits.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/image.h"
-#include "common/metadata/topic_name.h"
-#include "common/rpc/admin_methods.h"
-#include "common/types/time.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/network/rpc/admin_methods.h"
 
 namespace conclave::broker {
 namespace {

@@ -6,9 +6,9 @@
 #include "absl/status/statusor.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
-#include "common/executor/executor.h"
-#include "common/rpc/server.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::broker {

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "common/security/access/denied_items.h"
 #include "common/security/access/topic_permission.h"
 

@@ -1,8 +1,8 @@
 #ifndef CONCLAVE_BROKER_SERVER_SERVICES_METADATA_PERMISSIONS_H_
 #define CONCLAVE_BROKER_SERVER_SERVICES_METADATA_PERMISSIONS_H_
 
-#include "common/metadata/image.h"
-#include "common/rpc/permissions.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/permissions.h"
 #include "conclave/v1/metadata.pb.h"
 
 namespace conclave::broker {

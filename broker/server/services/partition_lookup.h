@@ -9,9 +9,9 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
-#include "common/metadata/image.h"
-#include "common/rpc/permissions.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/permissions.h"
 
 namespace conclave::broker {
 

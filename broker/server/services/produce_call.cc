@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/topic_name.h"
-#include "common/record/record_conversion.h"
-#include "common/record/refused_records.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/data/record/record_conversion.h"
+#include "common/data/record/refused_records.h"
 
 namespace conclave::broker {
 

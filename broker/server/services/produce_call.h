@@ -15,11 +15,11 @@
 #include "broker/partition/replica/replica.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/verification_queue.h"
-#include "common/buffer/buffer.h"
-#include "common/executor/executor.h"
-#include "common/record/batch_check.h"
-#include "common/rpc/permissions.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/executor.h"
+#include "common/data/record/batch_check.h"
+#include "common/network/rpc/permissions.h"
+#include "common/network/rpc/produce_payloads.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::broker {

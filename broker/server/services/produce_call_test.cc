@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "broker/partition/testing/partition_world.h"
-#include "common/error/error.h"
-#include "common/rpc/allow_all_guard.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/allow_all_guard.h"
 
 namespace conclave::broker {
 

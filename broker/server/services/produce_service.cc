@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "broker/server/services/partition_lookup.h"
-#include "common/budget/request_weight.h"
-#include "common/rpc/request_account.h"
+#include "common/base/budget/request_weight.h"
+#include "common/network/rpc/request_account.h"
 
 namespace conclave::broker {
 

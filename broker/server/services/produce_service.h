@@ -9,10 +9,10 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/services/produce_call.h"
 #include "broker/server/services/produce_stream.h"
-#include "common/budget/fair_budget.h"
-#include "common/executor/executor.h"
-#include "common/rpc/produce_payloads.h"
-#include "common/rpc/server.h"
+#include "common/base/budget/fair_budget.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/produce_payloads.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::broker {

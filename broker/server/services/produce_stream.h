@@ -10,9 +10,9 @@
 
 #include "absl/status/status.h"
 #include "broker/server/services/produce_call.h"
-#include "common/executor/lifetime.h"
-#include "common/rpc/produce_payloads.h"
-#include "common/rpc/server.h"
+#include "common/base/executor/lifetime.h"
+#include "common/network/rpc/produce_payloads.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::broker {

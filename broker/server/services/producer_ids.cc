@@ -3,10 +3,10 @@
 #include <limits>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/record/transaction_marker.h"
-#include "common/rpc/controller_methods.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/record/transaction_marker.h"
+#include "common/network/rpc/controller_methods.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::broker {
 namespace {

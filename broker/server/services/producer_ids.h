@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/responder.h"
-#include "common/rpc/server.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/responder.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/produce.pb.h"
 

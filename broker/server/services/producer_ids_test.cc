@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "broker/server/testing/fake_controller.h"
-#include "common/error/error.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
-#include "common/transport/memory_transport.h"
+#include "common/base/error/error.h"
+#include "common/network/transport/memory_transport.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::broker {
 namespace {

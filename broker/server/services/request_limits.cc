@@ -1,7 +1,7 @@
 #include "broker/server/services/request_limits.h"
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 
 #include "absl/status/status.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {

@@ -2,9 +2,9 @@
 
 #include <glog/logging.h>
 
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/metadata/topic_name.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/topic_name.h"
 
 namespace conclave::broker {
 

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "common/rpc/request_context.h"
+#include "common/network/rpc/request_context.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/metadata.pb.h"
 

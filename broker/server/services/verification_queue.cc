@@ -1,6 +1,6 @@
 #include "broker/server/services/verification_queue.h"
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::broker {
 namespace {

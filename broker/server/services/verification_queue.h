@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/metadata/partition.h"
-#include "common/record/batch_header.h"
+#include "common/base/executor/executor.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/record/batch_header.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {

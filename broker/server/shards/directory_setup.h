@@ -8,9 +8,9 @@
 #include "absl/status/statusor.h"
 #include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/sync_runner.h"
-#include "common/executor/executor.h"
-#include "common/fs/file_system.h"
-#include "common/types/ids.h"
+#include "common/base/executor/executor.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 

@@ -1,6 +1,6 @@
 #include "broker/server/shards/heartbeat_report.h"
 
-#include "common/bytes/utf8.h"
+#include "common/base/bytes/utf8.h"
 
 namespace conclave::broker {
 

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/executor/executor.h"
-#include "common/fs/file_system.h"
-#include "common/metadata/history_mark.h"
-#include "common/metadata/image.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/executor/executor.h"
+#include "common/base/fs/file_system.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/image.h"
+#include "common/data/snapshot/snapshot_directory.h"
 
 namespace conclave::broker {
 

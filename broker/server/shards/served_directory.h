@@ -15,8 +15,8 @@
 #include "broker/server/shards/metadata_store.h"
 #include "broker/server/shards/shard.h"
 #include "broker/server/shards/stray_logs.h"
-#include "common/feature/release.h"
-#include "common/identity/stored_level.h"
+#include "common/data/feature/release.h"
+#include "common/data/identity/stored_level.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/health.pb.h"
 

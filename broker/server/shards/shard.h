@@ -18,9 +18,9 @@
 #include "broker/server/transactions/marker_service.h"
 #include "broker/server/transactions/orphan_finder.h"
 #include "broker/server/transactions/transaction_service.h"
-#include "common/config/broker_config.h"
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/server.h"
+#include "common/data/config/broker_config.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/server.h"
 
 namespace conclave::broker {
 

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/shards/heartbeat_report.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/executor/future_group.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/future_group.h"
 
 namespace conclave::broker {
 

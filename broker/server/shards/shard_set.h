@@ -12,7 +12,7 @@
 #include "broker/server/routing/router.h"
 #include "broker/server/shards/served_directory.h"
 #include "broker/server/shards/shard.h"
-#include "common/metadata/delta.h"
+#include "common/data/metadata/delta.h"
 
 namespace conclave::broker {
 

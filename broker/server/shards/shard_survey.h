@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "broker/server/shards/shard_set.h"
-#include "common/clock/clock.h"
+#include "common/base/clock/clock.h"
 
 namespace conclave::broker {
 

@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "broker/partition/disk/data_directory.h"
-#include "common/executor/executor.h"
+#include "common/base/executor/executor.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {

@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/error/error.h"
-#include "common/executor/executor.h"
-#include "common/rpc/controller_methods.h"
-#include "common/rpc/server.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/controller_methods.h"
+#include "common/network/rpc/server.h"
+#include "common/network/transport/memory_transport.h"
 #include "common/testing/allow_all_gate.h"
-#include "common/transport/memory_transport.h"
 #include "conclave/v1/controller.pb.h"
 
 namespace conclave::broker {

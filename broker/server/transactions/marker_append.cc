@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "broker/partition/replica/append_and_await.h"
-#include "common/record/batch_header.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::broker {
 

@@ -5,9 +5,9 @@
 
 #include "absl/status/status.h"
 #include "broker/partition/replica/replica.h"
-#include "common/record/transaction_marker.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::broker {
 

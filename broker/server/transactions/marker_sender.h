@@ -11,9 +11,9 @@
 #include "absl/status/status.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/transaction/runtime_types.h"
-#include "common/executor/lifetime.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 
 namespace conclave::broker {
 

@@ -9,11 +9,11 @@
 #include "broker/server/services/request_limits.h"
 #include "broker/server/transactions/marker_append.h"
 #include "broker/transaction/transaction.h"
-#include "common/error/error.h"
-#include "common/executor/future_group.h"
-#include "common/metadata/topic_name.h"
-#include "common/rpc/allow_all_guard.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/future_group.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/network/rpc/allow_all_guard.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/peer_caller.h"
-#include "common/rpc/server.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {

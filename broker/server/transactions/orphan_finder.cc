@@ -6,8 +6,8 @@
 #include <iterator>
 
 #include "broker/server/transactions/marker_append.h"
-#include "common/error/error.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 namespace {

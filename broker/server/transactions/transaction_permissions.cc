@@ -5,9 +5,9 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/names.h"
 #include "broker/server/services/partition_lookup.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/topic_name.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/topic_name.h"
 #include "common/security/access/denied_items.h"
 #include "common/security/access/topic_permission.h"
 

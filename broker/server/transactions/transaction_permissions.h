@@ -2,8 +2,8 @@
 #define CONCLAVE_BROKER_SERVER_TRANSACTIONS_TRANSACTION_PERMISSIONS_H_
 
 #include "absl/status/statusor.h"
-#include "common/metadata/image.h"
-#include "common/rpc/permissions.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/permissions.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {

@@ -9,10 +9,10 @@
 #include "broker/server/transactions/transaction_permissions.h"
 #include "broker/transaction/description.h"
 #include "broker/transaction/transaction_rules.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/record/transaction_marker.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/transaction_marker.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
 namespace {

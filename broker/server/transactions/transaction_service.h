@@ -13,9 +13,9 @@
 #include "broker/server/coordinators/coordinator_set.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/transactions/transaction_host.h"
-#include "common/random/random.h"
-#include "common/rpc/failover_caller.h"
-#include "common/rpc/server.h"
+#include "common/base/random/random.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/server.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/transaction.pb.h"
 

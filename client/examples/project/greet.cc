@@ -1,7 +1,7 @@
 // Sends a record, and reads all records that the group "greeters" has not processed yet.
 #include <conclave/client/blocking/blocking_group_consumer.h>
 #include <conclave/client/blocking/blocking_producer.h>
-#include <conclave/common/error/error.h>
+#include <conclave/common/base/error/error.h>
 
 #include <iostream>
 

@@ -1,7 +1,7 @@
 // Copies the records of one topic to another, in upper case, until SIGTERM or Ctrl+C ends it. Each
 // record arrives exactly once, whatever fails.
 #include <conclave/client/blocking/blocking_transactional_producer.h>
-#include <conclave/common/error/error.h>
+#include <conclave/common/base/error/error.h>
 
 #include <atomic>
 #include <cctype>

@@ -2,7 +2,7 @@
 // the offsets of records after the work, so that the group processes each record at least once.
 #include <conclave/client/base/client_runtime.h>
 #include <conclave/client/group/group_consumer.h>
-#include <conclave/common/error/error.h>
+#include <conclave/common/base/error/error.h>
 #include <glog/logging.h>
 
 #include <atomic>

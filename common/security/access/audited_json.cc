@@ -6,8 +6,8 @@
 #include <memory>
 #include <vector>
 
-#include "common/bytes/utf8.h"
-#include "common/metadata/secrets.h"
+#include "common/base/bytes/utf8.h"
+#include "common/data/metadata/secrets.h"
 
 namespace conclave::security {
 namespace {

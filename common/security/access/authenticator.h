@@ -6,14 +6,14 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
-#include "common/executor/executor.h"
-#include "common/rpc/login.h"
-#include "common/rpc/request_context.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/login.h"
+#include "common/network/rpc/request_context.h"
+#include "common/network/transport/peer_proof.h"
 #include "common/security/access/password_checker.h"
 #include "common/security/access/security_context.h"
 #include "common/security/oidc/token_verifier.h"
 #include "common/security/scram/scram_exchange.h"
-#include "common/transport/peer_proof.h"
 
 namespace conclave::security {
 

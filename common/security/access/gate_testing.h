@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "common/error/error.h"
-#include "common/metadata/testing.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/testing.h"
 #include "common/security/access/node_gate.h"
 #include "common/security/scram/scram_keys.h"
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::security {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
 #include "common/security/access/rule_guard.h"
 #include "conclave/v1/caller.pb.h"
 

@@ -4,15 +4,15 @@
 #include <memory>
 #include <string>
 
-#include "common/config/security_config.h"
-#include "common/executor/executor.h"
-#include "common/rpc/gate.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/data/config/security_config.h"
+#include "common/network/rpc/gate.h"
 #include "common/security/access/authenticator.h"
 #include "common/security/access/policy_store.h"
 #include "common/security/access/security_context.h"
 #include "common/security/audit/audit_log.h"
 #include "common/security/oidc/token_verifier.h"
-#include "common/types/ids.h"
 
 namespace conclave::security {
 

@@ -1,8 +1,8 @@
 #include "common/security/access/password_checker.h"
 
 #include "absl/strings/str_cat.h"
-#include "common/config/ip_address.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
+#include "common/data/config/ip_address.h"
 #include "common/security/scram/scram_keys.h"
 
 namespace conclave::security {

@@ -6,8 +6,8 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
-#include "common/executor/mutex.h"
-#include "common/metadata/security_metadata.h"
+#include "common/base/executor/mutex.h"
+#include "common/data/metadata/security_metadata.h"
 
 namespace conclave::security {
 

@@ -3,7 +3,7 @@
 #include <google/protobuf/message.h>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::security {
 

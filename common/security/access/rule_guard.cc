@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/config/ip_address.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/acl.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/ip_address.h"
+#include "common/data/metadata/acl.h"
 #include "common/security/access/audited_json.h"
 #include "common/security/access/console_client_id.h"
 #include "common/security/access/request_size.h"

@@ -8,12 +8,12 @@
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "common/metadata/acl_set.h"
-#include "common/metadata/quota_set.h"
-#include "common/metadata/security_metadata.h"
-#include "common/rpc/call_guard.h"
-#include "common/rpc/method_rule.h"
-#include "common/rpc/request_context.h"
+#include "common/data/metadata/acl_set.h"
+#include "common/data/metadata/quota_set.h"
+#include "common/data/metadata/security_metadata.h"
+#include "common/network/rpc/call_guard.h"
+#include "common/network/rpc/method_rule.h"
+#include "common/network/rpc/request_context.h"
 #include "common/security/access/security_context.h"
 
 namespace conclave::security {

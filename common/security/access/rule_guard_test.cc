@@ -5,12 +5,12 @@
 
 #include <memory>
 
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/raft_methods.h"
-#include "common/rpc/replication_payloads.h"
-#include "common/rpc/security_methods.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/raft_methods.h"
+#include "common/network/rpc/replication_payloads.h"
+#include "common/network/rpc/security_methods.h"
 #include "common/security/access/console_client_id.h"
 #include "common/security/access/gate_testing.h"
 

@@ -5,14 +5,14 @@
 #include <cstdint>
 #include <utility>
 
-#include "common/clock/clock.h"
-#include "common/config/security_config.h"
-#include "common/metadata/quota_set.h"
-#include "common/rpc/request_context.h"
+#include "common/base/clock/clock.h"
+#include "common/base/types/ids.h"
+#include "common/data/config/security_config.h"
+#include "common/data/metadata/quota_set.h"
+#include "common/network/rpc/request_context.h"
 #include "common/security/access/policy_store.h"
 #include "common/security/access/rate_buckets.h"
 #include "common/security/audit/audit_log.h"
-#include "common/types/ids.h"
 #include "conclave/v1/access.pb.h"
 
 namespace conclave::security {

@@ -5,9 +5,9 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/metadata/image.h"
-#include "common/types/ids.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
 
 namespace conclave::security {
 

@@ -12,8 +12,8 @@
 #include <system_error>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/process/file_descriptor.h"
+#include "common/base/error/error.h"
+#include "common/base/process/file_descriptor.h"
 
 namespace conclave::security {
 namespace {

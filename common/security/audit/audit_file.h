@@ -8,8 +8,8 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
-#include "common/executor/executor.h"
-#include "common/executor/mutex.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::security {
 

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "common/bytes/printable.h"
-#include "common/config/ip_address.h"
+#include "common/base/bytes/printable.h"
+#include "common/data/config/ip_address.h"
 
 namespace conclave::security {
 namespace {

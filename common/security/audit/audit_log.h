@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
-#include "common/clock/clock.h"
-#include "common/executor/mutex.h"
-#include "common/types/time.h"
+#include "common/base/clock/clock.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/types/time.h"
 
 namespace conclave::security {
 

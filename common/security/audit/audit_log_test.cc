@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::security {
 namespace {

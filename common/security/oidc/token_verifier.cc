@@ -11,8 +11,8 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::security {
 

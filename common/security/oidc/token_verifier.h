@@ -11,9 +11,9 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/config/security_config.h"
-#include "common/executor/mutex.h"
-#include "common/types/time.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/types/time.h"
+#include "common/data/config/security_config.h"
 
 namespace conclave::security {
 

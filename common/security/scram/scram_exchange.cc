@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "common/security/scram/scram_keys.h"
 
 namespace conclave::security {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
-#include "common/executor/mutex.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::raft::testing {
 namespace {

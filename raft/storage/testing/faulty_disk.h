@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 
 namespace rocksdb {
 class Env;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "raft/core/bootstrap.h"
 #include "raft/core/ready.h"
 #include "raft/core/types.h"

@@ -13,7 +13,7 @@
 #include <mutex>
 #include <vector>
 
-#include "common/clock/system_clock.h"
+#include "common/base/clock/system_clock.h"
 #include "tests/bench/ceilings/methods.h"
 #include "tools/measure/pacer.h"
 

@@ -7,7 +7,7 @@
 #include <barrier>
 #include <thread>
 
-#include "common/clock/system_clock.h"
+#include "common/base/clock/system_clock.h"
 
 namespace conclave::bench {
 namespace {

@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/bytes/crc32c.h"
+#include "common/base/bytes/crc32c.h"
 #include "tests/bench/ceilings/methods.h"
 
 namespace conclave::bench {

@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "common/clock/system_clock.h"
-#include "common/types/time.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/types/time.h"
 #include "tools/measure/histogram.h"
 
 namespace conclave::bench {

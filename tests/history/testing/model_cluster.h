@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/history/history.h"
 
 namespace conclave::history {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/history/history.h"
 
 namespace conclave::history {

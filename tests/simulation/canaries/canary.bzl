@@ -25,8 +25,8 @@ def _faulty_library(name, source, main):
         kind = "cold",
         # A bug may leave code unused.
         copts = ["-Wno-error"],
-        # //common/rpc selects the largest precompiled header.
-        deps = main + ["//common/rpc"],
+        # //common/network/rpc selects the largest precompiled header.
+        deps = main + ["//common/network/rpc"],
         alwayslink = True,
     )
 

@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/strings/match.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/client.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
 #include "controller/core/rack_rule.h"
 
 namespace conclave::cluster_sim {

@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "common/random/random.h"
-#include "common/rpc/method.h"
+#include "common/base/random/random.h"
+#include "common/network/rpc/method.h"
 #include "conclave/v1/balance.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"

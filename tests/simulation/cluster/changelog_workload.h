@@ -8,8 +8,8 @@
 
 #include "client/consumer/consumer.h"
 #include "client/producer/producer.h"
-#include "common/metadata/partition.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/partition.h"
 #include "tests/simulation/cluster/cluster.h"
 
 namespace conclave::cluster_sim {

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "common/sim/sim_clock.h"
-#include "common/sim/sim_executor.h"
-#include "common/sim/sim_scheduler.h"
-#include "common/transport/memory_transport.h"
+#include "common/network/transport/memory_transport.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::cluster_sim {
 

@@ -6,13 +6,13 @@
 
 #include "broker/log/segments/segment.h"
 #include "broker/partition/testing/blocking_read.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_header.h"
-#include "common/record/record_conversion.h"
-#include "common/rpc/client.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/record_conversion.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::cluster_sim {
 

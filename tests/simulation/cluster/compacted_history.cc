@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_filter.h"
-#include "common/record/transaction_marker.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_filter.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::cluster_sim {
 

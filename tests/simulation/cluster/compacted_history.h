@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "broker/log/partition_log.h"
-#include "common/buffer/buffer.h"
-#include "common/record/record_view.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::cluster_sim {
 

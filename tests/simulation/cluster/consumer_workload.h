@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/consumer/consumer.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/recorder.h"
 

@@ -4,11 +4,11 @@
 #include <optional>
 #include <string>
 
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/metadata_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {

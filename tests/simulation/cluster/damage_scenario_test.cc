@@ -9,9 +9,9 @@
 
 #include "broker/log/segments/segment.h"
 #include "broker/partition/testing/blocking_read.h"
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "conclave/v1/fetch.pb.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "broker/log/small_files/partition_file.h"
-#include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::cluster_sim {
 

@@ -10,9 +10,9 @@
 
 #include "client/admin/admin_client.h"
 #include "client/consumer/consumer.h"
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/fetch.pb.h"
 #include "tests/simulation/cluster/offsets_workload.h"

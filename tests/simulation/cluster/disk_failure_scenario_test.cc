@@ -7,7 +7,7 @@
 #include <string>
 
 #include "client/producer/producer.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/record/batch_check.h"
+#include "common/data/record/batch_check.h"
 
 namespace conclave::cluster_sim {
 namespace {

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "broker/journal/journal_format.h"
-#include "common/fs/sim_file_system.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::cluster_sim {
 

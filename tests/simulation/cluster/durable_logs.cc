@@ -1,7 +1,7 @@
 #include "tests/simulation/cluster/durable_logs.h"
 
 #include "broker/log/segments/segment.h"
-#include "common/record/batch_header.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::cluster_sim {
 

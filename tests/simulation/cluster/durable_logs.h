@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "common/fs/sim_file_system.h"
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 #include "tests/simulation/cluster/durable_journal.h"
 
 namespace conclave::cluster_sim {

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::cluster_sim {
 namespace {

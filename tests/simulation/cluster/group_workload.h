@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/group/group_consumer.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "client/producer/producer.h"
-#include "common/error/error.h"
-#include "common/record/batch_builder.h"
-#include "common/rpc/client.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_builder.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/produce_payloads.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_JOURNAL_DAMAGE_H_
 #define CONCLAVE_TESTS_SIMULATION_CLUSTER_JOURNAL_DAMAGE_H_
 
-#include "common/fs/sim_file_system.h"
+#include "common/base/fs/sim_file_system.h"
 
 namespace conclave::cluster_sim {
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <vector>
 
-#include "common/metadata/image.h"
-#include "common/metadata/position.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/position.h"
 #include "tests/simulation/cluster/coverage.h"
 
 namespace conclave::cluster_sim {

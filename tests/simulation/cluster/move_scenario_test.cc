@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/metadata/partition.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/admin.pb.h"
 #include "tests/simulation/cluster/scenario.h"
 

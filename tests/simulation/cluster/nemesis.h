@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/group_workload.h"

@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/group_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::cluster_sim {
 namespace {

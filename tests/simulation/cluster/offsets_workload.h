@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "common/random/random.h"
-#include "common/rpc/method.h"
+#include "common/base/random/random.h"
+#include "common/network/rpc/method.h"
 #include "conclave/v1/group.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/recorder.h"

@@ -11,17 +11,17 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/metadata/acl.h"
-#include "common/metadata/testing.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/metadata_methods.h"
-#include "common/rpc/produce_payloads.h"
-#include "common/rpc/security_methods.h"
-#include "common/rpc/server.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/testing.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/metadata_methods.h"
+#include "common/network/rpc/produce_payloads.h"
+#include "common/network/rpc/security_methods.h"
+#include "common/network/rpc/server.h"
+#include "common/network/rpc/transaction_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {

@@ -3,7 +3,7 @@
 #include <iterator>
 #include <string>
 
-#include "common/rpc/produce_payloads.h"
+#include "common/network/rpc/produce_payloads.h"
 
 namespace conclave::cluster_sim {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <memory>
 
-#include "common/rpc/client.h"
+#include "common/network/rpc/client.h"
 #include "conclave/v1/produce.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"

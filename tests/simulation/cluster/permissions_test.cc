@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "common/metadata/testing.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/security_methods.h"
+#include "common/data/metadata/testing.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/security_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/record/batch_check.h"
-#include "common/rpc/admin_methods.h"
+#include "common/data/record/batch_check.h"
+#include "common/network/rpc/admin_methods.h"
 #include "tests/simulation/cluster/journal_damage.h"
 #include "tests/simulation/cluster/scenario.h"
 

@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 #include "client/producer/producer.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/recorder.h"

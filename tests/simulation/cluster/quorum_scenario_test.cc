@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "client/admin/admin_client.h"
-#include "common/error/error.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/error/error.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "conclave/v1/admin.pb.h"
 #include "tests/simulation/cluster/scenario.h"
 #include "tests/simulation/controllers/quorum_workload.h"

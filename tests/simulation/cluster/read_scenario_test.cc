@@ -6,11 +6,11 @@
 #include <optional>
 #include <string>
 
-#include "common/error/error.h"
-#include "common/rpc/client.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/group_methods.h"
-#include "common/rpc/method.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/method.h"
 #include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/group.pb.h"
 #include "tests/history/check.h"

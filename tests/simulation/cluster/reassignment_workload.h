@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/cluster/cluster.h"
 
 namespace conclave::cluster_sim {

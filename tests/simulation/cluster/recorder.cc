@@ -4,8 +4,8 @@
 
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
 #include "tests/history/check.h"
 
 namespace conclave::cluster_sim {

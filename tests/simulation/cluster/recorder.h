@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "client/consumer/consumer.h"
-#include "common/metadata/image.h"
+#include "common/data/metadata/image.h"
 #include "tests/history/history.h"
 #include "tests/history/recording.h"
 #include "tests/simulation/cluster/cluster.h"

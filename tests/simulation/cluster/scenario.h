@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/client.h"
-#include "common/rpc/method.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/method.h"
 #include "tests/simulation/cluster/cluster.h"
 
 namespace conclave::cluster_sim {

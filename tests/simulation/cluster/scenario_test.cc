@@ -14,11 +14,11 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_check.h"
-#include "common/rpc/client.h"
-#include "common/rpc/replication_payloads.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_check.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/replication_payloads.h"
 #include "conclave/v1/replication.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/offsets_workload.h"

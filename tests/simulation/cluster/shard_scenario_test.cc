@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/produce_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/produce_payloads.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {

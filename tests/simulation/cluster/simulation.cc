@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "broker/partition/replica/replica.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "tests/simulation/cluster/balance_workload.h"
 #include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"

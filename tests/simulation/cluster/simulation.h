@@ -5,7 +5,7 @@
 #include <ostream>
 #include <string>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/swarm.h"
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <string>
 
-#include "common/metadata/partition.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 #include "tests/simulation/controllers/control_plane.h"
 
 namespace conclave::cluster_sim {

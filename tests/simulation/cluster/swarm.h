@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/controllers/control_plane.h"
 
 namespace conclave::cluster_sim {

@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "client/group/coordinator_caller.h"
-#include "common/metadata/offsets_topic.h"
-#include "common/record/batch_builder.h"
-#include "common/record/transaction_marker.h"
-#include "common/rpc/fetch_payloads.h"
-#include "common/rpc/produce_payloads.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/transaction_marker.h"
+#include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/produce_payloads.h"
+#include "common/network/rpc/transaction_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::control_sim {
 AdminWorkload::AdminWorkload(SimExecutor& executor, client::AdminClient& client,

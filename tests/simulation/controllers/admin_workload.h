@@ -7,9 +7,9 @@
 #include <string>
 
 #include "client/admin/admin_client.h"
-#include "common/metadata/image.h"
-#include "common/random/random.h"
-#include "common/sim/sim_executor.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
+#include "common/testing/sim/sim_executor.h"
 
 namespace conclave::control_sim {
 

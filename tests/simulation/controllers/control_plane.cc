@@ -6,8 +6,8 @@
 #include <limits>
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/snapshot/snapshot_directory.h"
+#include "common/base/error/error.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "controller/core/recovered_metadata.h"
 #include "raft/core/voter_set.h"
 #include "raft/storage/snapshot_codec.h"

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/sim/sim_scheduler.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
+#include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::control_sim {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <functional>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "conclave/v1/admin.pb.h"
 #include "tests/simulation/controllers/control_plane.h"
 

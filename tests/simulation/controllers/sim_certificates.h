@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "common/transport/transport.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/network/transport/transport.h"
 
 namespace conclave::control_sim {
 

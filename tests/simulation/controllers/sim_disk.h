@@ -8,8 +8,8 @@
 
 #include "broker/partition/testing/executor_syncs.h"
 #include "broker/server/shards/directory_setup.h"
-#include "common/fs/sim_file_system.h"
-#include "common/sim/sim_executor.h"
+#include "common/base/fs/sim_file_system.h"
+#include "common/testing/sim/sim_executor.h"
 
 namespace conclave::control_sim {
 

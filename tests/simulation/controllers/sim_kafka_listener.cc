@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "broker/kafka/served_apis.h"
-#include "common/config/listener.h"
+#include "common/data/config/listener.h"
 #include "tests/simulation/controllers/sim_certificates.h"
 
 namespace conclave::control_sim {

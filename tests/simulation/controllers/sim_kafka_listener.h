@@ -6,9 +6,9 @@
 
 #include "broker/kafka/connection/kafka_server.h"
 #include "broker/server/broker_node.h"
-#include "common/executor/executor.h"
-#include "common/rpc/server.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/server.h"
+#include "common/network/transport/transport.h"
 #include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::control_sim {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::control_sim {
 

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/controllers/control_plane.h"
 #include "tests/simulation/controllers/fault_schedule.h"
 #include "tests/simulation/controllers/quorum_workload.h"

@@ -1,7 +1,7 @@
 #include "tests/simulation/controllers/upgrade_workload.h"
 
-#include "common/error/error.h"
-#include "common/identity/stored_level.h"
+#include "common/base/error/error.h"
+#include "common/data/identity/stored_level.h"
 
 namespace conclave::control_sim {
 

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "absl/status/status.h"
-#include "common/feature/release.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
+#include "common/data/feature/release.h"
 #include "tests/simulation/controllers/control_plane.h"
 
 namespace conclave::control_sim {

@@ -1,6 +1,6 @@
 #include "tests/simulation/controllers/watched_file_system.h"
 
-#include "common/error/status_macros.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::control_sim {
 

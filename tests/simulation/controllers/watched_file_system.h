@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 
 namespace conclave::control_sim {
 

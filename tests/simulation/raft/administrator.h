@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "raft/core/voter_change.h"
 #include "tests/simulation/raft/swarm.h"
 #include "tests/simulation/raft/world.h"

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_TESTS_SIMULATION_RAFT_NEMESIS_H_
 #define CONCLAVE_TESTS_SIMULATION_RAFT_NEMESIS_H_
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/raft/swarm.h"
 #include "tests/simulation/raft/world.h"
 

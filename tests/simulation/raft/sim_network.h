@@ -4,8 +4,8 @@
 #include <optional>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/raft/swarm.h"
 
 namespace conclave::raft::sim {

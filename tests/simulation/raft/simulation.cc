@@ -4,7 +4,7 @@
 #include <deque>
 #include <string>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/raft/administrator.h"
 #include "tests/simulation/raft/nemesis.h"
 #include "tests/simulation/raft/snapshotter.h"

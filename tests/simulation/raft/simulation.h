@@ -6,7 +6,7 @@
 #include <ostream>
 #include <string>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/raft/violation.h"
 
 namespace conclave::raft::sim {

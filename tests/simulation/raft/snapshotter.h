@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "raft/core/snapshot.h"
 #include "tests/simulation/raft/swarm.h"
 #include "tests/simulation/raft/world.h"

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 
 namespace conclave::raft::sim {
 

@@ -5,7 +5,7 @@
 #include <ostream>
 #include <string>
 
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "conclave/v1/raft.pb.h"
 
 namespace conclave::raft::sim {

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/raft/commit_invariants.h"
 #include "tests/simulation/raft/election_invariants.h"
 #include "tests/simulation/raft/log_matching.h"

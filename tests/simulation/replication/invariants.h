@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 #include "tests/simulation/replication/sim_log.h"
 
 namespace conclave::replication_simulation {

@@ -6,7 +6,7 @@
 
 #include "broker/replication/leader_replica.h"
 #include "broker/replication/types.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::replication_simulation {
 

@@ -7,8 +7,8 @@
 
 #include "broker/replication/follower_replica.h"
 #include "broker/replication/leader_replica.h"
-#include "common/buffer/buffer.h"
-#include "common/random/random.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/random/random.h"
 
 namespace conclave::replication_simulation {
 

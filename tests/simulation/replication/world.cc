@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::replication_simulation {

@@ -12,9 +12,9 @@
 
 #include "broker/replication/follower_replica.h"
 #include "broker/replication/leader_replica.h"
-#include "common/random/random.h"
-#include "common/types/ids.h"
-#include "common/types/time.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "tests/simulation/replication/invariants.h"
 #include "tests/simulation/replication/model_controller.h"
 #include "tests/simulation/replication/sim_log.h"

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/bytes/printable.h"
+#include "common/base/bytes/printable.h"
 #include "tools/cli/balance/move_text.h"
 #include "tools/cli/balance/rate.h"
 #include "tools/cli/base/size_text.h"

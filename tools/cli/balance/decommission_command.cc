@@ -7,9 +7,9 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/balance/commands.h"
 #include "tools/cli/balance/decommission_text.h"
 #include "tools/cli/balance/decommission_watch.h"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/printable.h"
+#include "common/base/bytes/printable.h"
 #include "tools/cli/balance/move_text.h"
 #include "tools/cli/base/size_text.h"
 

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
-#include "common/bytes/printable.h"
+#include "common/base/bytes/printable.h"
 
 namespace conclave::tools {
 

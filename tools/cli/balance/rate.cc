@@ -2,8 +2,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
-#include "common/bytes/utf8.h"
-#include "common/config/units.h"
+#include "common/base/bytes/utf8.h"
+#include "common/data/config/units.h"
 #include "tools/cli/base/size_text.h"
 
 namespace conclave::tools {

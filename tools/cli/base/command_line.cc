@@ -9,7 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/bytes/utf8.h"
+#include "common/base/bytes/utf8.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/suggest.h"
 

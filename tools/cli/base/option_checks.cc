@@ -10,9 +10,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/clock/system_clock.h"
-#include "common/config/units.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/clock/system_clock.h"
+#include "common/data/config/units.h"
 #include "tools/cli/base/time_parser.h"
 
 namespace conclave::tools {

@@ -7,10 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/process/process.h"
-#include "common/types/ids.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/process/process.h"
+#include "common/base/types/ids.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/table_text.h"
 

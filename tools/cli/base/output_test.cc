@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {

@@ -6,7 +6,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/bytes/edit_distance.h"
+#include "common/base/bytes/edit_distance.h"
 
 namespace conclave::tools {
 namespace {

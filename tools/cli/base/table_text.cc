@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/bytes/printable.h"
+#include "common/base/bytes/printable.h"
 
 namespace conclave::tools {
 

@@ -11,9 +11,9 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/time/time.h"
-#include "common/bytes/utf8.h"
-#include "common/config/units.h"
-#include "common/error/error.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/data/config/units.h"
 
 namespace conclave::tools {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 
 namespace conclave::tools {
 

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <ctime>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools {
 namespace {

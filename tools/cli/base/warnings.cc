@@ -6,8 +6,8 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/printable.h"
-#include "common/process/server_log.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/process/server_log.h"
 
 namespace conclave::tools {
 namespace {

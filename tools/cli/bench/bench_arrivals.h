@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "tools/cli/bench/bench_records.h"
 #include "tools/cli/bench/bench_run.h"
 #include "tools/cli/session/data_session.h"

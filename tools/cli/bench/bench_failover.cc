@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/bench/bench_run.h"
 #include "tools/cli/session/data_options.h"

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/bench/bench_arrivals.h"
 #include "tools/cli/bench/bench_run.h"

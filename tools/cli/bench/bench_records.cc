@@ -7,9 +7,9 @@
 #include <cstdio>
 #include <cstring>
 
-#include "common/bytes/crc32c.h"
-#include "common/random/random.h"
-#include "common/record/batch_header.h"
+#include "common/base/bytes/crc32c.h"
+#include "common/base/random/random.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::tools {
 namespace {

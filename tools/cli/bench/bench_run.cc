@@ -8,8 +8,8 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/session/data_options.h"
 #include "tools/cli/session/progress.h"

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/random/entropy.h"
-#include "common/tls/authority.h"
-#include "common/tls/pem_file.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/random/entropy.h"
+#include "common/network/tls/authority.h"
+#include "common/network/tls/pem_file.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/cert/certificate_listing.h"

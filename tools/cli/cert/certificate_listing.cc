@@ -3,10 +3,10 @@
 #include <filesystem>
 
 #include "absl/strings/str_join.h"
-#include "common/error/status_macros.h"
-#include "common/tls/certificate.h"
-#include "common/tls/pem_file.h"
-#include "common/tls/tls_files.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/tls/certificate.h"
+#include "common/network/tls/pem_file.h"
+#include "common/network/tls/tls_files.h"
 
 namespace conclave::tools {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/error/error.h"
-#include "common/identity/identity.h"
+#include "common/base/error/error.h"
+#include "common/data/identity/identity.h"
 #include "tools/cli/balance/commands.h"
 #include "tools/cli/balance/decommission_text.h"
 #include "tools/cli/base/cli.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/identity/identity.h"
+#include "common/data/identity/identity.h"
 #include "tools/cluster/process.h"
 
 namespace conclave::tools {

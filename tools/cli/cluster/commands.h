@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/identity/identity.h"
+#include "common/data/identity/identity.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/identity/identity.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/data/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/cluster/commands.h"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "common/fs/file_system.h"
+#include "common/base/fs/file_system.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cluster/local_cluster.h"
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/fs/file_system.h"
-#include "common/random/entropy.h"
+#include "common/base/fs/file_system.h"
+#include "common/base/random/entropy.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"

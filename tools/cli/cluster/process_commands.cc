@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/fs/posix_file_system.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/posix_file_system.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/cluster/cluster_description.h"

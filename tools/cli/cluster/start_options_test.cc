@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
-#include "common/fs/posix_file_system.h"
+#include "common/base/fs/posix_file_system.h"
 #include "common/testing/loopback_host.h"
 
 namespace conclave::tools {

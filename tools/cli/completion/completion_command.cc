@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "common/bytes/printable.h"
+#include "common/base/bytes/printable.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/completion/commands.h"

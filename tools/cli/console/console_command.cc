@@ -3,7 +3,7 @@
 #include <memory>
 #include <thread>
 
-#include "common/config/endpoint.h"
+#include "common/data/config/endpoint.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/base/stop_signal.h"

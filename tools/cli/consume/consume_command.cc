@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/clock/system_clock.h"
+#include "common/base/clock/system_clock.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"

@@ -12,9 +12,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/group/group_consumer.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/consume/end_marks.h"
 #include "tools/cli/consume/topic_finder.h"

@@ -13,7 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/consumer/unreadable_records.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/consume/end_marks.h"
 #include "tools/cli/consume/tail_search.h"

@@ -13,7 +13,7 @@
 #include "absl/status/status.h"
 #include "client/base/topic_partition.h"
 #include "client/consumer/offset_lookup.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::tools {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <deque>
 
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::tools {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "tools/cli/consume/topic_pattern.h"
 #include "tools/cli/session/admin_session.h"
 

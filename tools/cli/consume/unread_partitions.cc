@@ -4,7 +4,7 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {

@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "client/base/topic_partition.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {

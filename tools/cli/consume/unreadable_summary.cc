@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools {
 namespace {

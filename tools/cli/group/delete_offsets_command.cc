@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "conclave/v1/group.pb.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/json.h"

@@ -9,9 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/group/group_admin.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"

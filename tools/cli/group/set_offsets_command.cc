@@ -7,9 +7,9 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/data_session.h"

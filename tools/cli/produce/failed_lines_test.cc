@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools {
 namespace {

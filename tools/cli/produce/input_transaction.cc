@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/random/entropy.h"
+#include "common/base/error/error.h"
+#include "common/base/random/entropy.h"
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {

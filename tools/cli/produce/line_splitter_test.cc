@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/executor/mutex.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/mutex.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/produce/failed_lines.h"
 #include "tools/cli/produce/input_transaction.h"

@@ -9,8 +9,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/clock/system_clock.h"
-#include "common/error/error.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/quorum/commands.h"

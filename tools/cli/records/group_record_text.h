@@ -4,7 +4,7 @@
 #include <string>
 
 #include "client/base/topic_partition.h"
-#include "common/record/record_view.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::tools {
 

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "common/metadata/offsets_topic.h"
-#include "common/types/ids.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "conclave/v1/group_records.pb.h"
 
 namespace conclave::tools {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/record/record_view.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::tools {
 

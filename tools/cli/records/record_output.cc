@@ -11,9 +11,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/printable.h"
-#include "common/error/error.h"
-#include "common/metadata/offsets_topic.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/records/group_record_text.h"
 #include "tools/cli/records/record_text.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "client/base/topic_partition.h"
-#include "common/record/record_view.h"
+#include "common/data/record/record_view.h"
 #include "tools/cli/records/record_template.h"
 #include "tools/cli/session/progress.h"
 

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/base/time_parser.h"
 
 namespace conclave::tools {

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "client/base/topic_partition.h"
-#include "common/record/record_view.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::tools {
 

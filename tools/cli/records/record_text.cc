@@ -10,9 +10,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {

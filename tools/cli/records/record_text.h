@@ -9,7 +9,7 @@
 #include "absl/status/statusor.h"
 #include "client/base/topic_partition.h"
 #include "client/producer/producer_record.h"
-#include "common/record/record_view.h"
+#include "common/data/record/record_view.h"
 
 // Conversion of records from and to text, for `produce` and `consume`.
 namespace conclave::tools {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools {
 namespace {

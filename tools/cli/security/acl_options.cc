@@ -11,9 +11,9 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "client/admin/security_requests.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/metadata/acl.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/acl.h"
 
 namespace conclave::tools {
 namespace {

@@ -7,8 +7,8 @@
 #include <array>
 #include <iostream>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 
 namespace conclave::tools {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/metadata/acl.h"
+#include "common/data/metadata/acl.h"
 #include "tools/cli/base/command_line.h"
 
 namespace conclave::tools {

@@ -1,6 +1,6 @@
 #include "tools/cli/session/admin_session.h"
 
-#include "common/random/entropy.h"
+#include "common/base/random/entropy.h"
 
 namespace conclave::tools {
 

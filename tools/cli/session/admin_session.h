@@ -11,9 +11,9 @@
 #include "client/admin/admin_client.h"
 #include "client/group/group_admin.h"
 #include "client/transaction/transaction_admin.h"
-#include "common/clock/system_clock.h"
-#include "common/executor/thread_executor.h"
-#include "common/transport/grpc_transport.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/network/grpc/grpc_transport.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/session/cluster_access.h"
 

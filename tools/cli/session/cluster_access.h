@@ -7,7 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "client/config/client_config.h"
-#include "common/transport/client_security.h"
+#include "common/network/transport/client_security.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {

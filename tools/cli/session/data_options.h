@@ -5,8 +5,8 @@
 #include <string>
 
 #include "client/producer/producer.h"
-#include "common/record/batch_header.h"
-#include "common/types/time.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
 #include "conclave/v1/produce.pb.h"
 
 // Functions that the produce, consume and bench commands share. They parse option values, limit

@@ -4,8 +4,8 @@
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/random/entropy.h"
+#include "common/base/error/error.h"
+#include "common/base/random/entropy.h"
 
 namespace conclave::tools {
 

@@ -19,9 +19,9 @@
 #include "client/group/group_consumer.h"
 #include "client/producer/producer.h"
 #include "client/transaction/transactional_producer.h"
-#include "common/clock/system_clock.h"
-#include "common/executor/thread_executor.h"
-#include "common/transport/grpc_transport.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/network/grpc/grpc_transport.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/session/admin_session.h"
 

@@ -3,7 +3,7 @@
 #include <iostream>
 #include <vector>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/suggest.h"
 #include "tools/cli/session/admin_session.h"
 

@@ -2,11 +2,11 @@
 #include <memory>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/fs/posix_file_system.h"
-#include "common/identity/identity.h"
-#include "common/random/entropy.h"
-#include "common/random/random.h"
+#include "common/base/error/error.h"
+#include "common/base/fs/posix_file_system.h"
+#include "common/base/random/entropy.h"
+#include "common/base/random/random.h"
+#include "common/data/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"

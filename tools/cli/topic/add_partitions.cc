@@ -2,7 +2,7 @@
 
 #include <iostream>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/topic_error.h"
 #include "tools/cli/topic/new_partitions.h"

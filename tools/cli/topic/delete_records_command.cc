@@ -5,7 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/topic_error.h"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/topic/election_results.h"
 

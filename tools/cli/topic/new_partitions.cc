@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iostream>
 
-#include "common/clock/system_clock.h"
+#include "common/base/clock/system_clock.h"
 
 namespace conclave::tools {
 namespace {

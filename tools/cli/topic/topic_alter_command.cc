@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"

@@ -7,9 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "common/config/replication_factor.h"
-#include "common/config/topic_config.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
+#include "common/data/config/replication_factor.h"
+#include "common/data/config/topic_config.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"

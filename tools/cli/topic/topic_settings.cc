@@ -5,8 +5,8 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "common/bytes/printable.h"
-#include "common/config/units.h"
+#include "common/base/bytes/printable.h"
+#include "common/data/config/units.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "client/transaction/transaction_admin.h"
-#include "common/bytes/printable.h"
+#include "common/base/bytes/printable.h"
 #include "conclave/v1/transaction.pb.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"

@@ -114,7 +114,7 @@ def bootstrap(value: Any) -> list[str]:
 
 
 def topic(value: Any) -> str:
-    """Applies the rules of common/metadata/topic_name.h."""
+    """Applies the rules of common/data/metadata/topic_name.h."""
     name = text("the name of a topic", value)
     if not _TOPIC.fullmatch(name) or name in (".", ".."):
         raise ValueError(f"{name[:60]!r} is not a valid name of a topic; use 1 to 249 ASCII "

@@ -23,7 +23,7 @@ from conclave.errors import ConclaveError, ErrorCode
 # variable when the process creates its first channel.
 os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
 
-# The same settings as in the C++ client (common/transport/grpc_options.cc).
+# The same settings as in the C++ client (common/network/grpc/grpc_options.cc).
 _OPTIONS = (
     ("grpc.max_receive_message_length", 64 << 20),
     ("grpc.max_send_message_length", -1),

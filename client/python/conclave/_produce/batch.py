@@ -13,7 +13,7 @@ from conclave._produce.encoding import VARINT
 from conclave._produce.pending_record import PendingRecord
 from conclave.errors import ConclaveError
 
-# The header of a record batch in Kafka's v2 format; common/record/batch_header.h describes it.
+# The header of a record batch in Kafka's v2 format; common/data/record/batch_header.h describes it.
 _UP_TO_CRC = struct.Struct(">qiibI")
 _AFTER_CRC = struct.Struct(">hiqqqhii")
 # `length` does not include the base offset and itself.

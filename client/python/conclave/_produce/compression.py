@@ -1,4 +1,4 @@
-"""Compresses record batches, in the formats that common/record/compression.h describes."""
+"""Compresses record batches, in the formats that common/data/record/compression.h describes."""
 
 from __future__ import annotations
 

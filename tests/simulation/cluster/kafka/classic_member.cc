@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "common/kafka/messages/heartbeat.h"
-#include "common/kafka/messages/leave_group.h"
+#include "common/data/kafka/messages/heartbeat.h"
+#include "common/data/kafka/messages/leave_group.h"
 
 namespace conclave::cluster_sim {
 namespace {

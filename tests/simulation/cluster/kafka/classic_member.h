@@ -5,9 +5,9 @@
 #include <map>
 #include <string>
 
-#include "common/executor/future.h"
-#include "common/kafka/messages/join_group.h"
-#include "common/kafka/messages/sync_group.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/join_group.h"
+#include "common/data/kafka/messages/sync_group.h"
 #include "tests/simulation/cluster/kafka/group_ledger.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 

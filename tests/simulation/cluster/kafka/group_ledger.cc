@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "common/kafka/messages/offset_commit.h"
-#include "common/kafka/messages/offset_fetch.h"
+#include "common/data/kafka/messages/offset_commit.h"
+#include "common/data/kafka/messages/offset_fetch.h"
 
 namespace conclave::cluster_sim {
 namespace {

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/executor/future.h"
-#include "common/kafka/error_code.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/error_code.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 

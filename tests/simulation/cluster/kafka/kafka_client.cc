@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/kafka/messages/find_coordinator.h"
-#include "common/kafka/messages/metadata.h"
+#include "common/data/kafka/messages/find_coordinator.h"
+#include "common/data/kafka/messages/metadata.h"
 #include "tests/simulation/controllers/sim_kafka_listener.h"
 
 namespace conclave::cluster_sim {

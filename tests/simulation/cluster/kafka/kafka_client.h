@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/executor/future.h"
-#include "common/kafka/error_code.h"
-#include "common/random/random.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
+#include "common/data/kafka/error_code.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/kafka/kafka_socket.h"

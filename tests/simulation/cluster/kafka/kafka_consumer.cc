@@ -1,8 +1,8 @@
 #include "tests/simulation/cluster/kafka/kafka_consumer.h"
 
 #include "absl/strings/str_cat.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_reader.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_reader.h"
 
 namespace conclave::cluster_sim {
 namespace {

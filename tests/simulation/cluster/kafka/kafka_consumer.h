@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/executor/future.h"
-#include "common/kafka/messages/fetch.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/fetch.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 #include "tests/simulation/cluster/recorder.h"

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "common/kafka/messages/init_producer_id.h"
-#include "common/record/batch_builder.h"
+#include "common/data/kafka/messages/init_producer_id.h"
+#include "common/data/record/batch_builder.h"
 
 namespace conclave::cluster_sim {
 namespace {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <vector>
 
-#include "common/buffer/buffer.h"
-#include "common/executor/future.h"
-#include "common/kafka/messages/produce.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/produce.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 #include "tests/simulation/cluster/recorder.h"

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "common/executor/future.h"
-#include "common/kafka/frame.h"
-#include "common/transport/transport.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/frame.h"
+#include "common/network/transport/transport.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/cluster.h"
 

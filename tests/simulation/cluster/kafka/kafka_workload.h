@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"
 #include "tests/simulation/cluster/kafka/classic_member.h"

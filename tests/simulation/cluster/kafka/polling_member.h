@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "common/executor/future.h"
-#include "common/kafka/messages/consumer_group_heartbeat.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/messages/consumer_group_heartbeat.h"
 #include "tests/simulation/cluster/kafka/group_ledger.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "client/consumer/consumer.h"
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 
 namespace conclave::cluster_sim {

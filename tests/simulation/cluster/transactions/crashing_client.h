@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 

@@ -5,13 +5,13 @@
 #include <utility>
 #include <vector>
 
-#include "common/kafka/messages/add_offsets_to_txn.h"
-#include "common/kafka/messages/add_partitions_to_txn.h"
-#include "common/kafka/messages/end_txn.h"
-#include "common/kafka/messages/init_producer_id.h"
-#include "common/kafka/messages/produce.h"
-#include "common/kafka/messages/txn_offset_commit.h"
-#include "common/record/batch_builder.h"
+#include "common/data/kafka/messages/add_offsets_to_txn.h"
+#include "common/data/kafka/messages/add_partitions_to_txn.h"
+#include "common/data/kafka/messages/end_txn.h"
+#include "common/data/kafka/messages/init_producer_id.h"
+#include "common/data/kafka/messages/produce.h"
+#include "common/data/kafka/messages/txn_offset_commit.h"
+#include "common/data/record/batch_builder.h"
 
 namespace conclave::cluster_sim {
 namespace {

@@ -8,8 +8,8 @@
 #include <set>
 #include <string>
 
-#include "common/executor/future.h"
-#include "common/kafka/error_code.h"
+#include "common/base/executor/future.h"
+#include "common/data/kafka/error_code.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::cluster_sim {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "client/transaction/transactional_producer.h"
-#include "common/executor/future.h"
-#include "common/random/random.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 

@@ -1,7 +1,7 @@
 #include "tests/simulation/cluster/transactions/new_transactional_ids.h"
 
 #include "absl/strings/str_cat.h"
-#include "common/rpc/transaction_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::cluster_sim {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "client/group/coordinator_caller.h"
-#include "common/executor/future.h"
-#include "common/random/random.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 
 namespace conclave::cluster_sim {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "client/producer/producer_record.h"
-#include "common/executor/future.h"
-#include "common/random/random.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
 #include "tests/history/transaction_checker.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"

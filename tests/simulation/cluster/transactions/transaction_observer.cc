@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "common/error/error.h"
-#include "common/rpc/group_methods.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/group_methods.h"
 
 namespace conclave::cluster_sim {
 namespace {

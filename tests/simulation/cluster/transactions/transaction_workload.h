@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
+#include "common/base/random/random.h"
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 #include "tests/simulation/cluster/transactions/committed_reader.h"
 #include "tests/simulation/cluster/transactions/copy_job.h"

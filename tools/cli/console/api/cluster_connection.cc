@@ -5,10 +5,10 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/admin_methods.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/metadata_methods.h"
 
 namespace conclave::tools::console {
 

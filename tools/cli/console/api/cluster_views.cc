@@ -4,8 +4,8 @@
 #include <map>
 #include <set>
 
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "tools/cli/console/api/leader_requests.h"
 
 namespace conclave::tools::console {

@@ -6,8 +6,8 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::tools::console {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "common/error/error.h"
-#include "common/rpc/method.h"
+#include "common/base/error/error.h"
+#include "common/network/rpc/method.h"
 #include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/metadata.pb.h"
 #include "tools/cli/console/api/cluster_connection.h"

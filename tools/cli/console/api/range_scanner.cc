@@ -5,10 +5,10 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
-#include "common/record/batch_check.h"
-#include "common/record/batch_reader.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_reader.h"
 
 namespace conclave::tools::console {
 

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "common/buffer/buffer.h"
+#include "common/base/buffer/buffer.h"
 #include "conclave/console/console.pb.h"
 #include "tools/cli/records/record_filter.h"
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "common/random/random.h"
-#include "common/record/batch_builder.h"
-#include "common/record/batch_header.h"
+#include "common/base/random/random.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_header.h"
 
 namespace conclave::tools::console {
 

@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/producer/producer.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/executor/mutex.h"
-#include "common/rpc/fetch_payloads.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/executor/mutex.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "tools/cli/console/api/leader_requests.h"
 #include "tools/cli/console/api/range_scanner.h"
 

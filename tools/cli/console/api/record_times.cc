@@ -1,6 +1,6 @@
 #include "tools/cli/console/api/record_times.h"
 
-#include "common/rpc/fetch_payloads.h"
+#include "common/network/rpc/fetch_payloads.h"
 #include "tools/cli/console/api/leader_requests.h"
 
 namespace conclave::tools::console {

@@ -8,7 +8,7 @@
 #include <string>
 #include <tuple>
 
-#include "common/executor/mutex.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::tools::console {
 

@@ -1,6 +1,6 @@
 #include "tools/cli/console/server/console_metrics.h"
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 #include "tools/cli/console/api/methods.h"
 
 namespace conclave::tools::console {

@@ -9,9 +9,9 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "common/metrics/metric_samples.h"
-#include "common/rpc/method_statistics.h"
-#include "common/types/time.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/method_statistics.h"
 
 namespace conclave::tools::console {
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/error/error.h"
+#include "common/base/error/error.h"
 
 namespace conclave::tools::console {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "absl/status/statusor.h"
 #include "client/config/client_config.h"
-#include "common/clock/system_clock.h"
-#include "common/config/endpoint.h"
-#include "common/http/http_server.h"
+#include "common/base/clock/system_clock.h"
+#include "common/data/config/endpoint.h"
+#include "common/network/http/http_server.h"
 #include "conclave/console/console.pb.h"
 #include "tools/cli/console/server/console_metrics.h"
 #include "tools/cli/console/server/login_limit.h"

@@ -3,9 +3,9 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "client/config/credentials.h"
-#include "common/error/error.h"
-#include "common/error/status_macros.h"
-#include "common/rpc/metadata_methods.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/metadata_methods.h"
 #include "common/security/access/console_client_id.h"
 #include "tools/cli/console/api/cluster_connection.h"
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "common/base/types/time.h"
 #include "common/security/access/rate_buckets.h"
-#include "common/types/time.h"
 
 namespace conclave::tools::console {
 

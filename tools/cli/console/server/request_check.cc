@@ -5,9 +5,9 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "common/config/endpoint.h"
-#include "common/config/ip_address.h"
-#include "common/error/error.h"
+#include "common/base/error/error.h"
+#include "common/data/config/endpoint.h"
+#include "common/data/config/ip_address.h"
 
 namespace conclave::tools::console {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "common/http/http_server.h"
+#include "common/network/http/http_server.h"
 
 namespace conclave::tools::console {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <thread>
 
-#include "common/executor/mutex.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::tools::console {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "client/base/denial.h"
-#include "common/bytes/utf8.h"
-#include "common/error/error.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
 #include "tools/cli/console/api/message_json.h"
 #include "tools/cli/console/page/page_files.h"
 

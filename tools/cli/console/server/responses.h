@@ -5,7 +5,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "common/http/http_server.h"
+#include "common/network/http/http_server.h"
 
 namespace conclave::tools::console {
 

@@ -4,7 +4,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "common/config/endpoint.h"
+#include "common/data/config/endpoint.h"
 
 namespace conclave::tools::console {
 

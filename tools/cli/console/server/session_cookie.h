@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/http/http_server.h"
+#include "common/network/http/http_server.h"
 
 namespace conclave::tools::console {
 

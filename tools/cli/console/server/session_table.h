@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "common/clock/clock.h"
-#include "common/executor/mutex.h"
-#include "common/types/time.h"
+#include "common/base/clock/clock.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/types/time.h"
 
 namespace conclave::tools::console {
 

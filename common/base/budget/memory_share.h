@@ -1,0 +1,51 @@
+#ifndef CONCLAVE_COMMON_BASE_BUDGET_MEMORY_SHARE_H_
+#define CONCLAVE_COMMON_BASE_BUDGET_MEMORY_SHARE_H_
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+
+namespace conclave {
+
+// One thread's share of a memory limit for several threads. A thread may always use an equal share
+// of the limit. It may use more while the total stays within the limit, so that a large request can
+// pass even if the shares are small. The threads share one atomic counter, and no lock.
+//
+// Each thread uses a copy of its own. Make the copies before the first call of Add().
+class MemoryShare {
+ public:
+  explicit MemoryShare(size_t limit_bytes, size_t threads = 1)
+      : limit_(limit_bytes), part_(limit_bytes / threads) {}
+
+  void Add(size_t bytes) {
+    used_ += bytes;
+    total_->fetch_add(bytes, std::memory_order_relaxed);
+  }
+  void Remove(size_t bytes) {
+    used_ -= bytes;
+    total_->fetch_sub(bytes, std::memory_order_relaxed);
+  }
+
+  // Returns true if this thread must free memory. `has_one_user` means that all its bytes belong to
+  // one connection. That connection may exceed the limit, unless the other threads exceed it
+  // already.
+  bool IsExceeded(bool has_one_user) const {
+    return used_ > part_ && total() - (has_one_user ? used_ : 0) > limit_;
+  }
+  // Returns true if this thread uses half of its part, and all threads use half of the limit.
+  bool IsHalfUsed() const { return used_ >= part_ / 2 && total() >= limit_ / 2; }
+  // Returns the bytes of this thread.
+  size_t used_bytes() const { return used_; }
+
+ private:
+  size_t total() const { return total_->load(std::memory_order_relaxed); }
+
+  size_t limit_;
+  size_t part_;
+  size_t used_ = 0;
+  std::shared_ptr<std::atomic<size_t>> total_ = std::make_shared<std::atomic<size_t>>(0);
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_BASE_BUDGET_MEMORY_SHARE_H_

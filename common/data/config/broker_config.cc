@@ -1,0 +1,288 @@
+#include "common/data/config/broker_config.h"
+
+#include <algorithm>
+#include <map>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/definitions.h"
+#include "common/data/config/topic_config.h"
+
+namespace conclave {
+namespace {
+
+absl::StatusOr<std::vector<ListenerConfig>> FurtherListeners(const Settings& settings) {
+  ASSIGN_OR_RETURN(auto listeners,
+                   ParseListeners(settings.Text("listeners").value_or(""),
+                                  settings.Text("advertised.listeners").value_or("")));
+  const auto kafka = settings.EndpointOf("kafka.listener");
+  const auto advertised = settings.EndpointOf("kafka.advertised.listener");
+  for (const ListenerConfig& listener : listeners) {
+    const bool is_default = listener.name == kDefaultListener;
+    if (is_default || (kafka && listener.name == kKafkaListener)) {
+      return MakeError(
+          v1::INVALID_CONFIG,
+          absl::StrCat("listeners: the name ", listener.name, " belongs to the setting ",
+                       is_default ? "listener" : "kafka.listener", "; choose another name"));
+    }
+    RETURN_IF_ERROR(CheckAdvertised(listener.address, listener.advertised,
+                                    "listeners: the address of " + listener.name + ",",
+                                    "the entry " + listener.name + " of advertised.listeners"));
+  }
+  if (kafka) {
+    RETURN_IF_ERROR(
+        CheckAdvertised(*kafka, advertised, "kafka.listener", "kafka.advertised.listener"));
+    listeners.insert(listeners.begin(),
+                     {kKafkaListener, ListenerProtocol::kKafka, *kafka, advertised});
+  } else if (advertised) {
+    return MakeError(v1::INVALID_CONFIG,
+                     "kafka.advertised.listener has no effect without kafka.listener; set both");
+  }
+  return listeners;
+}
+
+absl::Status CheckDistinctAddresses(const BrokerConfig& config) {
+  std::map<std::string, std::string> names = {{ToString(config.listener), kDefaultListener}};
+  for (const ListenerConfig& listener : config.further_listeners) {
+    const auto [other, is_new] = names.emplace(ToString(listener.address), listener.name);
+    if (is_new || listener.address.port == 0) continue;
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat("the listeners \"", other->second, "\" and \"", listener.name,
+                                  "\" both have the address ", other->first,
+                                  "; give each listener a port of its own"));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::vector<std::string>> DataDirectories(const Settings& settings) {
+  constexpr size_t kMaxDirectories = 128;
+  const auto one = settings.Text("data.dir");
+  const auto list = settings.Text("data.dirs");
+  if (one && !list) return std::vector{*one};
+  if (one || !list) {
+    return MakeError(
+        v1::INVALID_CONFIG,
+        one ? "data.dir and data.dirs are both set; name all directories in data.dirs"
+            : "the setting data.dir is missing; set it, or data.dirs for several disks");
+  }
+  std::vector<std::string> paths;
+  for (const auto path : absl::StrSplit(*list, ','))
+    paths.emplace_back(absl::StripAsciiWhitespace(path));
+  if (paths.size() <= kMaxDirectories && std::ranges::count(paths, "") == 0) return paths;
+  return MakeError(v1::INVALID_CONFIG,
+                   absl::StrCat("data.dirs must have 1 to ", kMaxDirectories,
+                                " paths, separated by commas, and none of them may be empty"));
+}
+
+KafkaLimits KafkaLimitsOf(const Settings& settings) {
+  return {.max_connections = static_cast<size_t>(settings.Integer("kafka.max.connections")),
+          .max_request_bytes = static_cast<size_t>(settings.Integer("kafka.request.max.bytes")),
+          .buffer_bytes = static_cast<size_t>(settings.Integer("kafka.buffer.bytes")),
+          .max_idle = settings.Milliseconds("kafka.connections.max.idle.ms"),
+          .max_login = settings.Milliseconds("connections.max.reauth.ms")};
+}
+
+}  // namespace
+
+const SettingsSchema& BrokerSettings() {
+  static const auto* const kSchema = [] {
+    auto* schema = new SettingsSchema(
+        "broker",
+        WithSecuritySettings({
+            RequiredId("broker.id",
+                       "The id of this broker. It must be the id for which its directories were "
+                       "formatted."),
+            EndpointSetting("listener", "localhost:7400",
+                            "Address on which the broker listens. With port 0, the system chooses "
+                            "a port, and the broker prints it."),
+            OptionalEndpoint("advertised.listener", "the address of the listener",
+                             "Address that clients and other brokers connect to."),
+            OptionalEndpoint("kafka.listener", "none",
+                             "Address on which the broker serves Kafka clients. The name of this "
+                             "listener is kafka."),
+            OptionalEndpoint("kafka.advertised.listener", "the address of kafka.listener",
+                             "Address that Kafka clients connect to."),
+            OptionalText("listeners", "none",
+                         "Further listeners, separated by commas. Each is NAME=grpc://HOST:PORT or "
+                         "NAME=kafka://HOST:PORT. A client is told the addresses of the listeners "
+                         "that have the same name as the one that it uses."),
+            OptionalText("advertised.listeners", "the addresses in listeners",
+                         "Addresses that the clients of the further listeners connect to, "
+                         "separated by commas. Each is NAME=HOST:PORT."),
+            EndpointSetting(
+                "http.listener", "localhost:7480",
+                "Address on which the broker serves /metrics, /livez and /readyz to "
+                "monitoring systems. Without this setting, the broker also starts if the port "
+                "is in use, and then serves none of them."),
+            OptionalPath("data.dir", "(required without data.dirs)",
+                         "Directory for the logs of the partitions. For several disks, set "
+                         "data.dirs instead."),
+            OptionalPathList("data.dirs", "data.dir",
+                             "Directories for the logs, one on each disk, separated by commas. The "
+                             "broker keeps working if some of them fail."),
+            IntegerSetting(
+                "broker.threads", 0, 0, 128,
+                "Number of threads that work on partitions; at least one for each "
+                "directory. The number of network threads grows with it. 0: three quarters of "
+                "the CPUs that the broker may use."),
+            RequiredEndpointList("controllers",
+                                 "Controllers at which the broker registers. Name all of them: the "
+                                 "broker needs another one when one is down."),
+            OptionalText("rack", "none",
+                         "The rack of the broker. The replicas of a partition are placed on "
+                         "different racks if possible."),
+            MillisecondsSetting("broker.heartbeat.interval.ms", 500, 10, 600000,
+                                "How often the broker sends a heartbeat to the active controller."),
+            MillisecondsSetting("replica.lag.time.max.ms", 10000, 100, 3600000,
+                                "A leader removes a follower that has not caught up for this long "
+                                "from the in-sync replicas."),
+            MillisecondsSetting("file.delete.delay.ms", 60000, 0, 7LL * 24 * 3600 * 1000,
+                                "How long the broker keeps the logs of a deleted topic before it "
+                                "deletes the files."),
+            MillisecondsSetting("log.retention.check.interval.ms", 60000, 100, 24LL * 3600 * 1000,
+                                "How often the broker checks for segments to delete according to "
+                                "the retention settings."),
+            BytesSetting(
+                "log.dir.free.bytes.min", 64 * 1024 * 1024, 0, INT64_MAX,
+                "Minimum free space on the disk of a directory, in bytes. Below it, the broker "
+                "refuses new records; reading and deleting still work. 0: no minimum."),
+            BytesSetting("log.tail.bytes", 32 * 1024 * 1024, 0, int64_t{1} << 40,
+                         "Memory in bytes for the newest records of all partitions that this "
+                         "broker leads. Followers and consumers that keep up read from it. 0: "
+                         "they read everything from the files. The default grows by 16 MiB for "
+                         "each of the broker.threads beyond two."),
+            IntegerSetting("log.read.threads", 4, 2, 64,
+                           "Number of threads that read records from the files of a directory, "
+                           "with at least two for each of the broker.threads. One of them serves "
+                           "only followers and group coordinators. Increase it for disks "
+                           "that need many parallel reads."),
+            IntegerSetting("log.sync.threads", 4, 1, 64,
+                           "Number of threads for each directory that open logs at startup and "
+                           "sync them to disk, with at least one for each of its broker.threads. "
+                           "With several threads, a slow sync does not delay the others."),
+            MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
+                                "How often the broker looks for logs to compact."),
+            BytesSetting("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
+                         "Memory in bytes for the keys of the logs that are being compacted. The "
+                         "broker.threads share it equally. A key "
+                         "needs its own size and about 20 bytes. A log with more new keys is "
+                         "compacted in several passes."),
+            BytesSetting("log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
+                         "Limit for the reads and writes of compaction together. 0: no limit."),
+            MinutesSetting(
+                "offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
+                "How long a consumer group keeps its committed offsets after its last member has "
+                "left, and the offsets of a topic that no member reads any more."),
+            MillisecondsSetting(
+                "transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
+                "The longest timeout that a producer may choose for its transactions. Consumers of "
+                "committed records may have to wait that long."),
+            MillisecondsSetting(
+                "transactional.id.expiration.ms", 7 * 24 * 3600 * 1000, 1, INT64_MAX / 1'000'000,
+                "How long a coordinator remembers a transactional id after its last transaction."),
+            MillisecondsSetting(
+                "producer.id.expiration.ms", 24 * 3600 * 1000, 1000, INT32_MAX,
+                "How long a partition remembers an idempotent producer after its last batch. A "
+                "batch that the producer repeats after this time is stored twice, so keep the "
+                "value above the producers' delivery timeout."),
+            IntegerSetting(
+                "producer.id.max.entries", 1'000'000, 1000, INT32_MAX,
+                "How many producers the broker remembers. A producer counts once for each replica "
+                "to which it has written, and takes up to 400 bytes there. Above the limit, the "
+                "replicas with the most producers forget those that have been idle longest."),
+            IntegerSetting(
+                "kafka.transaction.version", 2, 1, 2,
+                "The transaction protocol that the broker offers to Kafka clients. Version 2 "
+                "(KIP-890) is safer and faster. Clients that lack it use version 1 by themselves."),
+            BooleanSetting("auto.create.topics.enable", false,
+                           "Whether the broker creates a topic when a Kafka client first uses it. "
+                           "The conclave command and Conclave's own clients never do that."),
+            IntegerSetting("num.partitions", 1, 1, 10000,
+                           "Number of partitions of a topic that is created on first use, or by a "
+                           "Kafka client that gives no number."),
+            BytesSetting("request.memory.bytes", 512 << 20, 160 << 20, int64_t{1} << 40,
+                         "Memory for the requests in progress, in both protocols. One user gets "
+                         "about half of it."),
+            IntegerSetting("grpc.max.connections", 10000, 100, 1000000,
+                           "Maximum number of connections of all gRPC listeners together. The last "
+                           "tenth is for addresses with few connections."),
+            BytesSetting("grpc.buffer.bytes", 512 << 20, 80 << 20, int64_t{1} << 40,
+                         "Memory for the requests that gRPC clients are sending, and for the "
+                         "responses that they have not read yet."),
+            IntegerSetting("kafka.max.connections", 10000, 1, 1000000,
+                           "Maximum number of connections of all Kafka listeners together. The "
+                           "last tenth is for addresses with few connections."),
+            BytesSetting("kafka.request.max.bytes", 100 * 1024 * 1024, 1024, INT32_MAX,
+                         "Maximum size of a request of a Kafka client."),
+            BytesSetting("kafka.buffer.bytes", 256 * 1024 * 1024, 1024 * 1024, int64_t{1} << 40,
+                         "Memory for the requests that Kafka clients are sending. The same limit "
+                         "applies to requests that wait to be processed, and to responses that "
+                         "clients have not read yet."),
+            MillisecondsSetting("kafka.connections.max.idle.ms", 600000, 100, 24LL * 3600 * 1000,
+                                "The broker closes the connection of a Kafka client that has no "
+                                "request in progress for this long."),
+            MillisecondsSetting("connections.max.reauth.ms", 0, 0, 365LL * 24 * 3600 * 1000,
+                                "A Kafka client must log in with SASL again after this time "
+                                "(KIP-368). 0: only when its token expires."),
+        }));
+    schema->SetRelatedSchema(TopicSettings(),
+                             "set it with 'conclave topic create NAME --config key=value', or "
+                             "change it with 'conclave topic alter NAME --set key=value'");
+    return schema;
+  }();
+  return *kSchema;
+}
+
+absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
+  BrokerConfig config;
+  config.broker_id = BrokerId(static_cast<int32_t>(settings.Integer("broker.id")));
+  config.listener = *settings.EndpointOf("listener");
+  config.advertised_listener = settings.EndpointOf("advertised.listener");
+  config.http_listener = *settings.EndpointOf("http.listener");
+  config.requires_http = settings.IsGiven("http.listener");
+  ASSIGN_OR_RETURN(config.data_dirs, DataDirectories(settings));
+  config.threads = static_cast<int>(settings.Integer("broker.threads"));
+  ASSIGN_OR_RETURN(config.security, MakeSecurityConfig(settings));
+  config.controllers = settings.EndpointList("controllers");
+  config.rack = settings.Text("rack").value_or("");
+  config.heartbeat_interval = settings.Milliseconds("broker.heartbeat.interval.ms");
+  config.replica_lag_time_max = settings.Milliseconds("replica.lag.time.max.ms");
+  config.file_delete_delay = settings.Milliseconds("file.delete.delay.ms");
+  config.retention_check_interval = settings.Milliseconds("log.retention.check.interval.ms");
+  if (settings.IsGiven("log.tail.bytes"))
+    config.tail_bytes = static_cast<size_t>(settings.Integer("log.tail.bytes"));
+  config.free_bytes_min = static_cast<uint64_t>(settings.Integer("log.dir.free.bytes.min"));
+  config.sync_threads = static_cast<int>(settings.Integer("log.sync.threads"));
+  config.read_threads = static_cast<int>(settings.Integer("log.read.threads"));
+  config.compaction_check_interval = settings.Milliseconds("log.cleaner.backoff.ms");
+  config.compaction_key_bytes =
+      static_cast<size_t>(settings.Integer("log.cleaner.dedupe.buffer.size"));
+  config.compaction_bytes_per_second =
+      static_cast<uint64_t>(settings.Integer("log.cleaner.io.max.bytes.per.second"));
+  config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
+  config.transaction_max_timeout =
+      Duration::Milliseconds(settings.Integer("transaction.max.timeout.ms"));
+  config.producer_id_expiration =
+      Duration::Milliseconds(settings.Integer("producer.id.expiration.ms"));
+  config.producer_entries_max = settings.Integer("producer.id.max.entries");
+  config.transactional_id_expiration =
+      Duration::Milliseconds(settings.Integer("transactional.id.expiration.ms"));
+  config.kafka_transaction_version =
+      static_cast<int>(settings.Integer("kafka.transaction.version"));
+  config.auto_create_topics = settings.Boolean("auto.create.topics.enable");
+  config.default_partitions = static_cast<int32_t>(settings.Integer("num.partitions"));
+  config.kafka = KafkaLimitsOf(settings);
+  config.grpc_max_connections = static_cast<size_t>(settings.Integer("grpc.max.connections"));
+  config.grpc_buffer_bytes = static_cast<size_t>(settings.Integer("grpc.buffer.bytes"));
+  config.request_memory_bytes = static_cast<size_t>(settings.Integer("request.memory.bytes"));
+  config.settings = settings;
+  ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));
+  RETURN_IF_ERROR(CheckDistinctAddresses(config));
+  RETURN_IF_ERROR(CheckAdvertised(config.listener, config.advertised_listener));
+  return config;
+}
+
+}  // namespace conclave

@@ -1,0 +1,100 @@
+#ifndef CONCLAVE_COMMON_DATA_CONFIG_BROKER_CONFIG_H_
+#define CONCLAVE_COMMON_DATA_CONFIG_BROKER_CONFIG_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/config/endpoint.h"
+#include "common/data/config/listener.h"
+#include "common/data/config/security_config.h"
+#include "common/data/config/setting.h"
+
+namespace conclave {
+
+const SettingsSchema& BrokerSettings();
+
+// The limits for the connections of all Kafka listeners together.
+struct KafkaLimits {
+  size_t max_connections = 10'000;
+  size_t max_request_bytes = size_t{100} << 20;
+  // The memory, in bytes, for requests that are being received. The same limit applies to requests
+  // that wait to be processed, and to responses that are being sent.
+  size_t buffer_bytes = size_t{256} << 20;
+  Duration max_idle = Duration::Seconds(600);
+  // The time after which a client must log in with SASL again. Zero: only when its token expires.
+  Duration max_login = Duration();
+};
+
+// The settings of conclave-broker. Every change requires a restart.
+struct BrokerConfig {
+  BrokerId broker_id = kNoBroker;
+  Endpoint listener;
+  // The address that clients and other brokers connect to. Absent: the address of the listener.
+  std::optional<Endpoint> advertised_listener;
+  // All other listeners for clients.
+  std::vector<ListenerConfig> further_listeners;
+  KafkaLimits kafka;
+  // The settings grpc.max.connections, grpc.buffer.bytes and request.memory.bytes.
+  size_t grpc_max_connections = 10'000;
+  size_t grpc_buffer_bytes = size_t{512} << 20;
+  size_t request_memory_bytes = size_t{512} << 20;
+  bool auto_create_topics = false;
+  // The number of partitions of topics that are created on first use.
+  int32_t default_partitions = 1;
+  // The address for requests of monitoring systems.
+  Endpoint http_listener;
+  // True if the node must not start without that address, because the user has set it.
+  bool requires_http = false;
+  SecurityConfig security;
+  // There is at least one directory.
+  std::vector<std::string> data_dirs;
+  // The number of shards. Each directory has at least one shard in any case. 0: as many as the CPUs
+  // allow.
+  int threads = 0;
+  std::vector<Endpoint> controllers;
+  // The rack of the broker; empty if it is not set.
+  std::string rack;
+  Duration heartbeat_interval;
+  Duration replica_lag_time_max;
+  // How long the broker keeps the log of a deleted topic before it deletes the files.
+  Duration file_delete_delay;
+  Duration retention_check_interval = Duration::Seconds(60);
+  // The free disk space, in bytes, below which the broker refuses new records.
+  uint64_t free_bytes_min = 0;
+  // The memory, in bytes, in which the broker keeps the most recently appended records. Absent:
+  // it depends on the number of shards.
+  std::optional<size_t> tail_bytes;
+  int sync_threads = 4;
+  int read_threads = 4;
+  // How often the broker looks for logs to compact.
+  Duration compaction_check_interval = Duration::Seconds(15);
+  // The memory, in bytes, for the keys of the log that is being compacted.
+  size_t compaction_key_bytes = size_t{128} << 20;
+  // The limit for the reads and writes of compaction together. 0: no limit.
+  uint64_t compaction_bytes_per_second = 0;
+  // How long a group without members keeps its committed offsets.
+  Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
+  Duration transaction_max_timeout = Duration::Seconds(15 * 60);
+  Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
+  // How long the replicas remember an idle producer, and how many they remember together.
+  Duration producer_id_expiration = Duration::Seconds(24 * 3600);
+  int64_t producer_entries_max = 1'000'000;
+  int kafka_transaction_version = 2;
+  // No setting changes this. The simulation begins near the last epoch of transactional producers.
+  ProducerEpoch first_producer_epoch;
+  // The settings from which the other fields were made, for clients that ask for them.
+  std::optional<Settings> settings;
+};
+
+// Converts the settings into typed fields. `settings` must have the schema BrokerSettings() and a
+// value for every required setting. Returns INVALID_CONFIG if settings contradict each other.
+absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_CONFIG_BROKER_CONFIG_H_

@@ -1,0 +1,65 @@
+#ifndef CONCLAVE_COMMON_DATA_CONFIG_CONTROLLER_CONFIG_H_
+#define CONCLAVE_COMMON_DATA_CONFIG_CONTROLLER_CONFIG_H_
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/config/balance_config.h"
+#include "common/data/config/endpoint.h"
+#include "common/data/config/security_config.h"
+#include "common/data/config/setting.h"
+
+namespace conclave {
+
+const SettingsSchema& ControllerSettings();
+
+struct BootstrapController {
+  NodeId node_id = kNoNode;
+  Endpoint endpoint;
+};
+
+// The settings of conclave-controller. Every change requires a restart.
+struct ControllerConfig {
+  NodeId node_id = kNoNode;
+  Endpoint listener;
+  // The address that other nodes connect to. Absent: the address of the listener.
+  std::optional<Endpoint> advertised_listener;
+  // The address for requests of monitoring systems.
+  Endpoint http_listener;
+  // True if the node must not start without that address, because the user has set it.
+  bool requires_http = false;
+  SecurityConfig security;
+  std::string data_dir;
+  // Addresses of other controllers, in addition to those in the log.
+  std::vector<BootstrapController> bootstrap;
+  Duration heartbeat_interval;
+  // Each election timeout is a random value between these two.
+  Duration election_timeout_min;
+  Duration election_timeout_max;
+  Duration broker_session_timeout;
+  Duration broker_session_grace;
+  // How long a replica that has lost power waits for the other eligible replicas.
+  Duration power_loss_election_wait = Duration::Seconds(30);
+  // How often the controller moves leaderships back to the preferred replicas. Zero: never.
+  Duration leader_balance_interval;
+  BalanceConfig balance;
+
+  // The controller writes a snapshot when the entries since the last one have this size, or the
+  // first of them has this age.
+  uint64_t snapshot_bytes = 4 << 20;
+  Duration snapshot_interval = Duration::Seconds(3600);
+  // The log keeps at least this many entries before the newest snapshot.
+  uint64_t retained_entries = 1000;
+};
+
+// Converts the settings into typed fields. `settings` must have the schema ControllerSettings() and
+// a value for every required setting. Returns INVALID_CONFIG if settings contradict each other.
+absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_CONFIG_CONTROLLER_CONFIG_H_

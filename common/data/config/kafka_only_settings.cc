@@ -1,0 +1,81 @@
+#include "common/data/config/kafka_only_settings.h"
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+
+namespace conclave {
+namespace {
+
+SettingDefinition WithoutEffect(const char* key, SettingType type, std::string default_value,
+                                const char* why) {
+  SettingDefinition definition;
+  definition.key = key;
+  definition.type = type;
+  definition.default_value = std::move(default_value);
+  definition.documentation = absl::StrCat("Has no effect: ", why, ".");
+  definition.has_effect = false;
+  return definition;
+}
+
+SettingDefinition IgnoredInteger(const char* key, int64_t default_value, int64_t min, int64_t max,
+                                 const char* why) {
+  auto definition = WithoutEffect(key, SettingType::kInteger, absl::StrCat(default_value), why);
+  definition.min = min;
+  definition.max = max;
+  if (definition.key.ends_with(".ms")) definition.unit = "ms";
+  if (definition.key.ends_with(".bytes")) definition.unit = "bytes";
+  return definition;
+}
+
+SettingDefinition ThrottledReplicas(const char* key) {
+  auto definition = WithoutEffect(key, SettingType::kText, "", "");
+  definition.documentation =
+      "Set by Kafka's reassignment tool. It limits only moves that a Kafka client starts later.";
+  return definition;
+}
+
+SettingDefinition OnlyFalse(const char* key, const char* why) {
+  auto definition = WithoutEffect(key, SettingType::kChoice, "false", why);
+  definition.choices = {"false"};
+  definition.refused = {{"true", why}};
+  return definition;
+}
+
+}  // namespace
+
+std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
+  constexpr char kProducerCompresses[] = "only producers compress records";
+  constexpr char kNoRemoteStorage[] = "Conclave has no remote storage yet";
+  return {
+      IgnoredInteger("compression.gzip.level", -1, -1, 9, kProducerCompresses),
+      IgnoredInteger("compression.lz4.level", 9, 1, 17, kProducerCompresses),
+      IgnoredInteger("compression.zstd.level", 3, -131072, 22, kProducerCompresses),
+      OnlyFalse("errors.deadletterqueue.group.enable", "Conclave has no share groups yet"),
+      IgnoredInteger("file.delete.delay.ms", 60000, 0, INT64_MAX, "only brokers have this setting"),
+      IgnoredInteger("flush.messages", INT64_MAX, 1, INT64_MAX,
+                     "flush.policy decides when records are synced"),
+      ThrottledReplicas("follower.replication.throttled.replicas"),
+      ThrottledReplicas("leader.replication.throttled.replicas"),
+      IgnoredInteger("local.retention.bytes", -2, -2, INT64_MAX, kNoRemoteStorage),
+      IgnoredInteger("local.retention.ms", -2, -2, INT64_MAX, kNoRemoteStorage),
+      IgnoredInteger("max.decompressed.message.bytes", INT32_MAX - 8, 0, INT32_MAX,
+                     "brokers have a fixed limit for decompressed batches"),
+      WithoutEffect("preallocate", SettingType::kBoolean, "false",
+                    "brokers always reserve disk space in steps"),
+      IgnoredInteger("remote.copy.lag.bytes", -1, -1, INT64_MAX, kNoRemoteStorage),
+      IgnoredInteger("remote.copy.lag.ms", 0, -1, INT64_MAX, kNoRemoteStorage),
+      WithoutEffect("remote.log.copy.disable", SettingType::kBoolean, "false", kNoRemoteStorage),
+      WithoutEffect("remote.log.delete.on.disable", SettingType::kBoolean, "false",
+                    kNoRemoteStorage),
+      OnlyFalse("remote.storage.enable", kNoRemoteStorage),
+      IgnoredInteger("segment.index.bytes", 10485760, 4, INT32_MAX,
+                     "indexes grow with their segments"),
+      IgnoredInteger("segment.jitter.ms", 0, 0, INT64_MAX,
+                     "a new segment does not delay other partitions"),
+  };
+}
+
+}  // namespace conclave

@@ -1,0 +1,283 @@
+#include "common/data/config/topic_config.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/kafka_only_settings.h"
+
+namespace conclave {
+namespace {
+
+constexpr int64_t kMiB = 1024 * 1024;
+constexpr int64_t kWeekMs = 7LL * 24 * 60 * 60 * 1000;
+constexpr int64_t kHourMs = 60LL * 60 * 1000;
+// Greater values of time settings count as 100 years. They could overflow when they are converted
+// to nanoseconds.
+constexpr int64_t kMaxSpanMs = 36525LL * 24 * 60 * 60 * 1000;
+
+SettingDefinition Integer(const char* key, const char* unit, int64_t default_value, int64_t min,
+                          int64_t max, const char* documentation) {
+  SettingDefinition definition;
+  definition.key = key;
+  definition.type = SettingType::kInteger;
+  definition.unit = unit;
+  definition.default_value = absl::StrCat(default_value);
+  definition.min = min;
+  definition.max = max;
+  definition.documentation = documentation;
+  return definition;
+}
+
+SettingDefinition Choice(const char* key, const char* only,
+                         std::map<std::string, std::string> refused, const char* documentation) {
+  SettingDefinition definition;
+  definition.key = key;
+  definition.type = SettingType::kChoice;
+  definition.default_value = only;
+  definition.choices = {only};
+  definition.refused = std::move(refused);
+  definition.documentation = documentation;
+  return definition;
+}
+
+SettingDefinition MinInsyncReplicas() {
+  SettingDefinition definition =
+      Integer(kMinInsyncReplicas, "", 1, 1, 1000,
+              "Minimum number of in-sync replicas for the leader to accept writes with acks=all, "
+              "and for records to become visible to consumers. A value above the number of "
+              "replicas counts as the number of replicas.");
+  definition.default_value.reset();
+  definition.default_rule = "2 if the topic has two or more replicas, otherwise 1";
+  return definition;
+}
+
+SettingDefinition UncleanLeaderElection() {
+  SettingDefinition definition;
+  definition.key = kUncleanLeaderElectionEnable;
+  definition.type = SettingType::kBoolean;
+  definition.default_value = "false";
+  definition.documentation =
+      "Whether a replica that is not in sync may become the leader if no other replica can. "
+      "Acknowledged records may be lost. Each such election is recorded in the partition's note.";
+  return definition;
+}
+
+SettingDefinition FlushPolicy() {
+  SettingDefinition definition =
+      Choice(kFlushPolicy, "fsync", {},
+             "When a replica acknowledges records. fsync: after it has synced them to disk. "
+             "replicated: after they are in its log; if min.insync.replicas machines lose power at "
+             "the same time, acknowledged records may be lost.");
+  definition.choices.push_back("replicated");
+  return definition;
+}
+
+SettingDefinition CleanupPolicy() {
+  SettingDefinition definition =
+      Choice("cleanup.policy", "delete", {},
+             "How old records are removed. delete: segments are deleted according to the retention "
+             "settings. compact: only the latest record of each key stays, and every record needs "
+             "a key. compact,delete: both.");
+  definition.choices = {"delete", "compact", "compact,delete", "delete,compact"};
+  return definition;
+}
+
+SettingDefinition MinCleanableDirtyRatio() {
+  SettingDefinition definition;
+  definition.key = "min.cleanable.dirty.ratio";
+  definition.type = SettingType::kRatio;
+  definition.default_value = "0.5";
+  definition.documentation =
+      "A log is compacted when at least this share of its bytes has never been compacted. The "
+      "newest segment is not counted and not compacted.";
+  return definition;
+}
+
+SettingDefinition TimestampType() {
+  SettingDefinition definition =
+      Choice("message.timestamp.type", "CreateTime", {},
+             "Which timestamp a record gets. CreateTime: the one that its producer has set. "
+             "LogAppendTime: the time at which the leader appends it.");
+  definition.choices.push_back("LogAppendTime");
+  return definition;
+}
+
+SettingDefinition CompressionType() {
+  SettingDefinition definition =
+      Choice("compression.type", "producer", {},
+             "Has no effect: brokers store batches as the producer has compressed them. Set the "
+             "codec at the producer.");
+  definition.choices = {"producer", "gzip", "snappy", "lz4", "zstd", "uncompressed"};
+  return definition;
+}
+
+std::vector<SettingDefinition> Definitions() {
+  std::vector<SettingDefinition> definitions = {
+      MinInsyncReplicas(),
+      FlushPolicy(),
+      Integer("segment.bytes", "bytes", 1024 * kMiB, 1024, INT32_MAX,
+              "Size at which a partition's log starts a new segment."),
+      Integer("segment.ms", "ms", kWeekMs, 1, INT64_MAX,
+              "A partition's log starts a new segment at this age, or when the timestamps of the "
+              "segment span this time."),
+      Integer("flush.ms", "ms", 1000, 0, INT64_MAX,
+              "With flush.policy=replicated: how long records may stay unsynced, if the disk keeps "
+              "up."),
+      Integer("index.interval.bytes", "bytes", 4096, 0, INT32_MAX,
+              "Bytes of records between two entries of a segment's index."),
+      Integer("retention.ms", "ms", kWeekMs, -1, INT64_MAX,
+              "Segments whose newest record is older than this are deleted. -1: no limit."),
+      Integer("retention.bytes", "bytes", -1, -1, INT64_MAX,
+              "While the log of a partition is larger than this, its oldest segment is deleted. "
+              "-1: no limit."),
+      // Like Kafka's default, this allows 1 MiB after the offset and the length of a batch.
+      Integer("max.message.bytes", "bytes", kMiB + 12, 0, INT32_MAX,
+              "Maximum size of a record batch that a producer sends, after compression. A value "
+              "above 32 MiB counts as 32 MiB."),
+      Integer("message.timestamp.after.max.ms", "ms", kHourMs, -1, INT64_MAX,
+              "How far a record's timestamp may be ahead of the broker's clock. -1: no limit."),
+      Integer("message.timestamp.before.max.ms", "ms", -1, -1, INT64_MAX,
+              "How far a record's timestamp may be behind the broker's clock. -1: no limit."),
+      TimestampType(),
+      CleanupPolicy(),
+      MinCleanableDirtyRatio(),
+      Integer("min.compaction.lag.ms", "ms", 0, 0, INT64_MAX,
+              "Compaction does not remove records that are younger than this. This setting has "
+              "priority over max.compaction.lag.ms."),
+      Integer("max.compaction.lag.ms", "ms", INT64_MAX, 1, INT64_MAX,
+              "When a record that was never compacted has this age, the log starts a new segment "
+              "and is compacted, whatever min.cleanable.dirty.ratio says. The default means no "
+              "limit."),
+      Integer("delete.retention.ms", "ms", 24 * kHourMs, 0, INT64_MAX,
+              "How long a tombstone stays after compaction has removed the older records of its "
+              "key. A consumer that is further behind may miss the deletion."),
+      UncleanLeaderElection(),
+      CompressionType(),
+  };
+  for (SettingDefinition& other : KafkaOnlyTopicSettings()) definitions.push_back(std::move(other));
+  return definitions;
+}
+
+std::string DefaultOf(const SettingDefinition& definition, size_t replicas) {
+  if (definition.default_value) return *definition.default_value;
+  // Only min.insync.replicas has no fixed default: it is 2 if the topic has two or more replicas.
+  return replicas >= 2 ? "2" : "1";
+}
+
+// Returns the stored value; nullopt if there is none or if this version does not accept it.
+std::optional<std::string> EffectiveValue(const SettingDefinition& definition,
+                                          const std::map<std::string, std::string>& given) {
+  const auto found = given.find(definition.key);
+  if (found == given.end()) return std::nullopt;
+  auto checked = CheckSetting(definition, found->second);
+  if (!checked.ok()) return std::nullopt;
+  return *std::move(checked);
+}
+
+std::optional<int64_t> UnlessNegative(int64_t value) {
+  return value < 0 ? std::nullopt : std::optional<int64_t>(value);
+}
+
+Duration SpanOf(int64_t ms) { return Duration::Milliseconds(std::min(ms, kMaxSpanMs)); }
+
+// Kafka's users write the greatest integer for "no limit".
+std::optional<Duration> SpanUnlessNegative(int64_t ms) {
+  return ms < 0 || ms > kMaxSpanMs ? std::nullopt : std::optional<Duration>(SpanOf(ms));
+}
+
+CompactionConfig CompactionOf(const Settings& settings) {
+  const auto span = [&settings](const char* key) { return SpanOf(settings.Integer(key)); };
+  CompactionConfig config;
+  config.min_dirty_ratio = settings.Ratio("min.cleanable.dirty.ratio");
+  config.min_lag = span("min.compaction.lag.ms");
+  if (settings.Integer("max.compaction.lag.ms") < kMaxSpanMs) {
+    config.max_lag = span("max.compaction.lag.ms");
+  }
+  config.delete_retention = span("delete.retention.ms");
+  return config;
+}
+
+}  // namespace
+
+const SettingsSchema& TopicSettings() {
+  static const auto* const kSchema = new SettingsSchema("topic", Definitions());
+  return *kSchema;
+}
+
+absl::StatusOr<std::map<std::string, std::string>> CheckTopicConfigs(
+    std::map<std::string, std::string> given) {
+  for (auto& [key, value] : given) {
+    ASSIGN_OR_RETURN(auto checked, TopicSettings().Check(key, value));
+    value = std::move(checked);
+  }
+  return given;
+}
+
+size_t EffectiveMinInsyncReplicas(const std::map<std::string, std::string>& given,
+                                  size_t replicas) {
+  const std::string text = EffectiveValue(*TopicSettings().Find(kMinInsyncReplicas), given)
+                               .value_or(replicas >= 2 ? "2" : "1");
+  size_t minimum = 1;
+  CHECK(std::from_chars(text.data(), text.data() + text.size(), minimum).ec == std::errc());
+  return std::min(minimum, replicas);
+}
+
+bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find(kUncleanLeaderElectionEnable), given) == "true";
+}
+
+bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find(kFlushPolicy), given) == "replicated";
+}
+
+TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, size_t replicas) {
+  Settings settings(TopicSettings());
+  for (const EffectiveSetting& setting : DescribeTopicConfig(given, replicas)) {
+    const absl::Status status = settings.Set(setting.definition->key, setting.value);
+    CHECK(status.ok()) << status;
+  }
+  TopicConfig config;
+  config.min_insync_replicas = EffectiveMinInsyncReplicas(given, replicas);
+  config.segment_bytes = settings.Integer("segment.bytes");
+  config.segment_age = SpanOf(settings.Integer("segment.ms"));
+  config.index_interval_bytes = std::max<int64_t>(settings.Integer("index.interval.bytes"), 1);
+  const std::string policy = *settings.Text("cleanup.policy");
+  if (policy != "compact") {
+    config.retention_age = SpanUnlessNegative(settings.Integer("retention.ms"));
+    config.retention_bytes = UnlessNegative(settings.Integer("retention.bytes"));
+  }
+  if (policy != "delete") config.compaction = CompactionOf(settings);
+  config.log_append_time = settings.Text("message.timestamp.type") == "LogAppendTime";
+  config.max_message_bytes = std::min(settings.Integer("max.message.bytes"), 32 * kMiB);
+  config.timestamp_after_max =
+      SpanUnlessNegative(settings.Integer("message.timestamp.after.max.ms"));
+  config.timestamp_before_max =
+      SpanUnlessNegative(settings.Integer("message.timestamp.before.max.ms"));
+  config.unclean_leader_election = IsUncleanElectionEnabled(given);
+  config.acknowledge_unsynced = IsUnsyncedAcknowledged(given);
+  config.flush_age = SpanOf(std::max<int64_t>(settings.Integer("flush.ms"), 1));
+  return config;
+}
+
+std::vector<EffectiveSetting> DescribeTopicConfig(const std::map<std::string, std::string>& given,
+                                                  size_t replicas, bool with_all_of_kafka) {
+  std::vector<EffectiveSetting> settings;
+  for (const SettingDefinition& definition : TopicSettings().definitions()) {
+    if (!definition.has_effect && !with_all_of_kafka && !given.contains(definition.key)) continue;
+    const std::string default_value = DefaultOf(definition, replicas);
+    EffectiveSetting setting{&definition, default_value, SettingOrigin::kDefault, default_value};
+    if (auto value = EffectiveValue(definition, given)) {
+      setting.value = *std::move(value);
+      setting.origin = SettingOrigin::kTopic;
+    }
+    settings.push_back(std::move(setting));
+  }
+  return settings;
+}
+
+}  // namespace conclave

@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_COMMON_DATA_FEATURE_RELEASE_H_
+#define CONCLAVE_COMMON_DATA_FEATURE_RELEASE_H_
+
+#include <cstdint>
+#include <string>
+
+#include "absl/status/status.h"
+#include "conclave/v1/level.pb.h"
+
+namespace conclave {
+
+// Says which data the nodes of a cluster may write (docs/decisions/0053-feature-levels.md).
+using FeatureLevel = int32_t;
+
+// The level of version 0.1.0.
+inline constexpr FeatureLevel kFirstLevel = 1;
+// This level adds transactions.
+inline constexpr FeatureLevel kTransactionLevel = 2;
+// This level adds the balancer, decommissions, limits of moves, and moves between directories.
+inline constexpr FeatureLevel kBalanceLevel = 3;
+// Only programs that are built for tests support this level. It includes all real ones.
+inline constexpr FeatureLevel kTestLevel = 1000;
+
+// The version of a program, and the feature levels that it supports.
+struct Release {
+  std::string version;
+  FeatureLevel lowest_level = kFirstLevel;
+  FeatureLevel highest_level = kFirstLevel;
+
+  // Levels that are not set become kFirstLevel.
+  static Release FromProto(const v1::Release& proto);
+  v1::Release ToProto() const;
+
+  // Returns UNSUPPORTED_VERSION unless this release supports `level`. The error begins with
+  // `subject`, which names what has that level.
+  absl::Status CheckSupports(FeatureLevel level, const std::string& subject) const;
+
+  friend bool operator==(const Release&, const Release&) = default;
+};
+
+// Returns the release of this program.
+Release ThisRelease();
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_FEATURE_RELEASE_H_

@@ -1,0 +1,18 @@
+#include <string>
+
+#include "common/data/feature/release.h"
+
+namespace conclave {
+
+Release ThisRelease() {
+  // CONTRIBUTING.md says when these change.
+  const Release release{
+      .version = "0.2.1", .lowest_level = kFirstLevel, .highest_level = kBalanceLevel};
+#ifdef CONCLAVE_TEST_LEVEL
+  return {release.version + "+test", release.lowest_level, kTestLevel};
+#else
+  return release;
+#endif
+}
+
+}  // namespace conclave

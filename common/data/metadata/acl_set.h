@@ -1,0 +1,93 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_ACL_SET_H_
+#define CONCLAVE_COMMON_DATA_METADATA_ACL_SET_H_
+
+#include <compare>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "conclave/v1/access.pb.h"
+#include "conclave/v1/security_records.pb.h"
+
+namespace conclave {
+
+// The ACLs of a cluster, and Kafka's rules for them: an ACL that denies a request wins over all
+// that allow it, and a request without an ACL is denied. The time for a decision grows only with
+// the logarithm of the number of ACLs.
+class AclSet {
+ public:
+  struct Request {
+    std::string_view principal;
+    // A canonical IP address; see CanonicalIpAddress().
+    std::string_view host;
+    v1::AclOperation operation;
+    v1::ResourceType type;
+    std::string_view name;
+    // The second principal of a login with a certificate, such as "User:CN=app,O=shop".
+    std::string_view subject = {};
+  };
+
+  // Return false if nothing has changed. The ACL must have passed CheckAcl().
+  bool Add(const v1::Acl& acl);
+  bool Remove(const v1::Acl& acl);
+  bool Contains(const v1::Acl& acl) const;
+
+  size_t size() const { return size_; }
+  // Returns all ACLs, always in the same order.
+  std::vector<v1::Acl> ToList() const;
+
+  bool Allows(const Request& request) const;
+  // Returns the ACL that decides the request; nullopt if none applies.
+  std::optional<v1::Acl> Decide(const Request& request) const;
+  // Returns true if the request would be allowed with some name. Its own name is ignored.
+  bool AllowsSome(const Request& request) const;
+
+  friend bool operator==(const AclSet&, const AclSet&) = default;
+
+ private:
+  struct Entry {
+    std::string host;
+    v1::AclOperation operation;
+    bool deny;
+    std::string canonical_host;
+
+    friend auto operator<=>(const Entry&, const Entry&) = default;
+  };
+  using ByName = std::map<std::string, std::set<Entry>, std::less<>>;
+  // The ACLs of one principal for one type of resource.
+  struct Patterns {
+    ByName literal;
+    ByName prefixed;
+
+    friend bool operator==(const Patterns&, const Patterns&) = default;
+  };
+  struct Found {
+    std::string_view principal;
+    const std::string* name = nullptr;
+    bool prefixed = false;
+    const Entry* entry = nullptr;
+    v1::ResourceType type = v1::RESOURCE_TYPE_UNSPECIFIED;
+  };
+
+  static Entry EntryOf(const v1::Acl& acl);
+  static v1::Acl ToAcl(const Found& found);
+  static bool Applies(const Entry& entry, const Request& request);
+  const Patterns* FindPatterns(std::string_view principal, v1::ResourceType type) const;
+  // If `literal_name` is false, only the ACLs for "*" and for prefixes are considered.
+  Found Find(const Request& request, bool literal_name) const;
+  // The permission to create on the cluster applies to each topic that has no ACL of its own for
+  // that operation.
+  Found FindDeciding(const Request& request) const;
+
+  std::map<std::string, std::map<v1::ResourceType, Patterns>, std::less<>> by_principal_;
+  size_t size_ = 0;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_ACL_SET_H_

@@ -1,0 +1,62 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_CONTENTS_H_
+#define CONCLAVE_COMMON_DATA_METADATA_CONTENTS_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "common/base/types/ids.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/balance_state.h"
+#include "common/data/metadata/broker.h"
+#include "common/data/metadata/copy_on_write.h"
+#include "common/data/metadata/deleted_topics.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/security_metadata.h"
+#include "common/data/metadata/topic.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave {
+
+using TopicMap = std::map<TopicId, CopyOnWrite<Topic>>;
+
+// The values of a MetadataImage without its indexes; see the accessors of that class.
+//
+// A copy shares all topics and partitions with the original, and never sees later changes. Another
+// thread can therefore write a snapshot from it. A later change copies the table of pointers once,
+// and the topics that it changes.
+struct MetadataContents {
+  static constexpr size_t kMaxEarlierTerms = 1000;
+
+  ClusterId cluster_id;
+  HistoryMark history;
+  std::vector<HistoryMark> recovered_from;
+  // The last state of each earlier term, the oldest first, also from before recoveries.
+  std::vector<HistoryMark> earlier_terms;
+  ProducerId next_producer_id;
+  std::map<BrokerId, Broker> brokers;
+  std::map<std::string, ConfigMap> broker_configs;
+  CopyOnWrite<TopicMap> topics;
+  CopyOnWrite<DeletedTopics> deleted_topics;
+  SecurityMetadata security;
+  CopyOnWrite<BalanceState> balance;
+  FeatureLevel feature_level = kFirstLevel;
+  FeatureLevel required_level = kFirstLevel;
+
+  // Returns true if these contents have every change that has led to the state `seen`. A state
+  // without a quorum id is a part of every history.
+  bool Continues(const HistoryMark& seen) const;
+  // Completes `history` after its position has advanced from `before`, by a change at this time.
+  void RecordChange(const HistoryMark& before, int64_t unix_ms);
+
+  // Converts everything except the position. Equal contents give equal messages.
+  v1::MetadataImageProto ToProto() const;
+  // Ends the process if the result has a field above the feature level, which is a bug.
+  v1::MetadataSnapshot ToSnapshot() const;
+
+  friend bool operator==(const MetadataContents&, const MetadataContents&) = default;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_CONTENTS_H_

@@ -1,0 +1,50 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_DELTA_H_
+#define CONCLAVE_COMMON_DATA_METADATA_DELTA_H_
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+
+namespace conclave {
+
+class MetadataImage;
+
+// Lists the ids and names of everything that differs between two metadata images. The values are in
+// the newer image.
+struct MetadataDelta {
+  bool cluster_changed = false;
+  // Brokers that were registered, changed or unregistered.
+  std::set<BrokerId> brokers;
+  // New topics with their names.
+  std::map<TopicId, std::string> created_topics;
+  // Deleted topics with their names. Their partitions and settings are not listed separately.
+  std::map<TopicId, std::string> deleted_topics;
+  // Partitions that were created or changed.
+  std::set<PartitionId> partitions;
+  // Topics with changed settings.
+  std::set<TopicId> topic_configs;
+  // Brokers with changed settings. "" stands for the defaults of all brokers.
+  std::set<std::string> broker_configs;
+  bool producer_ids_changed = false;
+
+  bool empty() const;
+
+  void TopicCreated(TopicId id, std::string name);
+  // Removes all other entries of the topic. If the topic was created in this delta, nothing of it
+  // remains.
+  void TopicDeleted(TopicId id, std::string name);
+  // Adds the changes of `later`, which must begin at the image at which this delta ends.
+  void Merge(const MetadataDelta& later);
+
+  friend bool operator==(const MetadataDelta&, const MetadataDelta&) = default;
+};
+
+// Compares two images. Used when a broker receives a whole image although it has an older one.
+MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& after);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_DELTA_H_

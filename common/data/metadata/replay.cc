@@ -1,0 +1,437 @@
+#include "common/data/metadata/replay.h"
+
+#include <memory>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/topic_name.h"
+
+namespace conclave {
+namespace {
+
+absl::Status InvalidRecord(std::string why) {
+  return MakeError(v1::CORRUPT_MESSAGE, std::move(why));
+}
+
+absl::Status UnknownTopic(const std::string& topic_id_bytes) {
+  const auto id = TopicId::FromBytes(topic_id_bytes);
+  return InvalidRecord(
+      id ? absl::StrCat("topic ", id->ToString(), " does not exist")
+         : absl::StrCat("a topic id has ", topic_id_bytes.size(), " bytes instead of 16"));
+}
+
+// Sets or removes a setting. Returns the old value, which RollBack() needs.
+std::optional<std::string> SetConfig(ConfigMap& configs, const std::string& key,
+                                     std::optional<std::string> value) {
+  std::optional<std::string> before;
+  const auto found = configs.find(key);
+  if (found != configs.end()) before = std::move(found->second);
+  if (value) {
+    configs.insert_or_assign(key, *std::move(value));
+  } else if (found != configs.end()) {
+    configs.erase(found);
+  }
+  return before;
+}
+
+std::optional<std::string> ValueOf(const v1::ConfigRecord& record) {
+  return record.has_value() ? std::optional<std::string>(record.value()) : std::nullopt;
+}
+
+}  // namespace
+
+absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
+  switch (record.record_case()) {
+    case v1::MetadataRecord::kCluster:
+      return Replay(record.cluster());
+    case v1::MetadataRecord::kRegisterBroker:
+      return Replay(record.register_broker());
+    case v1::MetadataRecord::kBrokerChange:
+      return Replay(record.broker_change());
+    case v1::MetadataRecord::kUnregisterBroker:
+      return Replay(record.unregister_broker());
+    case v1::MetadataRecord::kTopic:
+      return Replay(record.topic());
+    case v1::MetadataRecord::kRemoveTopic:
+      return Replay(record.remove_topic());
+    case v1::MetadataRecord::kPartition:
+      return Replay(record.partition());
+    case v1::MetadataRecord::kPartitionChange:
+      return Replay(record.partition_change());
+    case v1::MetadataRecord::kConfig:
+      return Replay(record.config());
+    case v1::MetadataRecord::kProducerIds:
+      return Replay(record.producer_ids());
+    case v1::MetadataRecord::kUser:
+      return Replay(record.user());
+    case v1::MetadataRecord::kAcl:
+      return Replay(record.acl());
+    case v1::MetadataRecord::kQuota:
+      return Replay(record.quota());
+    case v1::MetadataRecord::kFeatureLevel:
+      return Replay(record.feature_level());
+    case v1::MetadataRecord::kBalance:
+      return Replay(record.balance());
+    case v1::MetadataRecord::RECORD_NOT_SET:
+      break;
+  }
+  return MakeError(v1::UNSUPPORTED_VERSION,
+                   "the record type is unknown; a newer version has written it. Upgrade this node");
+}
+
+absl::Status MetadataReplay::Restore(const v1::BrokerState& state) {
+  ASSIGN_OR_RETURN(auto broker, BrokerFromState(state));
+  if (image_.FindBroker(broker.id) != nullptr) {
+    return InvalidRecord(absl::StrCat("broker ", broker.id.value(), " is registered twice"));
+  }
+  PutBroker(std::move(broker));
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::RestoreDeleted(const std::string& topic_id) {
+  const auto id = TopicId::FromBytes(topic_id);
+  if (!id || id->IsNone()) return InvalidRecord("the id of a deleted topic is invalid");
+  if (image_.FindTopic(*id) != nullptr || image_.deleted_topics().Contains(*id)) {
+    return InvalidRecord(absl::StrCat("deleted topic ", id->ToString(), " occurs twice"));
+  }
+  RememberDeleted(*id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Finish() {
+  for (BrokerId id : delta_.brokers) {
+    const Broker* broker = image_.FindBroker(id);
+    if (broker != nullptr && !broker->fenced) continue;
+    const auto& led = image_.PartitionsLedBy(id);
+    if (!led.empty()) {
+      return InvalidRecord(absl::StrCat("broker ", id.value(), " is ",
+                                        broker == nullptr ? "unregistered" : "fenced",
+                                        " but would still lead ", led.size(),
+                                        " partitions, one of them ", ToString(*led.begin())));
+    }
+  }
+  for (const PartitionId& id : delta_.partitions) {
+    RETURN_IF_ERROR(CheckLeader(id));
+  }
+  undo_.push_back([this, before = image_.contents_.history.position] {
+    image_.contents_.history.position = before;
+  });
+  image_.contents_.history.position = position_;
+  return absl::OkStatus();
+}
+
+void MetadataReplay::RollBack() {
+  for (auto step = undo_.rbegin(); step != undo_.rend(); ++step) (*step)();
+  undo_.clear();
+  has_edited_security_ = false;
+  delta_ = MetadataDelta();
+}
+
+SecurityMetadata& MetadataReplay::EditSecurity() {
+  SecurityMetadata& security = image_.contents_.security;
+  if (!std::exchange(has_edited_security_, true)) {
+    undo_.push_back([&security, before = security] { security = before; });
+  }
+  return security;
+}
+
+absl::Status MetadataReplay::Replay(const v1::User& record) {
+  absl::Status valid = CheckUserName(record.name());
+  for (const v1::ScramCredential& each : record.credentials()) {
+    valid.Update(CheckScramParameters(each.mechanism(), each.iterations(), each.salt()));
+  }
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  EditSecurity().users.Edit().Put(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::AclRecord& record) {
+  const absl::Status valid = CheckAcl(record.acl());
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  AclSet& acls = EditSecurity().acls.Edit();
+  if (record.removed() ? acls.Remove(record.acl()) : acls.Add(record.acl()))
+    return absl::OkStatus();
+  return InvalidRecord(absl::StrCat("the ACL '", ToText(record.acl()),
+                                    record.removed() ? "' does not exist" : "' exists already"));
+}
+
+absl::Status MetadataReplay::Replay(const v1::Quota& record) {
+  const absl::Status valid = CheckQuota(record);
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  EditSecurity().quotas.Edit().Put(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::FeatureLevelRecord& record) {
+  MetadataContents& contents = image_.contents_;
+  if (record.feature_level() < contents.feature_level ||
+      record.required_level() < contents.required_level ||
+      record.required_level() < record.feature_level()) {
+    return InvalidRecord("a feature level would fall, or is above the required level");
+  }
+  undo_.push_back(
+      [&contents, feature = contents.feature_level, required = contents.required_level] {
+        contents.feature_level = feature;
+        contents.required_level = required;
+      });
+  contents.feature_level = record.feature_level();
+  contents.required_level = record.required_level();
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::BalanceRecord& record) {
+  ASSIGN_OR_RETURN(BalanceState state, BalanceState::FromRecord(record));
+  undo_.push_back([this, before = image_.contents_.balance] { image_.contents_.balance = before; });
+  image_.contents_.balance.Edit() = std::move(state);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::ClusterRecord& record) {
+  const auto id = ClusterId::FromBytes(record.cluster_id());
+  if (!id || id->IsNone()) return InvalidRecord("the cluster id is invalid");
+  if (!image_.contents_.cluster_id.IsNone() && image_.contents_.cluster_id != *id) {
+    return InvalidRecord(absl::StrCat("cluster id ", id->ToString(), " would replace ",
+                                      image_.contents_.cluster_id.ToString()));
+  }
+  if (!record.quorum_id().empty()) {
+    const auto quorum = QuorumId::FromBytes(record.quorum_id());
+    if (!quorum || !image_.history().quorum.IsNone()) {
+      return InvalidRecord("the quorum id is invalid, or the quorum has an id already");
+    }
+    undo_.push_back([this] { image_.contents_.history.quorum = QuorumId(); });
+    image_.contents_.history.quorum = *quorum;
+  }
+  undo_.push_back(
+      [this, before = image_.contents_.cluster_id] { image_.contents_.cluster_id = before; });
+  image_.contents_.cluster_id = *id;
+  delta_.cluster_changed = true;
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::RegisterBrokerRecord& record) {
+  ASSIGN_OR_RETURN(
+      auto broker,
+      BrokerFromRegistration(record, BrokerEpoch(static_cast<int64_t>(position_.index.value()))));
+  const Broker* old = image_.FindBroker(broker.id);
+  if (old != nullptr && old->epoch >= broker.epoch) {
+    return InvalidRecord(absl::StrCat(
+        "broker ", broker.id.value(), " is already registered with epoch ", old->epoch.value(),
+        ", and the new epoch ", broker.epoch.value(), " is not greater"));
+  }
+  PutBroker(std::move(broker));
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::BrokerChangeRecord& record) {
+  const Broker* found = image_.FindBroker(BrokerId(record.broker_id()));
+  if (found == nullptr || found->epoch != BrokerEpoch(record.broker_epoch())) {
+    return InvalidRecord(
+        absl::StrCat("the record changes broker ", record.broker_id(), " with epoch ",
+                     record.broker_epoch(), ", but that broker is ",
+                     found == nullptr ? "not registered" : "registered with another epoch"));
+  }
+  Broker changed = *found;
+  if (record.has_fenced()) changed.fenced = record.fenced();
+  if (record.has_stopping()) changed.stopping = record.stopping();
+  for (BrokerDirectory& directory : changed.directories) {
+    if (directory.id.ToBytes() != record.directory_id()) continue;
+    if (record.has_cannot_write()) directory.cannot_write = record.cannot_write();
+    if (record.has_offline()) directory.offline = record.offline();
+  }
+  PutBroker(std::move(changed));
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::UnregisterBrokerRecord& record) {
+  const BrokerId id(record.broker_id());
+  const Broker* found = image_.FindBroker(id);
+  if (found == nullptr || found->epoch != BrokerEpoch(record.broker_epoch())) {
+    return InvalidRecord(absl::StrCat(
+        "broker ", id.value(), " cannot be unregistered, because it is not registered with epoch ",
+        record.broker_epoch()));
+  }
+  if (const auto& held = image_.PartitionsOn(id); !held.empty()) {
+    return InvalidRecord(absl::StrCat("broker ", id.value(),
+                                      " cannot be unregistered, because it has ", held.size(),
+                                      " replicas, for example of ", ToString(*held.begin())));
+  }
+  undo_.push_back([this, before = *found] { image_.PutBroker(before); });
+  image_.RemoveBroker(id);
+  delta_.brokers.insert(id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::TopicRecord& record) {
+  const auto id = TopicId::FromBytes(record.topic_id());
+  if (!id || id->IsNone()) return InvalidRecord("a topic id is invalid");
+  if (auto status = CheckTopicName(record.name()); !status.ok()) {
+    return InvalidRecord(std::string(status.message()));
+  }
+  if (image_.FindTopic(*id) != nullptr) {
+    return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " is already in use"));
+  }
+  if (image_.deleted_topics().Contains(*id)) {
+    return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " belongs to a deleted topic"));
+  }
+  if (const Topic* other = image_.FindColliding(record.name()); other != nullptr) {
+    return InvalidRecord(
+        absl::StrCat("topic ", record.name(), " collides with topic ", other->name));
+  }
+  undo_.push_back([this, id = *id] { image_.TakeTopic(id); });
+  image_.PutTopic(Topic{*id, record.name(), {}, {}});
+  delta_.TopicCreated(*id, record.name());
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
+  const auto id = TopicId::FromBytes(record.topic_id());
+  if (!id || image_.FindTopic(*id) == nullptr) return UnknownTopic(record.topic_id());
+  auto topic = std::make_shared<Topic>(image_.TakeTopic(*id));
+  delta_.TopicDeleted(*id, topic->name);
+  undo_.push_back([this, topic] { image_.PutTopic(std::move(*topic)); });
+  RememberDeleted(*id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::PartitionRecord& record) {
+  const auto topic_id = TopicId::FromBytes(record.topic_id());
+  const Topic* topic = topic_id ? image_.FindTopic(*topic_id) : nullptr;
+  if (topic == nullptr) return UnknownTopic(record.topic_id());
+  const PartitionId id{*topic_id, PartitionIndex(record.partition())};
+  const auto count = static_cast<int64_t>(topic->partitions.size());
+  if (record.partition() < 0 || record.partition() > count) {
+    return InvalidRecord(absl::StrCat("partition ", record.partition(), " of topic ", topic->name,
+                                      " would leave a gap after ", count));
+  }
+  ASSIGN_OR_RETURN(auto partition, PartitionFromRecord(record));
+  RETURN_IF_ERROR(CheckPartition(partition));
+  RETURN_IF_ERROR(CheckReplicasAreRegistered(partition));
+  if (record.partition() == count) {
+    undo_.push_back([this, id] { image_.RemoveLastPartition(id.topic); });
+  } else {
+    const Partition& before = topic->partitions[record.partition()];
+    RETURN_IF_ERROR(CheckSuccession(before, partition));
+    undo_.push_back([this, id, before] { image_.PutPartition(id, before); });
+  }
+  image_.PutPartition(id, std::move(partition));
+  delta_.partitions.insert(id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::PartitionChangeRecord& record) {
+  const auto topic_id = TopicId::FromBytes(record.topic_id());
+  if (!topic_id) return UnknownTopic(record.topic_id());
+  const PartitionId id{*topic_id, PartitionIndex(record.partition())};
+  const Partition* before = image_.FindPartition(id);
+  if (before == nullptr) {
+    return InvalidRecord(absl::StrCat("partition ", ToString(id), " does not exist"));
+  }
+  Partition after = PartitionAfter(*before, record);
+  RETURN_IF_ERROR(CheckPartition(after));
+  RETURN_IF_ERROR(CheckSuccession(*before, after));
+  undo_.push_back([this, id, before = *before] { image_.PutPartition(id, before); });
+  image_.PutPartition(id, std::move(after));
+  delta_.partitions.insert(id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::ConfigRecord& record) {
+  if (record.key().empty()) return InvalidRecord("a setting has no key");
+  switch (record.resource()) {
+    case v1::CONFIG_RESOURCE_TOPIC:
+      return ReplayTopicConfig(record);
+    case v1::CONFIG_RESOURCE_BROKER:
+      return ReplayBrokerConfig(record);
+    default:
+      return MakeError(v1::UNSUPPORTED_VERSION,
+                       absl::StrCat("a setting of an unknown resource type (",
+                                    static_cast<int>(record.resource()), "); upgrade this node"));
+  }
+}
+
+absl::Status MetadataReplay::ReplayTopicConfig(const v1::ConfigRecord& record) {
+  const auto id = TopicId::Parse(record.resource_name());
+  if (!id || image_.FindTopic(*id) == nullptr) {
+    return InvalidRecord(
+        absl::StrCat("a setting of topic ", record.resource_name(), ", which does not exist"));
+  }
+  const std::string& key = record.key();
+  auto before = SetConfig(image_.EditTopic(*id).configs, key, ValueOf(record));
+  undo_.push_back([this, id = *id, key, before = std::move(before)] {
+    SetConfig(image_.EditTopic(id).configs, key, before);
+  });
+  delta_.topic_configs.insert(*id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::ReplayBrokerConfig(const v1::ConfigRecord& record) {
+  const std::string& name = record.resource_name();
+  const std::string& key = record.key();
+  const auto set = [this](const std::string& name, const std::string& key,
+                          std::optional<std::string> value) {
+    ConfigMap& configs = image_.contents_.broker_configs[name];
+    auto before = SetConfig(configs, key, std::move(value));
+    if (configs.empty()) image_.contents_.broker_configs.erase(name);
+    return before;
+  };
+  auto before = set(name, key, ValueOf(record));
+  undo_.push_back([set, name, key, before = std::move(before)] { set(name, key, before); });
+  delta_.broker_configs.insert(name);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::ProducerIdsRecord& record) {
+  const ProducerId next(record.next_producer_id());
+  if (next <= image_.contents_.next_producer_id) {
+    return InvalidRecord(absl::StrCat("next producer id ", next.value(), " is not greater than ",
+                                      image_.contents_.next_producer_id.value()));
+  }
+  undo_.push_back([this, before = image_.contents_.next_producer_id] {
+    image_.contents_.next_producer_id = before;
+  });
+  image_.contents_.next_producer_id = next;
+  delta_.producer_ids_changed = true;
+  return absl::OkStatus();
+}
+
+void MetadataReplay::PutBroker(Broker broker) {
+  const BrokerId id = broker.id;
+  if (const Broker* old = image_.FindBroker(id); old != nullptr) {
+    undo_.push_back([this, before = *old] { image_.PutBroker(before); });
+  } else {
+    undo_.push_back([this, id] { image_.RemoveBroker(id); });
+  }
+  image_.PutBroker(std::move(broker));
+  delta_.brokers.insert(id);
+}
+
+void MetadataReplay::RememberDeleted(TopicId id) {
+  const auto forgotten = image_.contents_.deleted_topics.Edit().Add(id);
+  undo_.push_back([this, forgotten] { image_.contents_.deleted_topics.Edit().UndoAdd(forgotten); });
+}
+
+absl::Status MetadataReplay::CheckReplicasAreRegistered(const Partition& partition) const {
+  for (const PartitionReplica& replica : partition.replicas) {
+    if (image_.FindBroker(replica.broker) == nullptr) {
+      return InvalidRecord(absl::StrCat("a replica is on broker ", replica.broker.value(),
+                                        ", which is not registered"));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::CheckLeader(const PartitionId& id) const {
+  const BrokerId leader = image_.FindPartition(id)->leader;
+  if (leader == kNoBroker) return absl::OkStatus();
+  const Broker* broker = image_.FindBroker(leader);
+  if (broker == nullptr || broker->fenced) {
+    return InvalidRecord(absl::StrCat("leader ", leader.value(), " of partition ", ToString(id),
+                                      " is ", broker == nullptr ? "not registered" : "fenced"));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace conclave

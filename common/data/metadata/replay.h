@@ -1,0 +1,71 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_REPLAY_H_
+#define CONCLAVE_COMMON_DATA_METADATA_REPLAY_H_
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "common/data/metadata/image.h"
+
+namespace conclave {
+
+// Applies one batch to an image: call Record() for each record, then Finish(). If any call fails,
+// call RollBack().
+class MetadataReplay {
+ public:
+  // `image` must outlive this object.
+  MetadataReplay(MetadataImage& image, MetadataPosition position)
+      : image_(image), position_(position) {}
+
+  absl::Status Record(const v1::MetadataRecord& record);
+  // Adds a broker from a complete image. Its state has fields that no single record contains.
+  absl::Status Restore(const v1::BrokerState& state);
+  // Adds a deleted topic from a complete image. All topics must have been added before.
+  absl::Status RestoreDeleted(const std::string& topic_id);
+
+  // Checks the rules between brokers and partitions after the last record, and sets the position of
+  // the image.
+  absl::Status Finish();
+  // Restores the image to its state before the first record.
+  void RollBack();
+
+  const MetadataDelta& delta() const { return delta_; }
+
+ private:
+  absl::Status Replay(const v1::ClusterRecord& record);
+  absl::Status Replay(const v1::RegisterBrokerRecord& record);
+  absl::Status Replay(const v1::BrokerChangeRecord& record);
+  absl::Status Replay(const v1::UnregisterBrokerRecord& record);
+  absl::Status Replay(const v1::TopicRecord& record);
+  absl::Status Replay(const v1::RemoveTopicRecord& record);
+  absl::Status Replay(const v1::PartitionRecord& record);
+  absl::Status Replay(const v1::PartitionChangeRecord& record);
+  absl::Status Replay(const v1::ConfigRecord& record);
+  absl::Status ReplayTopicConfig(const v1::ConfigRecord& record);
+  absl::Status ReplayBrokerConfig(const v1::ConfigRecord& record);
+  absl::Status Replay(const v1::ProducerIdsRecord& record);
+  absl::Status Replay(const v1::User& record);
+  absl::Status Replay(const v1::AclRecord& record);
+  absl::Status Replay(const v1::Quota& record);
+  absl::Status Replay(const v1::FeatureLevelRecord& record);
+  absl::Status Replay(const v1::BalanceRecord& record);
+  // Returns the security metadata for a change, which RollBack() undoes.
+  SecurityMetadata& EditSecurity();
+
+  void PutBroker(Broker broker);
+  void RememberDeleted(TopicId id);
+  absl::Status CheckReplicasAreRegistered(const Partition& partition) const;
+  absl::Status CheckLeader(const PartitionId& id) const;
+
+  MetadataImage& image_;
+  const MetadataPosition position_;
+  MetadataDelta delta_;
+  // Functions that undo the changes. RollBack() runs them in reverse order.
+  std::vector<std::function<void()>> undo_;
+  bool has_edited_security_ = false;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_REPLAY_H_

@@ -1,0 +1,38 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_USER_SET_H_
+#define CONCLAVE_COMMON_DATA_METADATA_USER_SET_H_
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "conclave/v1/security_records.pb.h"
+
+namespace conclave {
+
+// Returns UNACCEPTABLE_CREDENTIAL unless Kafka's clients would accept these parameters of SCRAM.
+absl::Status CheckScramParameters(v1::ScramMechanism mechanism, int iterations,
+                                  const std::string& salt);
+
+// The users that have a password.
+class UserSet {
+ public:
+  using Users = std::map<std::string, v1::User, std::less<>>;
+
+  // Replaces the user. A user without credentials is removed.
+  void Put(const v1::User& user);
+
+  // Returns nullptr if there is no such user.
+  const v1::User* Find(std::string_view name) const;
+  const Users& users() const { return users_; }
+
+  friend bool operator==(const UserSet& a, const UserSet& b);
+
+ private:
+  Users users_;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_USER_SET_H_

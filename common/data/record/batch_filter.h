@@ -1,0 +1,40 @@
+#ifndef CONCLAVE_COMMON_DATA_RECORD_BATCH_FILTER_H_
+#define CONCLAVE_COMMON_DATA_RECORD_BATCH_FILTER_H_
+
+#include <functional>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/record_view.h"
+
+// Functions that remove records from stored batches, for compaction. A batch keeps its range of
+// offsets, so a compacted log has no gaps between its batches. An *empty batch* has no records and
+// only covers offsets. All functions are thread-safe. Callbacks get records as after
+// BatchReader::IgnoreExcessHeaders(), and must not call these functions.
+namespace conclave {
+
+// Calls `visit` with each record of a batch. Returns the errors of BatchReader.
+absl::Status VisitRecords(const Buffer& batch, const std::function<void(const RecordView&)>& visit);
+
+// Returns `batch` with only the records for which `keep` returns true; nullopt if it keeps all. The
+// result has the same offset range, leader epoch, producer and codec, but an empty batch is never
+// compressed. Returns the errors of BatchReader, and MESSAGE_TOO_LARGE if the records that stay
+// exceed 32 MiB after they are compressed again.
+absl::StatusOr<std::optional<Buffer>> FilterBatch(
+    const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
+
+// Returns an empty batch with the offset range, leader epoch, producer and greatest timestamp of
+// `header`. Kafka's log cleaner writes the same form.
+Buffer EmptyBatch(BatchHeader header);
+
+// If the first of `batches` is empty and contains `from`, shortens it so that it begins at `from`.
+// Otherwise returns `batches` unchanged.
+Buffer CutEmptyBatch(Buffer batches, Offset from);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_RECORD_BATCH_FILTER_H_

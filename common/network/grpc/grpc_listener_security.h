@@ -1,0 +1,50 @@
+#ifndef CONCLAVE_COMMON_NETWORK_GRPC_GRPC_LISTENER_SECURITY_H_
+#define CONCLAVE_COMMON_NETWORK_GRPC_GRPC_LISTENER_SECURITY_H_
+
+#include <memory>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "common/network/sockets/pending_logins.h"
+#include "common/network/transport/peer_proof.h"
+#include "common/network/transport/transport.h"
+
+namespace grpc {
+class ServerContext;
+class ServerCredentials;
+}  // namespace grpc
+
+namespace conclave::grpc_transport {
+
+// Applies ServerOptions to the connections and calls of one gRPC listener. Thread-safe.
+class ListenerSecurity {
+ public:
+  explicit ListenerSecurity(const ServerOptions& options);
+
+  bool has_tls() const { return tls_ != nullptr; }
+  bool needs_login() const { return pending_ != nullptr; }
+  // Returns credentials that give each new connection the present certificate. Needs has_tls().
+  std::shared_ptr<grpc::ServerCredentials> TlsCredentials() const;
+
+  // Returns false if a new connection must be closed.
+  bool Admit(int connection) const { return pending_ == nullptr || pending_->Admit(connection); }
+
+  // Returns what the client of a call has presented, or AUTHENTICATION_FAILED if it must use TLS. A
+  // connection in plain text gets this far so that its client can show that error.
+  // If the call is meant for another node, it sets the trailer for that and returns NOT_READY.
+  absl::StatusOr<PeerProof> ProofOf(grpc::ServerContext& context) const;
+
+  // `peer` has gRPC's form, such as "ipv4:10.0.0.1:5000".
+  void MarkLoggedIn(const std::string& peer) const;
+  void CountRefusedCall(const std::string& peer) const;
+
+ private:
+  const std::shared_ptr<TlsFiles> tls_;
+  // It is nullptr if the listener also serves clients without a login.
+  const std::shared_ptr<PendingLogins> pending_;
+  const std::string node_;
+};
+
+}  // namespace conclave::grpc_transport
+
+#endif  // CONCLAVE_COMMON_NETWORK_GRPC_GRPC_LISTENER_SECURITY_H_

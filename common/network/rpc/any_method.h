@@ -1,0 +1,24 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_ANY_METHOD_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_ANY_METHOD_H_
+
+#include "common/network/rpc/any_message.h"
+#include "common/network/rpc/method.h"
+
+namespace conclave {
+
+// A Method whose message types are values and not template arguments; see AnyMessage.
+struct AnyMethod {
+  template <class Request, class Response>
+  AnyMethod(const Method<Request, Response>& method)
+      : name(method.name),
+        request(MessageType::Of<Request>()),
+        response(MessageType::Of<Response>()) {}
+
+  const char* name;
+  MessageType request;
+  MessageType response;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_ANY_METHOD_H_

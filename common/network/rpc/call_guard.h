@@ -1,0 +1,45 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_CALL_GUARD_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_CALL_GUARD_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "common/base/types/time.h"
+#include "common/network/rpc/permissions.h"
+
+namespace conclave {
+
+// Applies a method's AccessRule to one request or stream. MethodTable calls it for every protocol.
+//
+// Not thread-safe; use it on the executor of the operation.
+class CallGuard : public Permissions {
+ public:
+  // Checks the login, and the part of the rule that needs no message.
+  virtual absl::Status CheckCall() = 0;
+  // Calls CheckCall(), and checks the fields that the rule names.
+  virtual absl::Status CheckMessage(const google::protobuf::Message&) = 0;
+
+  // Returns true if an open stream must be checked again from time to time.
+  virtual bool CanBeRevoked() const { return false; }
+  // Returns true if the ACLs have changed since the last call.
+  virtual bool HaveAclsChanged() { return false; }
+
+  // Returns the client's quota for this method, in bytes per second.
+  virtual std::optional<int64_t> Quota() { return std::nullopt; }
+  // Counts bytes against the quota.
+  virtual void Charge(size_t /*bytes*/) {}
+  // Returns how long the client must wait until it is within its quota again.
+  virtual Duration ThrottleTime() { return Duration(); }
+
+  // Returns a function that writes an administrative change to the audit log. It takes the error
+  // or the response, and may be called on any thread. The result is empty if there is no audit log.
+  using AuditOutcome = std::function<void(const absl::Status&, const google::protobuf::Message*)>;
+  virtual AuditOutcome BeginAudit(const google::protobuf::Message& /*request*/) { return nullptr; }
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_CALL_GUARD_H_

@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_GATE_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_GATE_H_
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/functional/any_invocable.h"
+#include "absl/status/statusor.h"
+#include "common/base/budget/fair_budget.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/call_guard.h"
+#include "common/network/rpc/method_rule.h"
+#include "common/network/rpc/request_context.h"
+#include "common/network/transport/peer_proof.h"
+
+namespace conclave {
+
+// Decides who a client is and what it may do. The nodes use the subclass in common/security.
+//
+// Thread-safe.
+class Gate {
+ public:
+  using Admitted = absl::AnyInvocable<void(absl::StatusOr<RequestContext>)>;
+
+  virtual ~Gate() = default;
+
+  // Completes `context` with the login that `proof` shows, and with the forwarded `caller`. `done`
+  // is called before this returns, or later on `executor`.
+  virtual void Admit(PeerProof proof, const std::string& caller, RequestContext context,
+                     Executor& executor, Admitted done) = 0;
+
+  // `rule` must outlive the result.
+  virtual std::shared_ptr<CallGuard> GuardOf(const MethodRule& rule, const RequestContext&) = 0;
+
+  // The memory for the requests in progress, in all protocols; see RequestAccount. A broker sets
+  // the limit to request.memory.bytes.
+  FairBudget& request_memory() { return request_memory_; }
+
+ private:
+  FairBudget request_memory_{size_t{512} << 20};
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_GATE_H_

@@ -1,0 +1,55 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_GUARDED_MESSAGE_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_GUARDED_MESSAGE_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "common/base/buffer/payload.h"
+#include "common/network/rpc/call_guard.h"
+
+namespace conclave {
+
+// Returns the Protobuf message of a request or a response.
+inline const google::protobuf::Message& ProtoOf(const google::protobuf::Message& message) {
+  return message;
+}
+template <class Message>
+const google::protobuf::Message& ProtoOf(const WithPayloads<Message>& carrying) {
+  return carrying.message;
+}
+
+// Counts a message against the client's quota, if there is one.
+template <class Message>
+void ChargeFor(const Message& message, CallGuard& guard) {
+  if (!guard.Quota()) return;
+  size_t bytes = ProtoOf(message).ByteSizeLong();
+  if constexpr (requires { message.payloads; }) {
+    for (const Buffer& payload : message.payloads) bytes += payload.size();
+  }
+  guard.Charge(bytes);
+}
+
+// Lowers the size that a fetch asks for, so that one response does not use up the quota of many
+// seconds. Other requests stay unchanged.
+template <class Request>
+void FitToQuota(Request& request, CallGuard& guard) {
+  constexpr int64_t kResponsesPerSecond = 4;
+  // A quota above this value needs no limit. Such a limit could even exceed the default size of a
+  // fetch.
+  constexpr int64_t kLargestLimit = 4 << 20;
+  if constexpr (requires { request.mutable_fetch(); }) {
+    FitToQuota(*request.mutable_fetch(), guard);
+  } else if constexpr (requires { request.set_max_bytes(0); }) {
+    const std::optional<int64_t> quota = guard.Quota();
+    if (!quota || *quota / kResponsesPerSecond > kLargestLimit) return;
+    const auto limit = static_cast<int32_t>(*quota / kResponsesPerSecond + 1);
+    if (request.max_bytes() <= 0 || request.max_bytes() > limit) request.set_max_bytes(limit);
+    request.set_min_bytes(std::min(request.min_bytes(), limit));
+  }
+}
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_GUARDED_MESSAGE_H_

@@ -1,0 +1,139 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_GUARDED_STREAM_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_GUARDED_STREAM_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "common/base/executor/executor.h"
+#include "common/network/rpc/call_guard.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/guarded_message.h"
+#include "common/network/rpc/request_context.h"
+#include "common/network/rpc/server_stream.h"
+
+namespace conclave {
+
+// Applies a CallGuard to a stream. It checks each message of the client, ends the stream when the
+// login ends, and keeps the client within its quota. A producer over its quota is not read. For a
+// consumer over its quota, the stream has pending bytes until OnDrained().
+//
+// Not thread-safe; use it on the executor of the operation.
+template <class In, class Out>
+class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<In> {
+ public:
+  // `context` is the one of `stream`, with a guard.
+  GuardedStream(std::unique_ptr<TypedServerStream<In, Out>> stream, RequestContext context,
+                v1::QuotaKind quota, Executor& executor)
+      : stream_(std::move(stream)),
+        context_(std::move(context)),
+        guard_(*context_.guard),
+        quota_(quota),
+        executor_(executor) {}
+  ~GuardedStream() override {
+    if (check_timer_) executor_.Cancel(*check_timer_);
+    if (throttle_timer_) executor_.Cancel(*throttle_timer_);
+  }
+
+  void Start(MessageHandler<In>* handler) override {
+    handler_ = handler;
+    if (guard_.CanBeRevoked()) CheckLater();
+    Throttle();
+    stream_->Start(this);
+  }
+  void Send(const Out& message) override {
+    if (is_refused_) return;
+    stream_->Send(message);
+    if (quota_ != v1::QUOTA_KIND_FETCH) return;
+    ChargeFor(message, guard_);
+    Throttle();
+  }
+  void Finish(absl::Status status) override { stream_->Finish(std::move(status)); }
+  void SetReading(bool reading) override {
+    wants_messages_ = reading;
+    stream_->SetReading(reading && !throttle_timer_);
+  }
+  size_t pending_bytes() const override {
+    return stream_->pending_bytes() + (throttle_timer_ && quota_ == v1::QUOTA_KIND_FETCH ? 1 : 0);
+  }
+  const RequestContext& context() const override { return context_; }
+
+ private:
+  static constexpr Duration kCheckInterval = Duration::Milliseconds(500);
+
+  void OnMessage(In message) override {
+    if (is_refused_) return;
+    if (absl::Status allowed = guard_.CheckMessage(ProtoOf(message)); !allowed.ok()) {
+      return Refuse(std::move(allowed));
+    }
+    FitToQuota(message, guard_);
+    if (quota_ == v1::QUOTA_KIND_PRODUCE) {
+      ChargeFor(message, guard_);
+      Throttle();
+    }
+    handler_->OnMessage(std::move(message));
+  }
+  void OnHalfClose() override { handler_->OnHalfClose(); }
+  void OnDrained() override {
+    if (!throttle_timer_ || quota_ != v1::QUOTA_KIND_FETCH) handler_->OnDrained();
+  }
+  void OnClosed(absl::Status status) override {
+    is_refused_ = true;
+    handler_->OnClosed(std::move(status));
+  }
+
+  void Refuse(absl::Status why) {
+    is_refused_ = true;
+    stream_->Finish(std::move(why));
+  }
+
+  // All streams check at the same times, so that their executor wakes only once for all of them.
+  void CheckLater() {
+    const int64_t interval = kCheckInterval.nanoseconds();
+    const int64_t next = (executor_.clock().Now().nanoseconds() / interval + 1) * interval;
+    check_timer_ = executor_.PostAt(MonotonicTime::FromNanoseconds(next), [this] {
+      if (is_refused_) return;
+      if (absl::Status allowed = guard_.CheckCall(); !allowed.ok()) return Refuse(allowed);
+      CheckLater();
+      if (guard_.HaveAclsChanged()) handler_->OnAclsChanged();
+    });
+  }
+
+  // Pauses the stream if its client is over the quota. A pause is short, because the quota may be
+  // raised meanwhile.
+  void Throttle() {
+    if (throttle_timer_ || context_.is_throttled_by_protocol) return;
+    const Duration wait = guard_.ThrottleTime();
+    if (wait <= Duration()) return;
+    stream_->SetReading(false);
+    throttle_timer_ = executor_.PostAfter(std::min(wait, kCheckInterval), [this] {
+      throttle_timer_.reset();
+      if (!is_refused_) Throttle();
+      if (throttle_timer_) return;
+      stream_->SetReading(wants_messages_);
+      if (!is_refused_ && quota_ == v1::QUOTA_KIND_FETCH && stream_->pending_bytes() == 0) {
+        handler_->OnDrained();
+      }
+    });
+  }
+
+  const std::unique_ptr<TypedServerStream<In, Out>> stream_;
+  const RequestContext context_;
+  CallGuard& guard_;
+  const v1::QuotaKind quota_;
+  Executor& executor_;
+  MessageHandler<In>* handler_ = nullptr;
+  std::optional<TimerId> check_timer_;
+  std::optional<TimerId> throttle_timer_;
+  bool wants_messages_ = true;
+  // No message passes any more, in either direction.
+  bool is_refused_ = false;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_GUARDED_STREAM_H_

@@ -1,0 +1,32 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_PERMISSIONS_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_PERMISSIONS_H_
+
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "conclave/v1/access.pb.h"
+
+namespace conclave {
+
+// Answers what the client of one request or stream may do. The answers follow changes of the ACLs.
+// A denial is an error such as TOPIC_AUTHORIZATION_FAILED, and goes to the audit log. After the
+// client's login has ended, everything is denied.
+//
+// Not thread-safe; use it on the executor of the operation.
+class Permissions {
+ public:
+  virtual ~Permissions() = default;
+
+  // Checks the permission that the method's AccessRule names, for one topic or group.
+  virtual absl::Status CheckItem(std::string_view name) = 0;
+  // Checks another permission. `name` is ignored for the cluster.
+  virtual absl::Status Check(v1::AclOperation, v1::ResourceType, std::string_view name) = 0;
+  // Works like Check(), but does not write to the audit log. Use it to shorten lists.
+  virtual bool Allows(v1::AclOperation, v1::ResourceType, std::string_view name) = 0;
+  // Checks that the client may write to some topic, which it needs for a producer id.
+  virtual absl::Status CheckProducer() = 0;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_PERMISSIONS_H_

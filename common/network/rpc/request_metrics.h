@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_COMMON_NETWORK_RPC_REQUEST_METRICS_H_
+#define CONCLAVE_COMMON_NETWORK_RPC_REQUEST_METRICS_H_
+
+#include <span>
+
+#include "common/base/metrics/metric_samples.h"
+#include "common/network/rpc/server.h"
+
+namespace conclave {
+
+// Adds the durations and errors of all requests that the table has counted. Thread-safe.
+void AddRequestMetrics(const MethodTable& table, MetricSamples& samples);
+
+// The definitions of these metrics, for docs/metrics.md.
+std::span<const Metric* const> RequestMetrics();
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_RPC_REQUEST_METRICS_H_

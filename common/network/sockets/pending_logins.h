@@ -1,0 +1,90 @@
+#ifndef CONCLAVE_COMMON_NETWORK_SOCKETS_PENDING_LOGINS_H_
+#define CONCLAVE_COMMON_NETWORK_SOCKETS_PENDING_LOGINS_H_
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include "absl/base/thread_annotations.h"
+#include "common/base/executor/cond_var.h"
+#include "common/base/executor/mutex.h"
+#include "common/network/sockets/socket_reference.h"
+#include "common/network/transport/transport.h"
+
+namespace conclave {
+
+// The connections of one listener that have not logged in yet. It limits their rate, their number,
+// their time and their bytes, for every protocol. It ends a connection with shutdown(2), so the
+// owner of the socket needs to do nothing special. Connections are named as by PeerOf().
+//
+// Its thread sleeps while there are no such connections. Thread-safe.
+class PendingLogins {
+ public:
+  struct Limits {
+    // For each IPv4 address, and for each IPv6 network with a prefix of 64 bits.
+    int connections_per_second = 200;
+    // A further connection evicts the oldest one of the address that has the most.
+    size_t connections = 256;
+    std::chrono::milliseconds time{10'000};
+    // For all connections together. Above it, the connection that has sent the most is evicted.
+    uint64_t received_bytes = 48 << 20;
+    // For each connection.
+    int refused_calls = 64;
+  };
+
+  // Returns nullptr unless the listener has TLS and accepts no plain text.
+  static std::shared_ptr<PendingLogins> For(const ServerOptions& options, size_t connections);
+
+  explicit PendingLogins(Limits limits);
+  ~PendingLogins();
+
+  // Registers a new connection. If it returns false, the caller must close the socket.
+  bool Admit(int socket);
+  // Ends all limits for a connection. It is cheap enough for every call.
+  void MarkLoggedIn(const std::string& peer);
+  // Counts a call that has ended without a login.
+  void CountRefusedCall(const std::string& peer);
+
+  bool empty() const { return size_ == 0; }
+
+ private:
+  using SteadyTime = std::chrono::steady_clock::time_point;
+  struct Connection {
+    SocketReference socket;
+    std::string source;
+    SteadyTime accepted_at;
+    int refused_calls = 0;
+  };
+  using Connections = std::map<std::string, Connection>;
+
+  bool IsWithinRate(const std::string& source, SteadyTime now)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void MakeRoom() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Evict(Connections::iterator connection, const char* reason)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Remove(Connections::iterator connection) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Run();
+  void RemoveClosedAndLate() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void LimitBytes() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  const Limits limits_;
+  Mutex mutex_;
+  CondVar wake_;
+  Connections connections_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::string, int> pending_by_source_ ABSL_GUARDED_BY(mutex_);
+  // The new connections since `second_began_`.
+  std::map<std::string, int> recent_by_source_ ABSL_GUARDED_BY(mutex_);
+  SteadyTime second_began_ ABSL_GUARDED_BY(mutex_);
+  bool is_stopping_ ABSL_GUARDED_BY(mutex_) = false;
+  std::atomic<size_t> size_ = 0;
+  std::thread thread_;
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_NETWORK_SOCKETS_PENDING_LOGINS_H_

@@ -1,0 +1,24 @@
+#include "common/network/tls/private_key.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "common/network/tls/testing/status_matchers.h"
+
+namespace conclave {
+namespace {
+
+TEST(PrivateKeyTest, ReadsWhatItWritesButNoPart) {
+  const std::string pem = PrivateKey::Generate().ToPem();
+  EXPECT_EQ(PrivateKey::Parse(pem, "k")->ToPem(), pem);
+  EXPECT_THAT(PrivateKey::Parse(pem.substr(0, 100), "k").status(), FailsWith("k does not contain"));
+  EXPECT_THAT(
+      PrivateKey::Parse(
+          "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "k")
+          .status(),
+      FailsWith("password"));
+}
+
+}  // namespace
+
+}  // namespace conclave

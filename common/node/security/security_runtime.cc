@@ -1,0 +1,187 @@
+#include "common/node/security/security_runtime.h"
+
+#include <glog/logging.h>
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+
+namespace conclave::security {
+namespace {
+
+constexpr size_t kPeriodsOfMinute = 6;
+
+constexpr Metric kInsecure{"conclave_security_insecure", MetricType::kGauge,
+                           "1 if the node has security.insecure=true, otherwise 0."};
+constexpr Metric kFailedLogins{
+    "conclave_failed_logins_total", MetricType::kCounter,
+    "The number of logins with a certificate, a password or a token that have failed."};
+constexpr Metric kDenials{"conclave_denials_total", MetricType::kCounter,
+                          "The number of times that a client lacked a login or a permission, also "
+                          "if the node only logs that."};
+constexpr Metric kThrottled{
+    "conclave_throttled_requests_total", MetricType::kCounter,
+    "The number of requests after which a client was over its quota, by kind: produce or fetch."};
+constexpr Metric kLostAudit{"conclave_audit_lost_lines_total", MetricType::kCounter,
+                            "The number of lines that the node could not write to its audit log."};
+constexpr Metric kKeysFailing{
+    "conclave_oidc_keys_failing", MetricType::kGauge,
+    "1 if the node cannot use the present oidc.keys.file and keeps the earlier keys, otherwise 0."};
+constexpr const Metric* kSecurityMetrics[] = {&kInsecure,  &kFailedLogins, &kDenials,
+                                              &kThrottled, &kLostAudit,    &kKeysFailing};
+
+// Removes the access of other users, because the directory has records and the hashes of passwords.
+void CloseToOthers(const std::string& directory) {
+  std::error_code error;
+  std::filesystem::permissions(directory, std::filesystem::perms::others_all,
+                               std::filesystem::perm_options::remove, error);
+  LOG_IF(WARNING, error) << "other users of this machine may be able to read " << directory
+                         << ", because its permissions cannot be changed: " << error.message();
+}
+
+}  // namespace
+
+std::span<const Metric* const> SecurityMetrics() { return kSecurityMetrics; }
+
+SecurityRuntime::SecurityRuntime(const SecurityConfig& config, const NodeName& node,
+                                 const Clock& clock)
+    : config_(config), hashing_(clock, {.name = "passwords"}), files_(clock, {.name = "audit"}) {
+  if (!config.audit_file.empty()) {
+    audit_file_.emplace(config.audit_file, files_);
+    audit_.emplace(
+        absl::StrCat(RoleName(node.role), "-", node.id), clock,
+        [this](const std::string& line, bool is_change) { audit_file_->Append(line, is_change); });
+  }
+  if (config.oidc) tokens_.emplace(*config.oidc);
+  gate_ = std::make_shared<NodeGate>(NodeGate::Options{config.mode(), node.cluster_id, hashing_,
+                                                       audit_ ? &*audit_ : nullptr,
+                                                       tokens_ ? &*tokens_ : nullptr});
+}
+
+absl::StatusOr<std::unique_ptr<SecurityRuntime>> SecurityRuntime::Start(
+    const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
+    const Clock& clock) {
+  std::unique_ptr<SecurityRuntime> runtime(new SecurityRuntime(config, node, clock));
+  for (const std::string& data_dir : data_dirs) {
+    if (!config.tls_dir.empty()) CloseToOthers(data_dir);
+  }
+  if (runtime->audit_file_) {
+    RETURN_IF_ERROR(runtime->audit_file_->Open());
+    runtime->EndPeriodLater();
+  }
+  if (runtime->tokens_) {
+    RETURN_IF_ERROR(runtime->LoadKeys());
+    runtime->WatchKeys();
+  }
+  LOG_IF(WARNING, config.insecure)
+      << "security.insecure is set, so whoever reaches this node can read and delete everything";
+  return runtime;
+}
+
+SecurityRuntime::~SecurityRuntime() {
+  Stop();
+  if (!audit_) return;
+  audit_->EndPeriod();
+  audit_file_->Flush();
+}
+
+void SecurityRuntime::Stop() {
+  hashing_.Stop();
+  files_.Stop();
+}
+
+absl::Status SecurityRuntime::LoadKeys() {
+  const std::string& path = config_.oidc->keys_file;
+  std::ifstream file(path);
+  std::ostringstream text;
+  text << file.rdbuf();
+  absl::Status loaded;
+  if (!file.is_open()) {
+    loaded = absl::NotFoundError("the file is missing or cannot be read");
+  } else if (loaded_keys_.empty() || text.str() != loaded_keys_) {
+    loaded = tokens_->SetKeys(text.str());
+    LOG_IF(INFO, loaded.ok()) << "loaded the keys of the OIDC provider from " << path;
+  }
+  if (!loaded.ok()) {
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat("cannot use oidc.keys.file ", path, ": ", loaded.message()));
+  }
+  loaded_keys_ = text.str();
+  return absl::OkStatus();
+}
+
+void SecurityRuntime::WatchKeys() {
+  files_.PostAfter(Duration::Seconds(1), [this] {
+    const absl::Status loaded = LoadKeys();
+    const MutexLock lock(mutex_);
+    LOG_IF(ERROR, !loaded.ok() && loaded != keys_problem_)
+        << loaded.message() << ". The node keeps the earlier keys";
+    keys_problem_ = loaded;
+    WatchKeys();
+  });
+}
+
+void SecurityRuntime::EndPeriodLater() {
+  files_.PostAfter(AuditLog::kPeriod, [this] {
+    audit_->EndPeriod();
+    audit_file_->Flush();
+    const MutexLock lock(mutex_);
+    earlier_denials_.push_back(gate_->shared().denials);
+    if (earlier_denials_.size() > kPeriodsOfMinute) earlier_denials_.pop_front();
+    EndPeriodLater();
+  });
+}
+
+Monitoring::Protection SecurityRuntime::MonitoringProtection() {
+  if (gate_->mode() == SecurityConfig::Mode::kOpen) return {};
+  const auto check = [this](absl::StatusOr<RequestContext> client) -> absl::Status {
+    static const auto* const kRule = new MethodRule(MethodRule::AnyUser("metrics"));
+    RETURN_IF_ERROR(client.status());
+    const std::shared_ptr<CallGuard> guard = gate_->GuardOf(*kRule, *client);
+    RETURN_IF_ERROR(guard->CheckCall());
+    return guard->Check(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
+  };
+  return {.authorize =
+              [this, check](const HttpRequest& request, std::function<void(absl::Status)> done) {
+                gate_->Admit(
+                    request.proof, "", {.listener = "http", .peer = request.peer}, hashing_,
+                    [check, done = std::move(done)](absl::StatusOr<RequestContext> client) {
+                      done(check(std::move(client)));
+                    });
+              },
+          .hides_reasons = gate_->mode() == SecurityConfig::Mode::kEnforced};
+}
+
+void SecurityRuntime::Describe(v1::NodeSecurity& security) const {
+  security.set_is_insecure(config_.insecure);
+  security.set_has_tls(!config_.tls_dir.empty());
+  const absl::Status audit_problem = audit_file_ ? audit_file_->problem() : absl::OkStatus();
+  const MutexLock lock(mutex_);
+  if (config_.insecure)
+    security.set_would_deny(
+        static_cast<int64_t>(gate_->shared().denials - earlier_denials_.front()));
+  for (const absl::Status& problem : {keys_problem_, audit_problem}) {
+    if (!problem.ok()) security.add_file_problems(ToValidUtf8(std::string(problem.message())));
+  }
+}
+
+void SecurityRuntime::AddMetrics(MetricSamples& samples) const {
+  const SecurityContext& shared = gate_->shared();
+  samples.Add(kInsecure, config_.insecure ? 1 : 0);
+  samples.Add(kFailedLogins, static_cast<double>(shared.failed_logins));
+  samples.Add(kDenials, static_cast<double>(shared.denials));
+  samples.Add(kThrottled, static_cast<double>(shared.throttled_produces), {{"kind", "produce"}});
+  samples.Add(kThrottled, static_cast<double>(shared.throttled_fetches), {{"kind", "fetch"}});
+  samples.Add(kLostAudit, audit_file_ ? static_cast<double>(audit_file_->lost_lines()) : 0);
+  const MutexLock lock(mutex_);
+  samples.Add(kKeysFailing, keys_problem_.ok() ? 0 : 1);
+}
+
+}  // namespace conclave::security

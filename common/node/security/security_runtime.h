@@ -1,0 +1,79 @@
+#ifndef CONCLAVE_COMMON_NODE_SECURITY_SECURITY_RUNTIME_H_
+#define CONCLAVE_COMMON_NODE_SECURITY_SECURITY_RUNTIME_H_
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/base/clock/clock.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/executor/thread_executor.h"
+#include "common/base/metrics/metric_samples.h"
+#include "common/base/types/node_name.h"
+#include "common/data/config/security_config.h"
+#include "common/node/monitoring/monitoring.h"
+#include "common/security/access/node_gate.h"
+#include "common/security/audit/audit_file.h"
+#include "common/security/audit/audit_log.h"
+#include "common/security/oidc/token_verifier.h"
+#include "conclave/v1/health.pb.h"
+
+namespace conclave::security {
+
+// The gate of a node's process, with its threads and files: the audit log and the keys of the OIDC
+// provider. Thread-safe. Call Stop() before the node's executors are destroyed, and destroy this
+// object after they have stopped.
+class SecurityRuntime {
+ public:
+  // Returns an error that names the file if the audit log or the keys cannot be used. With TLS, it
+  // also closes `data_dirs` to other users of the machine.
+  static absl::StatusOr<std::unique_ptr<SecurityRuntime>> Start(
+      const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
+      const Clock& clock);
+  ~SecurityRuntime();
+
+  // Ends the threads.
+  void Stop();
+
+  const std::shared_ptr<NodeGate>& gate() const { return gate_; }
+  // Lets only clients with Describe on the cluster read the metrics. The result uses this object.
+  Monitoring::Protection MonitoringProtection();
+  // Adds everything except the certificates.
+  void Describe(v1::NodeSecurity& security) const;
+  void AddMetrics(MetricSamples& samples) const;
+
+ private:
+  SecurityRuntime(const SecurityConfig& config, const NodeName& node, const Clock& clock);
+
+  absl::Status LoadKeys();
+  void WatchKeys();
+  void EndPeriodLater();
+
+  const SecurityConfig config_;
+  ThreadExecutor hashing_;
+  ThreadExecutor files_;
+  std::optional<AuditFile> audit_file_;
+  std::optional<AuditLog> audit_;
+  std::optional<TokenVerifier> tokens_;
+  std::shared_ptr<NodeGate> gate_;
+  // The contents of the file whose keys are in use.
+  std::string loaded_keys_;
+  mutable Mutex mutex_;
+  absl::Status keys_problem_ ABSL_GUARDED_BY(mutex_);
+  // The number of denials at the end of each period of the last minute.
+  std::deque<uint64_t> earlier_denials_ ABSL_GUARDED_BY(mutex_) = {0};
+};
+
+// The metrics of SecurityRuntime::AddMetrics().
+std::span<const Metric* const> SecurityMetrics();
+
+}  // namespace conclave::security
+
+#endif  // CONCLAVE_COMMON_NODE_SECURITY_SECURITY_RUNTIME_H_
