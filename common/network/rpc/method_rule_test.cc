@@ -13,6 +13,8 @@ TEST(MethodRuleTest, ComesFromTheProtoFile) {
   const MethodRule rule(group_methods::kDeleteGroup.name);
   EXPECT_EQ(rule.name(), "DeleteGroup");
   EXPECT_EQ(rule.access().operation(), v1::ACL_OPERATION_DELETE);
+  EXPECT_EQ(rule.route().to(), v1::Route::COORDINATOR);
+  EXPECT_EQ(rule.key_field()->name(), "group");
   v1::DeleteGroupRequest request;
   request.set_group("g");
   EXPECT_EQ(rule.ResourceNameIn(request), "g");

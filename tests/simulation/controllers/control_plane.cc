@@ -363,6 +363,12 @@ void ControlPlane::StartBroker(int node) {
 }
 
 void ControlPlane::CheckBlockingCall(int node, const char* operation, const std::string& path) {
+  // No simulated operator deletes these files.
+  for (const char* kept : {"/stray/", "/set-aside/", "/given-up."}) {
+    if (std::string_view(operation) == "remove" && path.find(kept) != std::string::npos &&
+        !path.ends_with(".tmp"))
+      Break(NameOf(node) + " deletes what may be the last copy of records: " + path);
+  }
   const Host& h = host(node);
   if (h.broker == nullptr) return;
   for (broker::Shard* shard : h.broker->shards().shards()) {
