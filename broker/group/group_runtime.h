@@ -4,18 +4,20 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "broker/group/actions.h"
 #include "broker/group/coordinator_config.h"
 #include "broker/group/image.h"
 #include "broker/group/record_writer.h"
+#include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
 
 namespace conclave::group {
 
-// The services that GroupCoordinator offers to the classes that implement Kafka's group protocols:
+// The services that GroupCoordinator offers to the classes that implement the rules of groups:
 // the log, the waiting calls and the timer. Not thread-safe.
 class GroupRuntime {
  public:
@@ -23,6 +25,7 @@ class GroupRuntime {
 
   virtual const CoordinatorConfig& config() const = 0;
   virtual const TopicView& topics() const = 0;
+  virtual const GroupImage& committed() const = 0;
   // The state after all records, including those that are not committed yet.
   virtual const GroupImage& speculative() const = 0;
   virtual std::string DrawMemberId() = 0;
@@ -30,17 +33,22 @@ class GroupRuntime {
   // Registers a call. Returns false if the coordinator has refused the call and has answered it. A
   // registered call gets an error at its timeout, or when the coordinator resigns.
   virtual bool AcceptRequest(RequestId request, Now now) = 0;
+  virtual bool IsWaiting(RequestId request) const = 0;
   // Stops the timeout of a call that waits for other members. Write() starts it again.
   virtual void Hold(RequestId request) = 0;
   // Answers a registered call now, unless it has been answered.
   virtual void Answer(Reply reply) = 0;
+  void Refuse(RequestId request, const absl::Status& why) { Answer({request, why, {}}); }
 
-  // Returns a writer for the speculative image. Pass it to Write().
+  // Returns a writer for the speculative image. Pass it to Write() or Finish().
   virtual RecordWriter NewWriter(Now now) = 0;
   // Appends the records of `writer`, and returns their ticket; nullopt if it has none. Sends the
   // replies when all records so far are committed. If an append fails, the calls get its error.
   virtual std::optional<AppendTicket> Write(RecordWriter& writer, std::vector<Reply> replies,
                                             Now now) = 0;
+  // Works like Write(), but defers any kind of action, and does not restart the timeouts of calls.
+  virtual std::optional<AppendTicket> Finish(RecordWriter& writer, std::vector<Deferred> then,
+                                             Now now) = 0;
   // Removes members of a group of type `consumer`. `reasons` has the reason for each member id. An
   // empty reason means that the member has left by itself.
   virtual void RemoveMembers(const std::string& group,
@@ -48,7 +56,8 @@ class GroupRuntime {
 
   // Requests a tick at this time or earlier. Each tick cancels all requests.
   virtual void ScheduleTick(MonotonicTime at) = 0;
-  virtual void Log(std::string line) = 0;
+  virtual void AddAction(Action action) = 0;
+  void Log(std::string line) { AddAction(LogLine{std::move(line)}); }
 };
 
 }  // namespace conclave::group

@@ -47,6 +47,13 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
+// The protocol that the members of a group use, or used last. An empty group can change its type.
+enum class GroupType {
+  kOffsetsOnly,  // Clients have committed offsets without joining the group.
+  kConsumer,     // The coordinator assigns the partitions (KIP-848).
+  kClassic,      // One of the members assigns the partitions.
+};
+
 struct Group {
   GroupEpoch epoch;
   std::string reason;
@@ -60,6 +67,11 @@ struct Group {
   // The last generation if this is a classic group. `members` is empty then.
   std::optional<ClassicGeneration> classic;
 
+  // The type is not stored; it follows from the records of the group.
+  GroupType type() const {
+    if (classic) return GroupType::kClassic;
+    return epoch > GroupEpoch(0) ? GroupType::kConsumer : GroupType::kOffsetsOnly;
+  }
   // Returns the number of stored members, whatever the type of the group is.
   size_t MemberCount() const { return members.size() + (classic ? classic->members.size() : 0); }
   // Returns the id of the member in `members` that has this instance id; nullptr if there is none.

@@ -28,4 +28,10 @@ absl::Status CheckNames(const char* kind, std::initializer_list<std::string_view
   return absl::OkStatus();
 }
 
+absl::Status UnknownGroup(const std::string& name) {
+  return MakeError(v1::GROUP_ID_NOT_FOUND,
+                   absl::StrCat("there is no consumer group ", name,
+                                "; 'conclave group list' shows all groups"));
+}
+
 }  // namespace conclave::group

@@ -23,6 +23,9 @@ absl::Status CheckGroupId(const std::string& group);
 // error, such as "a member id".
 absl::Status CheckNames(const char* kind, std::initializer_list<std::string_view> names);
 
+// Returns the error GROUP_ID_NOT_FOUND for this group.
+absl::Status UnknownGroup(const std::string& name);
+
 }  // namespace conclave::group
 
 #endif  // CONCLAVE_BROKER_GROUP_NAMES_H_

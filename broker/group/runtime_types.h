@@ -60,6 +60,8 @@ struct RuntimeTypes {
   };
 };
 
+using Deferred = RuntimeTypes::Deferred;
+
 }  // namespace conclave::group
 
 #endif  // CONCLAVE_BROKER_GROUP_RUNTIME_TYPES_H_

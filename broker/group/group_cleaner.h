@@ -1,0 +1,48 @@
+#ifndef CONCLAVE_BROKER_GROUP_GROUP_CLEANER_H_
+#define CONCLAVE_BROKER_GROUP_GROUP_CLEANER_H_
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/group/assignor.h"
+#include "broker/group/group_runtime.h"
+#include "broker/group/present_members.h"
+#include "broker/group/runtime_types.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::group {
+
+// Removes empty groups (KIP-211), and the offsets of topics that no member reads (KIP-496). It does
+// so on request, and after the retention time. Not thread-safe. The arguments of the constructor
+// must outlive the object.
+class GroupCleaner {
+ public:
+  GroupCleaner(GroupRuntime& runtime, const PresentMembers& members)
+      : runtime_(runtime), members_(members) {}
+
+  // Each call gets exactly one Reply, which carries its errors.
+  void DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked, Now now);
+  void DeleteOffsets(RequestId request, const v1::DeleteOffsetsRequest& asked, Now now);
+
+  // Removes everything that has expired. Call this after loading, and at next_expiry_check().
+  void ExpireGroups(Now now);
+  MonotonicTime next_expiry_check() const { return next_expiry_check_; }
+
+ private:
+  // Removes a group and returns the number of its committed offsets.
+  size_t RemoveGroup(const std::string& group, std::vector<Deferred> then, Now now);
+  absl::StatusOr<PartitionSet> OffsetsToDelete(const v1::DeleteOffsetsRequest& asked,
+                                               v1::DeleteOffsetsResponse& response) const;
+  void ExpireUnreadOffsets(const std::string& name, Now now);
+
+  GroupRuntime& runtime_;
+  const PresentMembers& members_;
+  MonotonicTime next_expiry_check_ = MonotonicTime::Never();
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_GROUP_CLEANER_H_

@@ -1,0 +1,106 @@
+#ifndef CONCLAVE_BROKER_GROUP_MEMBER_SESSIONS_H_
+#define CONCLAVE_BROKER_GROUP_MEMBER_SESSIONS_H_
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "absl/status/status.h"
+#include "broker/group/assignor.h"
+#include "broker/group/group_runtime.h"
+#include "broker/group/runtime_types.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::group {
+
+// Keeps the streams and the deadlines of the members of groups of type `consumer`, and sends the
+// messages to them. Each member in the speculative image has one session. This class writes no
+// records. Not thread-safe. The arguments of the constructor must outlive the object.
+class MemberSessions {
+ public:
+  // The state that a member has reported in its messages.
+  struct Reports {
+    // The partitions that the member owned according to its last report on this stream; nullopt
+    // before the first one.
+    std::optional<PartitionSet> owned;
+    // The greatest epoch in the messages of a polling member. A message with a smaller one is late.
+    GroupEpoch reported_epoch;
+  };
+  // The reasons for removals, by group id and member id.
+  using Reasons = std::map<std::string, std::map<std::string, std::string>>;
+
+  explicit MemberSessions(GroupRuntime& runtime) : runtime_(runtime) {}
+
+  // --- Sessions ---
+
+  // Gives each loaded member a full session timeout, because none has contacted this coordinator.
+  void Activate(Now now);
+  // Makes sure that there is exactly one session for each member. If the session of a former member
+  // still has a stream, the stream ends with the status `why`.
+  void Sync(Now now, const absl::Status& why);
+  // Extends a session. The result is valid until the session ends.
+  Reports& Renew(const MemberName& name, MonotonicTime ends_at);
+  // Starts or stops the deadline by which the member must revoke its partitions.
+  void WatchRevocations(const MemberName& name, Now now);
+  // Returns the members that have missed a deadline, and schedules a tick for the others.
+  Reasons FindExpired(Now now);
+  // Ends the session of a removed member. If it has a stream, the caller must defer the result.
+  std::optional<MemberDismissal> End(const MemberName& name, const std::string& reason,
+                                     bool has_left);
+  void EndAll(const absl::Status& why);
+  // Returns UNKNOWN_MEMBER_ID, with the reason if the member was removed recently.
+  absl::Status UnknownMember(const MemberName& name) const;
+
+  // --- Streams ---
+
+  // Creates the session if needed, and ends the member's previous stream.
+  void AttachStream(StreamId stream, const MemberName& name, Now now);
+  void StreamClosed(StreamId stream, Now now);
+  std::optional<StreamId> StreamOf(const MemberName& name) const {
+    return sessions_.at(name).stream;
+  }
+  std::optional<MemberName> MemberOf(StreamId stream) const;
+  bool IsEnding(StreamId stream) const { return ending_.contains(stream); }
+  void AnswerHeartbeat(const MemberName& name);
+  // These methods take the deferred actions for members, after the commit or a failed append.
+  void Execute(Deferred deferred);
+  void Fail(const Deferred& deferred, const absl::Status& why, Now now);
+
+ private:
+  // The lease of a member, and everything about it that is not stored in records.
+  struct Session {
+    std::optional<StreamId> stream;
+    // True after the first assignment has been sent on this stream.
+    bool welcomed = false;
+    MonotonicTime ends_at;
+    // The time at which the member is removed because its stream is broken. Set only for dynamic
+    // members.
+    MonotonicTime grace_ends_at = MonotonicTime::Never();
+    // The time at which the member is removed because it has not revoked its partitions. Never() if
+    // it has nothing to revoke.
+    MonotonicTime rebalance_ends_at = MonotonicTime::Never();
+    Reports reports;
+    // The epoch that was last sent to the member on this stream; 0 if none was sent.
+    GroupEpoch sent_epoch;
+  };
+
+  void RememberRemoval(const MemberName& name, const std::string& reason);
+  v1::CoordinatorMessage NewMessage(const MemberName& name, GroupEpoch epoch) const;
+  void SendAssignment(const MemberName& name);
+
+  GroupRuntime& runtime_;
+  std::map<MemberName, Session> sessions_;
+  std::map<StreamId, MemberName> streams_;
+  // The streams of removed members. They get a last message when the removal has been committed.
+  std::set<StreamId> ending_;
+  // The reasons for the latest removals, for members that come back.
+  std::map<MemberName, std::string> removals_;
+  std::deque<MemberName> removals_in_order_;
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_MEMBER_SESSIONS_H_
