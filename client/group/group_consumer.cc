@@ -7,10 +7,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
-#include "client/base/option_check.h"
+#include "client/group/uncommitted_records.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
-#include "common/base/error/status_macros.h"
 #include "common/network/rpc/group_methods.h"
 
 namespace conclave::client {
@@ -19,33 +18,12 @@ namespace {
 // How long the member tries to notify the coordinator that it leaves.
 constexpr Duration kLeaveTimeout = Duration::Seconds(5);
 
-// Coordinators accept no longer rebalance timeout.
-constexpr Duration kMaxRebalanceTimeout = Duration::Seconds(3600);
-
-Duration RebalanceTimeoutOf(const GroupConsumerOptions& options) {
-  return options.rebalance_timeout.value_or(
-      std::clamp(options.max_poll_interval, Duration::Seconds(1), kMaxRebalanceTimeout / 2) * 2);
-}
-
 }  // namespace
-
-absl::Status CheckOptions(const GroupConsumerOptions& options) {
-  RETURN_IF_ERROR(CheckOptions(options.consumer));
-  return OptionCheck()
-      .Require(!options.group.empty(), "group", "not be empty")
-      .Milliseconds("session_timeout", options.session_timeout)
-      .Positive("max_poll_interval", options.max_poll_interval)
-      .Milliseconds("rebalance_timeout", RebalanceTimeoutOf(options))
-      .Positive("auto_commit_interval", options.auto_commit_interval)
-      .Positive("commit_timeout", options.commit_timeout)
-      .status();
-}
 
 GroupConsumer::GroupConsumer(GroupConsumerOptions options, Transport& transport, Executor& executor,
                              const Random& random)
     : options_(std::move(options)),
       options_error_(CheckOptions(options_)),
-      rebalance_timeout_(RebalanceTimeoutOf(options_)),
       executor_(executor),
       random_(random.Fork("group consumer")),
       consumer_(OptionsOfConsumer(), transport, executor, random_),
@@ -55,12 +33,14 @@ GroupConsumer::GroupConsumer(GroupConsumerOptions options, Transport& transport,
                    .instance_id = options_.instance_id,
                    .assignor = options_.assignor,
                    .session_timeout = options_.session_timeout,
-                   .rebalance_timeout = rebalance_timeout_},
+                   .rebalance_timeout = RebalanceTimeoutOf(options_)},
                   caller_, transport, executor, random_, *this),
+      commits_(options_.transactional, held_, caller_, membership_,
+               [this] { reconciler_.Reconcile(); }),
+      reconciler_(options_, held_, commits_, caller_, membership_, executor, random_, *this),
       pacer_(options_.max_poll_interval) {}
 
 GroupConsumer::~GroupConsumer() {
-  executor_.Cancel(revoke_timer_);
   executor_.Cancel(idle_timer_);
   executor_.Cancel(auto_commit_timer_);
 }
@@ -68,13 +48,7 @@ GroupConsumer::~GroupConsumer() {
 ConsumerOptions GroupConsumer::OptionsOfConsumer() {
   ConsumerOptions options = options_.consumer;
   options.on_event = [this](const ConsumerEvent& event) {
-    const auto held = held_.find(event.partition);
-    const bool moved =
-        event.kind == ConsumerEvent::Kind::kReset || event.kind == ConsumerEvent::Kind::kTruncated;
-    if (moved && held != held_.end()) held->second.returned.reset();
-    if (event.kind == ConsumerEvent::Kind::kReset && held != held_.end()) {
-      held->second.chosen = event.to;
-      held->second.consumed.reset();
+    if (held_.HandleEvent(event)) {
       // Consumer calls this callback from one of its own methods, so the commit must wait until
       // that method has returned.
       executor_.Post(lifetime_.Guard([this] { CommitChosenPositions(); }));
@@ -115,13 +89,13 @@ void GroupConsumer::Poll(size_t max_records, MonotonicTime deadline,
   if (!refusal_.ok()) return done(ReportRefusal());
   executor_.Cancel(idle_timer_);
   ++polls_;
-  uncommitted_.ForgetReported();
+  held_.uncommitted().ForgetReported();
   pacer_.Finished(executor_.clock().Now());
-  CountAsConsumed();
+  held_.CountAsConsumed();
   if (state_ == State::kLeft) Subscribe(topics_);
   poll_ = std::move(done);
   PollConsumer(pacer_.Limit(max_records), deadline);
-  Reconcile();
+  reconciler_.Reconcile();
 }
 
 void GroupConsumer::PollConsumer(size_t max_records, MonotonicTime deadline) {
@@ -143,14 +117,7 @@ void GroupConsumer::Polled(size_t max_records, MonotonicTime deadline,
   if (result.ok()) {
     for (const PartitionRecords& part : *result) {
       count += part.records.size();
-      const auto held = held_.find(part.partition);
-      if (held == held_.end()) continue;
-      held->second.outstanding = true;
-      held->second.returned = part.records.back().offset + 1;
-      // The member must commit the position at which the reset policy started, even if these
-      // records are never consumed. Otherwise the policy could choose another position for the next
-      // owner.
-      if (!held->second.consumed) held->second.consumed = part.records.front().offset;
+      held_.NoteReturned(part);
     }
   }
   ArmIdleTimer();
@@ -183,13 +150,37 @@ void GroupConsumer::Commit(Done done) {
         MakeError(v1::INVALID_REQUEST,
                   "the consumer is closed, so nothing was committed; call Commit before Close"));
   }
-  CountAsConsumed();
-  CommitBy(executor_.clock().Now() + options_.commit_timeout,
-           [this, done = std::move(done)](absl::Status status) mutable {
-             status.Update(uncommitted_.Report());
-             done(std::move(status));
-           });
-  Reconcile();
+  held_.CountAsConsumed();
+  commits_.Commit(CommitQueue::Scope::kConsumed, executor_.clock().Now() + options_.commit_timeout,
+                  [this, done = std::move(done)](absl::Status status) mutable {
+                    status.Update(held_.uncommitted().Report());
+                    done(std::move(status));
+                  });
+  reconciler_.Reconcile();
+}
+
+absl::StatusOr<v1::CommitOffsetsRequest> GroupConsumer::OffsetsForTransaction() {
+  if (!options_.transactional)
+    return MakeError(
+        v1::INVALID_CONFIG,
+        "a consumer whose offsets go into transactions needs the option `transactional`");
+  if (state_ == State::kClosing || state_ == State::kClosed)
+    return MakeError(v1::INVALID_REQUEST, "the consumer is closed");
+  if (absl::Status lost = held_.uncommitted().Check(); !lost.ok()) return lost;
+  v1::CommitOffsetsRequest request = commits_.NewCommit();
+  held_.AddToTransaction(request);
+  return request;
+}
+
+void GroupConsumer::TransactionCommitted(const v1::CommitOffsetsRequest& offsets) {
+  held_.TransactionCommitted(offsets);
+  reconciler_.Reconcile();
+}
+
+void GroupConsumer::Rewind() {
+  if (!options_.transactional) return;
+  held_.uncommitted() = UncommittedRecords();
+  reconciler_.Rewind();
 }
 
 void GroupConsumer::Close(Done done) { StartClosing(options_.auto_commit, std::move(done)); }
@@ -199,7 +190,7 @@ void GroupConsumer::CloseWithoutCommit(Done done) { StartClosing(false, std::mov
 void GroupConsumer::StartClosing(bool commits_consumed, Done done) {
   if (state_ == State::kClosing || state_ == State::kClosed) return done(absl::OkStatus());
   state_ = State::kClosing;
-  executor_.Cancel(revoke_timer_);
+  reconciler_.CancelTimer();
   executor_.Cancel(idle_timer_);
   executor_.Cancel(auto_commit_timer_);
   consumer_.Assign({});
@@ -215,25 +206,13 @@ void GroupConsumer::StartClosing(bool commits_consumed, Done done) {
   };
   // Without `commits_consumed`, this commits only positions that the reset policy chose, and the
   // offsets of a Commit() that still waits. In both cases it waits for a running commit.
-  const bool commit_waits = std::any_of(commit_waiters_.begin(), commit_waiters_.end(),
-                                        [](const CommitWaiter& waiter) { return waiter.consumed; });
-  if (!commits_consumed && !commit_waits) {
-    for (auto& [name, held] : held_) held.consumed.reset();
-  }
-  CommitBy(executor_.clock().Now() + options_.commit_timeout, lifetime_.Guard(std::move(leave)));
-}
-
-std::vector<TopicPartition> GroupConsumer::Owned() const {
-  std::vector<TopicPartition> owned;
-  for (const auto& [name, held] : held_) {
-    if (!held.revoked) owned.push_back(name);
-  }
-  return owned;
+  if (!commits_consumed && !commits_.HasWaitingConsumed()) held_.ForgetConsumed();
+  commits_.Commit(CommitQueue::Scope::kConsumed, executor_.clock().Now() + options_.commit_timeout,
+                  lifetime_.Guard(std::move(leave)));
 }
 
 std::optional<Offset> GroupConsumer::LastCommitted(const TopicPartition& partition) const {
-  const auto held = held_.find(partition);
-  return held == held_.end() ? std::nullopt : held->second.committed;
+  return held_.LastCommitted(partition);
 }
 
 std::optional<Offset> GroupConsumer::Position(const TopicPartition& partition) const {
@@ -271,32 +250,47 @@ void GroupConsumer::Committed(MonotonicTime deadline,
       });
 }
 
-// --- Consumed records
+// --- Automatic commits
 
-void GroupConsumer::CountAsConsumed() {
-  for (auto& [name, held] : held_) {
-    // A position that the reset policy chose counts as consumed before any record was read.
-    // Otherwise the policy could choose a later position for the next owner, which would skip
-    // records.
-    const auto position = held.revoked ? held.last : consumer_.Position(name);
-    if (position) {
-      held.consumed = position;
-    } else if (held.returned) {
-      // The partition has failed or lost its position after Poll() returned these records.
-      held.consumed = held.returned;
-    }
-    held.outstanding = false;
-  }
+void GroupConsumer::CommitInBackground(CommitQueue::Scope scope) {
+  commits_.Commit(scope, executor_.clock().Now() + options_.commit_timeout,
+                  lifetime_.Guard([this](const absl::Status& status) {
+                    if (!status.ok()) Report({GroupEvent::Kind::kTrouble, {}, "", status});
+                  }));
+}
+
+void GroupConsumer::CommitChosenPositions() {
+  if (held_.HasChosenPositions() && IsMember() && !options_.transactional)
+    CommitInBackground(CommitQueue::Scope::kChosenPositions);
+}
+
+void GroupConsumer::ArmAutoCommit() {
+  executor_.Cancel(auto_commit_timer_);
+  if (!options_.auto_commit || options_.transactional) return;
+  auto_commit_timer_ = executor_.PostAfter(options_.auto_commit_interval, lifetime_.Guard([this] {
+    ArmAutoCommit();
+    if (!commits_.is_running()) CommitInBackground(CommitQueue::Scope::kConsumed);
+  }));
 }
 
 // --- Membership
+
+void GroupConsumer::OnAssigned(GroupPartitions partitions, const std::string& reason) {
+  reconciler_.SetTarget(std::move(partitions), reason);
+}
+
+void GroupConsumer::OnDenied(const absl::Status& why) {
+  if (!poll_) return;
+  ArmIdleTimer();
+  EndPoll(why);
+}
 
 void GroupConsumer::OnLost(const absl::Status& why) { Drop(why); }
 
 void GroupConsumer::OnRefused(const absl::Status& why) {
   refusal_ = why;
   state_ = State::kIdle;
-  if (!held_.empty()) Drop(why);
+  if (!held_.All().empty()) Drop(why);
   if (poll_) EndPoll(ReportRefusal());
 }
 
@@ -305,28 +299,11 @@ absl::Status GroupConsumer::ReportRefusal() {
   return refusal_;
 }
 
-bool GroupConsumer::NoteUncommitted(const TopicPartition& name, const Held& held,
-                                    const absl::Status& why) {
-  if (!held.returned || (held.committed && *held.committed >= *held.returned)) return false;
-  uncommitted_.Add(name, *held.returned, why);
-  return true;
-}
-
 // Forgets all partitions. Their offsets cannot be committed any more.
 void GroupConsumer::Drop(const absl::Status& why) {
-  GroupEvent event{GroupEvent::Kind::kLost, {}, "", why};
-  for (const auto& [name, held] : held_) {
-    event.partitions.push_back(name);
-    NoteUncommitted(name, held, why);
-  }
-  ++membership_generation_;
-  held_.clear();
-  starting_.clear();
-  target_.clear();
-  revoking_ = false;
-  revoke_by_.reset();
-  consumer_.Assign({});
-  for (CommitWaiter& waiter : std::exchange(commit_waiters_, {})) waiter.done(why);
+  GroupEvent event{GroupEvent::Kind::kLost, held_.LoseAll(why), "", why};
+  reconciler_.Clear();
+  commits_.FailWaiting(why);
   Report(std::move(event));
 }
 
@@ -341,10 +318,10 @@ void GroupConsumer::CommitAndLeave() {
   if (state_ != State::kMember || poll_) return;
   if (!options_.auto_commit) return LeaveForIdleness();
   // If the commit fails, the member reports the lost records when it leaves.
-  CommitBy(executor_.clock().Now() + kLeaveTimeout,
-           lifetime_.Guard([this, polls = polls_](const absl::Status&) {
-             if (polls == polls_) LeaveForIdleness();
-           }));
+  commits_.Commit(CommitQueue::Scope::kConsumed, executor_.clock().Now() + kLeaveTimeout,
+                  lifetime_.Guard([this, polls = polls_](const absl::Status&) {
+                    if (polls == polls_) LeaveForIdleness();
+                  }));
 }
 
 void GroupConsumer::LeaveForIdleness() {
