@@ -164,22 +164,21 @@ void BrokerNode::AddMethods(MethodTable& table) {
   AddAdminMethods(table);
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
-  table.Unary<v1::PrepareHandoverRequest, v1::PrepareHandoverResponse>(
-      replication_methods::kPrepareHandover, executor_,
-      [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
-             Responder<v1::PrepareHandoverResponse> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
-          return respond(ours);
-        PrepareHandover(shards_, request, [respond](v1::PrepareHandoverResponse response) mutable {
-          respond(std::move(response));
-        });
-      });
-  table.Unary<v1::GetMetadataRequest, v1::GetMetadataResponse>(
-      metadata_methods::kGetMetadata, executor_,
-      [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
-             Responder<v1::GetMetadataResponse> respond) {
-        respond(GetMetadata(request, caller));
-      });
+  table.Unary(replication_methods::kPrepareHandover, executor_,
+              [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
+                     Responder<v1::PrepareHandoverResponse> respond) {
+                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+                  return respond(ours);
+                PrepareHandover(shards_, request,
+                                [respond](v1::PrepareHandoverResponse response) mutable {
+                                  respond(std::move(response));
+                                });
+              });
+  table.Unary(metadata_methods::kGetMetadata, executor_,
+              [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
+                     Responder<v1::GetMetadataResponse> respond) {
+                respond(GetMetadata(request, caller));
+              });
 }
 
 absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
@@ -233,7 +232,7 @@ void BrokerNode::ReportProblems() {
 void BrokerNode::Probe(BrokerId id, std::function<void(bool)> done) {
   v1::DescribeBrokerRequest request;
   request.set_cluster_id(cluster_id_.ToBytes());
-  CallMethod<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
+  CallMethod(
       environment_.transport, image().FindBroker(id)->endpoint, admin_methods::kDescribeBroker,
       request, {.deadline = executor_.clock().Now() + kAttemptTimeout, .node = NodeLabel(id)},
       executor_,
@@ -306,22 +305,20 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
   routes::ToActiveController([&](const AnyMethod& method) { Forward(table, method); });
   produce_statistics_ = {table.StatisticsOf(produce_methods::kProduceWithPayloads.name),
                          table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name)};
-  table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
-      admin_methods::kDescribeBroker, executor_,
-      [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
-             Responder<v1::DescribeBrokerResponse> respond) {
-        DescribeSelf(request, *caller.guard, std::move(respond));
-      });
-  table.Unary<v1::DeleteStrayLogRequest, v1::DeleteStrayLogResponse>(
-      admin_methods::kDeleteStrayLog, executor_,
-      [this](const v1::DeleteStrayLogRequest& request, const RequestContext&,
-             Responder<v1::DeleteStrayLogResponse> respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
-          return respond(ours);
-        shards_.DeleteStrayLog(request, [respond](const absl::Status& deleted) mutable {
-          deleted.ok() ? respond(v1::DeleteStrayLogResponse()) : respond(deleted);
-        });
-      });
+  table.Unary(admin_methods::kDescribeBroker, executor_,
+              [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
+                     Responder<v1::DescribeBrokerResponse> respond) {
+                DescribeSelf(request, *caller.guard, std::move(respond));
+              });
+  table.Unary(admin_methods::kDeleteStrayLog, executor_,
+              [this](const v1::DeleteStrayLogRequest& request, const RequestContext&,
+                     Responder<v1::DeleteStrayLogResponse> respond) {
+                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+                  return respond(ours);
+                shards_.DeleteStrayLog(request, [respond](const absl::Status& deleted) mutable {
+                  deleted.ok() ? respond(v1::DeleteStrayLogResponse()) : respond(deleted);
+                });
+              });
 }
 
 void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissions& permissions,

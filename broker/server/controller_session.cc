@@ -70,12 +70,11 @@ void ControllerSession::Register() {
       directory.clear_journal_damage();
     }
   }
-  CallMethod<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
-      transport_, endpoint_, controller_methods::kRegisterBroker, request,
-      {.deadline = executor_.clock().Now() + kRegistrationTimeout}, executor_,
-      [this](absl::StatusOr<v1::RegisterBrokerResponse> response) {
-        OnRegistered(std::move(response));
-      });
+  CallMethod(transport_, endpoint_, controller_methods::kRegisterBroker, request,
+             {.deadline = executor_.clock().Now() + kRegistrationTimeout}, executor_,
+             [this](absl::StatusOr<v1::RegisterBrokerResponse> response) {
+               OnRegistered(std::move(response));
+             });
 }
 
 void ControllerSession::OnRegistered(absl::StatusOr<v1::RegisterBrokerResponse> response) {

@@ -179,11 +179,10 @@ void AdminClient::DeleteStrayLog(v1::DeleteStrayLogRequest request,
     request.set_cluster_id(cluster->cluster_id());
     for (const v1::BrokerDescription& broker : cluster->brokers()) {
       if (broker.broker_id() != request.broker_id()) continue;
-      return CallMethod<v1::DeleteStrayLogRequest, v1::DeleteStrayLogResponse>(
-          transport_, broker.endpoint(), admin_methods::kDeleteStrayLog, request,
-          {.deadline = executor_.clock().Now() + timeout_,
-           .node = NodeLabel(BrokerId(broker.broker_id()))},
-          executor_, std::move(done));
+      return CallMethod(transport_, broker.endpoint(), admin_methods::kDeleteStrayLog, request,
+                        {.deadline = executor_.clock().Now() + timeout_,
+                         .node = NodeLabel(BrokerId(broker.broker_id()))},
+                        executor_, std::move(done));
     }
     done(MakeError(v1::BROKER_ID_NOT_REGISTERED,
                    absl::StrCat("there is no active broker ", request.broker_id(),

@@ -18,15 +18,14 @@ constexpr char kClusterId[] = "0123456789abcdef";
 
 // Broker 3 answers with the id of another broker.
 void AddDescribeBroker(int broker, MethodTable& table, Executor& executor) {
-  table.Unary<v1::DescribeBrokerRequest, v1::DescribeBrokerResponse>(
-      admin_methods::kDescribeBroker, executor,
-      [broker](const v1::DescribeBrokerRequest& request, const RequestContext&,
-               Responder<v1::DescribeBrokerResponse> respond) {
-        v1::DescribeBrokerResponse response;
-        response.set_broker_id(broker == 3 ? 9 : broker);
-        if (request.with_logs() && request.cluster_id() == kClusterId) response.add_logs();
-        respond(response);
-      });
+  table.Unary(admin_methods::kDescribeBroker, executor,
+              [broker](const v1::DescribeBrokerRequest& request, const RequestContext&,
+                       Responder<v1::DescribeBrokerResponse> respond) {
+                v1::DescribeBrokerResponse response;
+                response.set_broker_id(broker == 3 ? 9 : broker);
+                if (request.with_logs() && request.cluster_id() == kClusterId) response.add_logs();
+                respond(response);
+              });
 }
 
 class BrokerAnswersTest : public testing::Test {

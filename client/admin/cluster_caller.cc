@@ -99,7 +99,7 @@ void ClusterCaller::LearnBrokers() {
     const MonotonicTime now = executor.clock().Now();
     if (now < brokers->ask_at) return;
     brokers->ask_at = now + kMaxBrokersAge;
-    CallMethod<v1::GetMetadataRequest, v1::GetMetadataResponse>(
+    CallMethod(
         transport, brokers->chooser->current(), metadata_methods::kGetMetadata, {},
         {.deadline = now + timeout}, executor,
         [brokers](absl::StatusOr<v1::GetMetadataResponse> response) { brokers->Apply(response); });

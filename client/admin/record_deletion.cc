@@ -128,13 +128,12 @@ void RecordDeletion::AskLeaders(const v1::DescribeTopicsResponse& topics,
     const Duration left = until - kMargin - now;
     group.request.set_timeout_ms(static_cast<int32_t>(
         std::max<int64_t>(1, std::min<int64_t>(left.milliseconds(), INT32_MAX))));
-    CallMethod<v1::DeleteRecordsRequest, v1::DeleteRecordsResponse>(
-        transport_, endpoints.at(leader), admin_methods::kDeleteRecords, group.request,
-        {.deadline = until, .node = NodeLabel(BrokerId(leader))}, executor_,
-        [self = shared_from_this(),
-         indices = std::move(group.indices)](absl::StatusOr<v1::DeleteRecordsResponse> answer) {
-          self->Answered(indices, std::move(answer));
-        });
+    CallMethod(transport_, endpoints.at(leader), admin_methods::kDeleteRecords, group.request,
+               {.deadline = until, .node = NodeLabel(BrokerId(leader))}, executor_,
+               [self = shared_from_this(), indices = std::move(group.indices)](
+                   absl::StatusOr<v1::DeleteRecordsResponse> answer) {
+                 self->Answered(indices, std::move(answer));
+               });
   }
 }
 

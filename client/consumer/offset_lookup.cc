@@ -109,7 +109,7 @@ void OffsetLookup::Step() {
   }
   for (auto& [endpoint, group] : groups) {
     group.request.set_read_committed(read_committed_);
-    CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
+    CallMethod(
         transport_, endpoint, fetch_methods::kListOffsets, group.request,
         {.deadline = now + kLookupAttemptTimeout, .node = NodeLabel(metadata_.BrokerAt(endpoint))},
         executor_,

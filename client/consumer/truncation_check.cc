@@ -40,16 +40,15 @@ void TruncationCheck::Send() {
 }
 
 void TruncationCheck::SendCheck(const std::string& endpoint, Check check) {
-  CallMethod<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
-      context_.transport, endpoint, fetch_methods::kOffsetsForLeaderEpoch, check.request,
-      {.deadline = context_.Now() + kCheckAttemptTimeout,
-       .node = NodeLabel(context_.metadata.BrokerAt(endpoint))},
-      context_.executor,
-      lifetime_.Guard([this, endpoint, members = std::move(check.members)](
-                          const absl::StatusOr<v1::OffsetsForLeaderEpochResponse>& answer) {
-        if (!answer.ok()) context_.metadata.Failed(endpoint);
-        HandleCheckResult(members, answer);
-      }));
+  CallMethod(context_.transport, endpoint, fetch_methods::kOffsetsForLeaderEpoch, check.request,
+             {.deadline = context_.Now() + kCheckAttemptTimeout,
+              .node = NodeLabel(context_.metadata.BrokerAt(endpoint))},
+             context_.executor,
+             lifetime_.Guard([this, endpoint, members = std::move(check.members)](
+                                 const absl::StatusOr<v1::OffsetsForLeaderEpochResponse>& answer) {
+               if (!answer.ok()) context_.metadata.Failed(endpoint);
+               HandleCheckResult(members, answer);
+             }));
 }
 
 // `members` has the same order as the partitions of the answer.

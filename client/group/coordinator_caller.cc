@@ -48,7 +48,7 @@ void CoordinatorCaller::Ask(const Method<Request, v1::FindCoordinatorResponse>& 
   MonotonicTime last;
   for (const Waiting& waiting : waiting_) last = std::max(last, waiting.deadline);
   const std::string endpoint = metadata_.endpoint();
-  CallMethod<Request, v1::FindCoordinatorResponse>(
+  CallMethod(
       transport_, endpoint, method, request,
       {.deadline = std::min(last, executor_.clock().Now() + options_.attempt_timeout)}, executor_,
       lifetime_.Guard([this, endpoint](absl::StatusOr<v1::FindCoordinatorResponse> response) {

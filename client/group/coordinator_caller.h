@@ -97,11 +97,10 @@ class CoordinatorCaller {
       if (!endpoint.ok()) return call->done(endpoint.status());
       const MonotonicTime until =
           std::min(call->deadline, executor_.clock().Now() + options_.attempt_timeout);
-      CallMethod<Request, Response>(
-          transport_, *endpoint, call->method, call->request, {.deadline = until}, executor_,
-          lifetime_.Guard([this, call, to = *endpoint](absl::StatusOr<Response> response) {
-            Answered(call, to, std::move(response));
-          }));
+      CallMethod(transport_, *endpoint, call->method, call->request, {.deadline = until}, executor_,
+                 lifetime_.Guard([this, call, to = *endpoint](absl::StatusOr<Response> response) {
+                   Answered(call, to, std::move(response));
+                 }));
     }));
   }
 

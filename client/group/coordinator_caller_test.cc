@@ -19,24 +19,22 @@ namespace {
 class CoordinatorCallerTest : public testing::Test {
  protected:
   void AddMethods(int broker, MethodTable& methods, Executor& executor) {
-    methods.Unary<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
-        group_methods::kFindCoordinator, executor,
-        [this](const v1::FindCoordinatorRequest&, RequestContext,
-               Responder<v1::FindCoordinatorResponse> answer) {
-          v1::FindCoordinatorResponse response;
-          response.set_endpoint(cluster_.world().endpoints[++lookups_ == 1 ? 1 : 3]);
-          answer(std::move(response));
-        });
-    methods.Unary<v1::FetchOffsetsRequest, v1::FetchOffsetsResponse>(
-        group_methods::kFetchOffsets, executor,
-        [this, broker](const v1::FetchOffsetsRequest&, RequestContext,
-                       Responder<v1::FetchOffsetsResponse> answer) {
-          asked_.push_back(broker);
-          if (broker == 3) return answer(v1::FetchOffsetsResponse());
-          v1::NodeHint hint;
-          hint.set_endpoint(cluster_.world().endpoints[3 - broker]);
-          answer(MakeError(v1::NOT_COORDINATOR, "ask the other broker", hint));
-        });
+    methods.Unary(group_methods::kFindCoordinator, executor,
+                  [this](const v1::FindCoordinatorRequest&, RequestContext,
+                         Responder<v1::FindCoordinatorResponse> answer) {
+                    v1::FindCoordinatorResponse response;
+                    response.set_endpoint(cluster_.world().endpoints[++lookups_ == 1 ? 1 : 3]);
+                    answer(std::move(response));
+                  });
+    methods.Unary(group_methods::kFetchOffsets, executor,
+                  [this, broker](const v1::FetchOffsetsRequest&, RequestContext,
+                                 Responder<v1::FetchOffsetsResponse> answer) {
+                    asked_.push_back(broker);
+                    if (broker == 3) return answer(v1::FetchOffsetsResponse());
+                    v1::NodeHint hint;
+                    hint.set_endpoint(cluster_.world().endpoints[3 - broker]);
+                    answer(MakeError(v1::NOT_COORDINATOR, "ask the other broker", hint));
+                  });
   }
 
   int lookups_ = 0;

@@ -96,7 +96,7 @@ void MetadataCache::Ask() {
   for (const auto& [name, topic] : topics_) request.add_topics(name);
   const std::string endpoint = endpoint_;
   const MonotonicTime now = executor_.clock().Now();
-  CallMethod<v1::GetMetadataRequest, v1::GetMetadataResponse>(
+  CallMethod(
       transport_, endpoint, metadata_methods::kGetMetadata, request,
       {.deadline = now + options_.attempt_timeout}, executor_,
       lifetime_.Guard([this, endpoint, now](absl::StatusOr<v1::GetMetadataResponse> response) {

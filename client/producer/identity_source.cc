@@ -49,7 +49,7 @@ void IdentitySource::Ask() {
   }
   const std::string endpoint = metadata_.endpoint();
   const MonotonicTime now = executor_.clock().Now();
-  CallMethod<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
+  CallMethod(
       transport_, endpoint, produce_methods::kInitProducerId, request,
       {.deadline = now + kAttemptTimeout}, executor_,
       lifetime_.Guard([this, endpoint, now](absl::StatusOr<v1::InitProducerIdResponse> response) {

@@ -177,7 +177,7 @@ FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor&
                        const std::string& listen)
     : world_(world), id_(id), executor_(executor) {
   MethodTable methods{std::make_shared<AllowAllGate>()};
-  methods.Unary<v1::GetMetadataRequest, v1::GetMetadataResponse>(
+  methods.Unary(
       metadata_methods::kGetMetadata, executor,
       [this](v1::GetMetadataRequest request, RequestContext,
              Responder<v1::GetMetadataResponse> answer) {
@@ -186,7 +186,7 @@ FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor&
         const auto stale = world_.stale_metadata.find(id_);
         answer(stale != world_.stale_metadata.end() ? stale->second : world_.Metadata(request));
       });
-  methods.Unary<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
+  methods.Unary(
       produce_methods::kInitProducerId, executor,
       [this](v1::InitProducerIdRequest request, RequestContext,
              Responder<v1::InitProducerIdResponse> answer) {
@@ -207,28 +207,27 @@ FakeBroker::FakeBroker(FakeWorld& world, int id, Transport& transport, Executor&
         }
         answer(std::move(response));
       });
-  methods.Unary<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
-      fetch_methods::kListOffsets, executor,
-      [this](v1::ListOffsetsRequest request, RequestContext,
-             Responder<v1::ListOffsetsResponse> answer) {
-        v1::ListOffsetsResponse response;
-        for (const auto& asked : request.partitions()) *response.add_partitions() = Lookup(asked);
-        answer(std::move(response));
-      });
-  methods.Unary<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
-      fetch_methods::kOffsetsForLeaderEpoch, executor,
-      [this](const v1::OffsetsForLeaderEpochRequest& request, RequestContext,
-             Responder<v1::OffsetsForLeaderEpochResponse> answer) {
-        if (world_.drop_epoch_answers > 0) {
-          --world_.drop_epoch_answers;
-          return answer(MakeError(v1::NETWORK_EXCEPTION, "the fake connection broke"));
-        }
-        v1::OffsetsForLeaderEpochResponse response;
-        for (const auto& asked : request.partitions()) {
-          *response.add_partitions() = LookupEpoch(asked);
-        }
-        answer(std::move(response));
-      });
+  methods.Unary(fetch_methods::kListOffsets, executor,
+                [this](v1::ListOffsetsRequest request, RequestContext,
+                       Responder<v1::ListOffsetsResponse> answer) {
+                  v1::ListOffsetsResponse response;
+                  for (const auto& asked : request.partitions())
+                    *response.add_partitions() = Lookup(asked);
+                  answer(std::move(response));
+                });
+  methods.Unary(fetch_methods::kOffsetsForLeaderEpoch, executor,
+                [this](const v1::OffsetsForLeaderEpochRequest& request, RequestContext,
+                       Responder<v1::OffsetsForLeaderEpochResponse> answer) {
+                  if (world_.drop_epoch_answers > 0) {
+                    --world_.drop_epoch_answers;
+                    return answer(MakeError(v1::NETWORK_EXCEPTION, "the fake connection broke"));
+                  }
+                  v1::OffsetsForLeaderEpochResponse response;
+                  for (const auto& asked : request.partitions()) {
+                    *response.add_partitions() = LookupEpoch(asked);
+                  }
+                  answer(std::move(response));
+                });
   methods.Stream<v1::ProduceRequest, v1::ProduceResponse>(
       produce_methods::kProduceStream, executor, [this](std::unique_ptr<ProduceEnd> stream) {
         produce_streams_.push_back(std::make_unique<ProduceStream>(*this, std::move(stream)));

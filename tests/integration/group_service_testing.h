@@ -111,7 +111,7 @@ class TestGroupService {
   // --- For the fake brokers
 
   void AddMethods(int broker, MethodTable& table, Executor& executor) {
-    table.Unary<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
+    table.Unary(
         group_methods::kFindCoordinator, executor,
         [this](const v1::FindCoordinatorRequest&, RequestContext,
                Responder<v1::FindCoordinatorResponse> respond) {
@@ -188,22 +188,21 @@ class TestGroupService {
                const Method<Request, Response>& method,
                void (group::GroupCoordinator::*call)(group::RequestId, const Request&, group::Now),
                Before before) {
-    table.Unary<Request, Response>(
-        method, executor,
-        [this, broker, call, before](const Request& request, RequestContext,
-                                     Responder<Response> respond) {
-          absl::Status refused = CheckIsAt(broker);
-          if (refused.ok()) refused = before(request);
-          if (!refused.ok()) return respond(refused);
-          const auto shared = std::make_shared<Responder<Response>>(std::move(respond));
-          const group::RequestId id(++last_request_);
-          replies_[id] = [shared](group::Reply reply) {
-            if (!reply.status.ok()) return (*shared)(reply.status);
-            (*shared)(std::get<Response>(std::move(reply.response)));
-          };
-          (core_.get()->*call)(id, request, Now());
-          Run();
-        });
+    table.Unary(method, executor,
+                [this, broker, call, before](const Request& request, RequestContext,
+                                             Responder<Response> respond) {
+                  absl::Status refused = CheckIsAt(broker);
+                  if (refused.ok()) refused = before(request);
+                  if (!refused.ok()) return respond(refused);
+                  const auto shared = std::make_shared<Responder<Response>>(std::move(respond));
+                  const group::RequestId id(++last_request_);
+                  replies_[id] = [shared](group::Reply reply) {
+                    if (!reply.status.ok()) return (*shared)(reply.status);
+                    (*shared)(std::get<Response>(std::move(reply.response)));
+                  };
+                  (core_.get()->*call)(id, request, Now());
+                  Run();
+                });
   }
 
   absl::Status CheckIsAt(int broker) const {

@@ -21,12 +21,11 @@ class KafkaServerTest : public KafkaTest {
   KafkaServerTest()
       : KafkaTest(
             {.max_connections = 3, .buffer_bytes = 1 << 20, .max_idle = Duration::Seconds(4)}) {
-    methods_.Unary<produce_methods::ProduceRequest, v1::ProduceResponse>(
-        produce_methods::kProduceWithPayloads, executor_,
-        [this](auto, RequestContext context, Responder<v1::ProduceResponse> respond) {
-          if (keeps_contexts_) contexts_.push_back(std::move(context));
-          waiting_.push_back(std::move(respond));
-        });
+    methods_.Unary(produce_methods::kProduceWithPayloads, executor_,
+                   [this](auto, RequestContext context, Responder<v1::ProduceResponse> respond) {
+                     if (keeps_contexts_) contexts_.push_back(std::move(context));
+                     waiting_.push_back(std::move(respond));
+                   });
     ProvideProbe();
   }
 

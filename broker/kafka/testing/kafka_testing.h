@@ -71,7 +71,7 @@ class KafkaTest : public testing::Test {
   std::shared_ptr<std::vector<Request>> Provide(const Method<Request, Response>& method,
                                                 Answer answer) {
     const auto received = std::make_shared<std::vector<Request>>();
-    methods_.Unary<Request, Response>(
+    methods_.Unary(
         method, executor_,
         [received, answer](Request request, const RequestContext&, Responder<Response> respond) {
           received->push_back(request);

@@ -20,7 +20,6 @@ void Checkpointer::Finished() {
 }
 
 void Checkpointer::Add(const Replica& replica, Offsets& high_watermarks, Offsets& recovery_points) {
-  executor_.CheckCurrent();
   const PartitionId id = replica.id();
   // A crash may remove records that are not durable, even if they were committed.
   high_watermarks[{id.topic, id.index}] =

@@ -50,10 +50,10 @@ class PeerCaller {
             Request request, std::type_identity_t<Done<Response>> done) {
     if (!endpoint.ok()) return executor_.Post([done, why = endpoint.status()] { done(why); });
     request.set_cluster_id(cluster_id_.ToBytes());
-    CallMethod<Request, Response>(transport_, *endpoint, method, request,
-                                  {.deadline = executor_.clock().Now() + kTimeout,
-                                   .node = NodeLabel(ActiveBrokerAt(image_, *endpoint))},
-                                  executor_, std::move(done));
+    CallMethod(transport_, *endpoint, method, request,
+               {.deadline = executor_.clock().Now() + kTimeout,
+                .node = NodeLabel(ActiveBrokerAt(image_, *endpoint))},
+               executor_, std::move(done));
   }
 
   // Asks the transaction coordinator. Every temporary error becomes COORDINATOR_NOT_AVAILABLE.

@@ -95,7 +95,7 @@ v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
 void FetchService::AddMethods(MethodTable& table) {
   most_session_bytes_ = static_cast<int64_t>(table.gate().request_memory().limit_bytes() / shards_);
   Executor& executor = executor_;
-  table.Unary<v1::FetchRequest, FetchResponse>(
+  table.Unary(
       fetch_methods::kFetchWithPayloads, executor,
       [this](v1::FetchRequest request, RequestContext caller, Responder<FetchResponse> respond) {
         if (absl::Status valid = CheckFetchRequest(request); !valid.ok()) return respond(valid);
@@ -114,23 +114,21 @@ void FetchService::AddMethods(MethodTable& table) {
         Start(sessions_, ContextOf(stream->context()), std::move(stream),
               std::bind_front(&FetchService::OnSessionResized, this));
       });
-  table.Unary<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
-      fetch_methods::kListOffsets, executor,
-      [this](v1::ListOffsetsRequest request, RequestContext caller,
-             Responder<v1::ListOffsetsResponse> respond) {
-        if (request.partitions_size() > kMostPartitionsPerRequest) {
-          return respond(MakeError(v1::INVALID_REQUEST,
-                                   absl::StrCat("a request for offsets can name at most ",
-                                                kMostPartitionsPerRequest, " partitions")));
-        }
-        Start(listings_, ContextOf(caller), std::move(request), caller, std::move(respond));
-      });
-  table.Unary<v1::OffsetsForLeaderEpochRequest, v1::OffsetsForLeaderEpochResponse>(
-      fetch_methods::kOffsetsForLeaderEpoch, executor,
-      [this](const v1::OffsetsForLeaderEpochRequest& request, const RequestContext& caller,
-             Responder<v1::OffsetsForLeaderEpochResponse> respond) {
-        respond(OffsetsForLeaderEpoch(ContextOf(caller), request));
-      });
+  table.Unary(fetch_methods::kListOffsets, executor,
+              [this](v1::ListOffsetsRequest request, RequestContext caller,
+                     Responder<v1::ListOffsetsResponse> respond) {
+                if (request.partitions_size() > kMostPartitionsPerRequest) {
+                  return respond(MakeError(v1::INVALID_REQUEST,
+                                           absl::StrCat("a request for offsets can name at most ",
+                                                        kMostPartitionsPerRequest, " partitions")));
+                }
+                Start(listings_, ContextOf(caller), std::move(request), caller, std::move(respond));
+              });
+  table.Unary(fetch_methods::kOffsetsForLeaderEpoch, executor,
+              [this](const v1::OffsetsForLeaderEpochRequest& request, const RequestContext& caller,
+                     Responder<v1::OffsetsForLeaderEpochResponse> respond) {
+                respond(OffsetsForLeaderEpoch(ContextOf(caller), request));
+              });
 }
 
 }  // namespace conclave::broker

@@ -263,7 +263,7 @@ group::RequestId GroupService::NewRequest(ReplyHandler handler) {
 template <class Request, class Response, class Part>
 void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& method,
                            void (Part::*call)(group::RequestId, const Request&, group::Now)) {
-  table.Unary<Request, Response>(
+  table.Unary(
       method, executor_,
       [this, call](Request request, const RequestContext& context, Responder<Response> respond) {
         if constexpr (requires { request.client_host(); }) {
@@ -363,15 +363,15 @@ void GroupService::AddMethods(MethodTable& table) {
                            for (const auto& [partition, host] : coordinators_.hosts())
                              host->Measure(usage);
                          });
-  table.Unary<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
-      group_methods::kFindCoordinator, executor_,
-      [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,
-             Responder<v1::FindCoordinatorResponse> respond) {
-        if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
-          return respond(ours);
-        if (absl::Status named = CheckNamed(request.group()); !named.ok()) return respond(named);
-        respond(coordinators_.topic().Find(request.group(), caller.listener));
-      });
+  table.Unary(group_methods::kFindCoordinator, executor_,
+              [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,
+                     Responder<v1::FindCoordinatorResponse> respond) {
+                if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+                  return respond(ours);
+                if (absl::Status named = CheckNamed(request.group()); !named.ok())
+                  return respond(named);
+                respond(coordinators_.topic().Find(request.group(), caller.listener));
+              });
   table.Stream<v1::MemberMessage, v1::CoordinatorMessage>(
       group_methods::kMember, executor_, [this](std::unique_ptr<MemberStream::Stream> stream) {
         const group::StreamId id(++last_stream_);
@@ -391,18 +391,16 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
   AddCall(table, transaction_methods::kEndGroupTransaction,
           &group::GroupCoordinator::EndTransaction);
-  table.Unary<v1::DescribeGroupsRequest, v1::DescribeGroupsResponse>(
-      group_methods::kDescribeGroups, executor_,
-      [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,
-             Responder<v1::DescribeGroupsResponse> respond) {
-        DescribeGroups(request, caller, std::move(respond));
-      });
-  table.Unary<v1::ListGroupsRequest, v1::ListGroupsResponse>(
-      group_methods::kListGroups, executor_,
-      [this](const v1::ListGroupsRequest& request, const RequestContext& caller,
-             Responder<v1::ListGroupsResponse> respond) {
-        ListGroups(request, caller, std::move(respond));
-      });
+  table.Unary(group_methods::kDescribeGroups, executor_,
+              [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,
+                     Responder<v1::DescribeGroupsResponse> respond) {
+                DescribeGroups(request, caller, std::move(respond));
+              });
+  table.Unary(group_methods::kListGroups, executor_,
+              [this](const v1::ListGroupsRequest& request, const RequestContext& caller,
+                     Responder<v1::ListGroupsResponse> respond) {
+                ListGroups(request, caller, std::move(respond));
+              });
 }
 
 }  // namespace conclave::broker

@@ -178,7 +178,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
     FutureGroup<absl::StatusOr<v1::ListOffsetsResponse>> answers;
     const MonotonicTime deadline = executor_.clock().Now() + kTimeout;
     for (const auto& [endpoint, request] : requests) {
-      CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
+      CallMethod(
           transport_, endpoint, fetch_methods::kListOffsets, request,
           {.deadline = deadline, .node = NodeLabel(ActiveBrokerAt(replicas_.image(), endpoint))},
           executor_, answers.Add());

@@ -90,7 +90,7 @@ void Router::AddList(MethodTable& table, const AnyMethod& method) {
 
 template <class Request, class Response>
 void Router::AddSplit(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary<Request, Response>(
+  table.Unary(
       method, executor(),
       [this, method](Request request, const RequestContext& caller, Responder<Response> respond) {
         // Any shard can answer an invalid request with the right error.
@@ -126,8 +126,7 @@ void Router::AddStream(MethodTable& table, const Method<In, Out>& method) {
 
 void Router::AddMethods(MethodTable& table) {
   produce_.AddMethods(table);
-  table.Unary<v1::FetchRequest, fetch_methods::FetchResponse>(
-      fetch_methods::kFetchWithPayloads, executor(), std::bind_front(&Router::Fetch, this));
+  table.Unary(fetch_methods::kFetchWithPayloads, executor(), std::bind_front(&Router::Fetch, this));
   AddStream<RoutedFetchStream>(table, fetch_methods::kFetchStreamWithPayloads);
   AddStream<RoutedFetchSession>(table, fetch_methods::kFetchSessionWithPayloads);
   AddStream<RoutedMember>(table, group_methods::kMember);

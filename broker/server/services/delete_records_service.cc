@@ -239,7 +239,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
 };
 
 void DeleteRecordsService::AddMethods(MethodTable& table) {
-  table.Unary<v1::DeleteRecordsRequest, v1::DeleteRecordsResponse>(
+  table.Unary(
       admin_methods::kDeleteRecords, executor_,
       [this](v1::DeleteRecordsRequest request, RequestContext context,
              Responder<v1::DeleteRecordsResponse> respond) {

@@ -71,14 +71,14 @@ void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream,
 
 void ProduceService::AddMethods(MethodTable& table) {
   statistics_ = table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name);
-  table.Unary<ProduceRequest, v1::ProduceResponse>(
-      produce_methods::kProduceWithPayloads, executor_,
-      [this](ProduceRequest request, const RequestContext& caller,
-             Responder<v1::ProduceResponse> respond) {
-        auto shared = std::make_shared<Responder<v1::ProduceResponse>>(std::move(respond));
-        produce_(std::move(request), caller,
-                 [shared](v1::ProduceResponse response) { (*shared)(std::move(response)); });
-      });
+  table.Unary(produce_methods::kProduceWithPayloads, executor_,
+              [this](ProduceRequest request, const RequestContext& caller,
+                     Responder<v1::ProduceResponse> respond) {
+                auto shared = std::make_shared<Responder<v1::ProduceResponse>>(std::move(respond));
+                produce_(std::move(request), caller, [shared](v1::ProduceResponse response) {
+                  (*shared)(std::move(response));
+                });
+              });
   table.Stream<ProduceRequest, v1::ProduceResponse>(
       produce_methods::kProduceStreamWithPayloads, executor_,
       [this, budget = table.gate().request_memory()](

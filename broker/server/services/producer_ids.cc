@@ -32,14 +32,13 @@ ProducerIds::ProducerIds(BrokerId self, GetBrokerEpoch broker_epoch, FailoverCal
       executor_(executor) {}
 
 void ProducerIds::AddMethods(MethodTable& table) {
-  table.Unary<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
-      produce_methods::kInitProducerId, executor_,
-      [this](v1::InitProducerIdRequest request, const RequestContext& caller,
-             Responder<v1::InitProducerIdResponse> respond) {
-        if (absl::Status allowed = caller.guard->CheckProducer(); !allowed.ok())
-          return respond(allowed);
-        Init(request, std::move(respond));
-      });
+  table.Unary(produce_methods::kInitProducerId, executor_,
+              [this](v1::InitProducerIdRequest request, const RequestContext& caller,
+                     Responder<v1::InitProducerIdResponse> respond) {
+                if (absl::Status allowed = caller.guard->CheckProducer(); !allowed.ok())
+                  return respond(allowed);
+                Init(request, std::move(respond));
+              });
 }
 
 void ProducerIds::Init(const v1::InitProducerIdRequest& request,

@@ -57,27 +57,25 @@ class FakeController {
   FakeController(MemoryNetwork& network, const std::string& name, Executor& executor)
       : endpoint(name + ":7300"), transport_(network.Join(name)) {
     MethodTable table{std::make_shared<AllowAllGate>()};
-    table.Unary<v1::RegisterBrokerRequest, v1::RegisterBrokerResponse>(
-        controller_methods::kRegisterBroker, executor,
-        [this](v1::RegisterBrokerRequest request, RequestContext,
-               Responder<v1::RegisterBrokerResponse> respond) {
-          registrations.push_back(std::move(request));
-          if (!error.ok()) return respond(error);
-          v1::RegisterBrokerResponse response;
-          response.set_broker_epoch(++last_epoch);
-          respond(std::move(response));
-        });
-    table.Unary<v1::AllocateProducerIdsRequest, v1::AllocateProducerIdsResponse>(
-        controller_methods::kAllocateProducerIds, executor,
-        [this](v1::AllocateProducerIdsRequest request, RequestContext,
-               Responder<v1::AllocateProducerIdsResponse> respond) {
-          allocations.push_back(std::move(request));
-          if (!error.ok()) return respond(error);
-          v1::AllocateProducerIdsResponse response;
-          response.set_first_producer_id(static_cast<int64_t>(allocations.size()) * 1000);
-          response.set_count(2);
-          respond(std::move(response));
-        });
+    table.Unary(controller_methods::kRegisterBroker, executor,
+                [this](v1::RegisterBrokerRequest request, RequestContext,
+                       Responder<v1::RegisterBrokerResponse> respond) {
+                  registrations.push_back(std::move(request));
+                  if (!error.ok()) return respond(error);
+                  v1::RegisterBrokerResponse response;
+                  response.set_broker_epoch(++last_epoch);
+                  respond(std::move(response));
+                });
+    table.Unary(controller_methods::kAllocateProducerIds, executor,
+                [this](v1::AllocateProducerIdsRequest request, RequestContext,
+                       Responder<v1::AllocateProducerIdsResponse> respond) {
+                  allocations.push_back(std::move(request));
+                  if (!error.ok()) return respond(error);
+                  v1::AllocateProducerIdsResponse response;
+                  response.set_first_producer_id(static_cast<int64_t>(allocations.size()) * 1000);
+                  response.set_count(2);
+                  respond(std::move(response));
+                });
     session.AddTo(table, controller_methods::kBrokerSession, executor);
     session.on_message = [this] {
       if (answers_heartbeats) session.Send(v1::BrokerHeartbeatReply());

@@ -53,23 +53,21 @@ void AddProducers(const log::PartitionLog& log, v1::PartitionProducers& result) 
 }  // namespace
 
 void MarkerService::AddMethods(MethodTable& table) {
-  table.Unary<v1::WriteMarkersRequest, v1::WriteMarkersResponse>(
-      transaction_methods::kWriteMarkers, peers_.executor(),
-      [this](const v1::WriteMarkersRequest& request, const RequestContext&,
-             Responder<v1::WriteMarkersResponse> respond) {
-        absl::Status valid = peers_.CheckCluster(request.cluster_id());
-        if (valid.ok())
-          valid = transaction::CheckLevelForTransactions(replicas_.image().feature_level());
-        if (valid.ok()) valid = CheckMarker(request);
-        if (!valid.ok()) return respond(valid);
-        WriteMarkers(request, std::move(respond));
-      });
-  table.Unary<v1::DescribeProducersRequest, v1::DescribeProducersResponse>(
-      transaction_methods::kDescribeProducers, peers_.executor(),
-      [this](const v1::DescribeProducersRequest& request, const RequestContext& caller,
-             Responder<v1::DescribeProducersResponse> respond) {
-        respond(DescribeProducers(request, *caller.guard));
-      });
+  table.Unary(transaction_methods::kWriteMarkers, peers_.executor(),
+              [this](const v1::WriteMarkersRequest& request, const RequestContext&,
+                     Responder<v1::WriteMarkersResponse> respond) {
+                absl::Status valid = peers_.CheckCluster(request.cluster_id());
+                if (valid.ok())
+                  valid = transaction::CheckLevelForTransactions(replicas_.image().feature_level());
+                if (valid.ok()) valid = CheckMarker(request);
+                if (!valid.ok()) return respond(valid);
+                WriteMarkers(request, std::move(respond));
+              });
+  table.Unary(transaction_methods::kDescribeProducers, peers_.executor(),
+              [this](const v1::DescribeProducersRequest& request, const RequestContext& caller,
+                     Responder<v1::DescribeProducersResponse> respond) {
+                respond(DescribeProducers(request, *caller.guard));
+              });
 }
 
 void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request,

@@ -118,20 +118,21 @@ void TransactionService::OnReply(transaction::Reply reply) {
 
 template <class Request, class Response>
 void TransactionService::AddCall(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary<Request, Response>(
-      method, peers_.executor(),
-      [this](const Request& request, const RequestContext&, Responder<Response> respond) {
-        if constexpr (requires { request.cluster_id(); }) {
-          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
-            return respond(ours);
-        }
-        auto done = [respond](absl::StatusOr<Response> r) mutable { respond(std::move(r)); };
-        if constexpr (requires { request.transactional_id(); }) {
-          Call<Response>(HostOf(request.transactional_id()), request, done);
-        } else {
-          Call<Response>(HostOf(ProducerId(request.producer_id())), request, done);
-        }
-      });
+  table.Unary(method, peers_.executor(),
+              [this](const Request& request, const RequestContext&, Responder<Response> respond) {
+                if constexpr (requires { request.cluster_id(); }) {
+                  if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+                    return respond(ours);
+                }
+                auto done = [respond](absl::StatusOr<Response> r) mutable {
+                  respond(std::move(r));
+                };
+                if constexpr (requires { request.transactional_id(); }) {
+                  Call<Response>(HostOf(request.transactional_id()), request, done);
+                } else {
+                  Call<Response>(HostOf(ProducerId(request.producer_id())), request, done);
+                }
+              });
 }
 
 absl::StatusOr<v1::FindCoordinatorResponse> TransactionService::Find(
@@ -217,21 +218,18 @@ void TransactionService::List(const v1::ListTransactionsRequest& request,
 void TransactionService::AddMethods(MethodTable& table) {
   namespace methods = transaction_methods;
   Executor& executor = peers_.executor();
-  table.Unary<v1::FindTransactionCoordinatorRequest, v1::FindCoordinatorResponse>(
-      methods::kFindTransactionCoordinator, executor,
-      [this](const auto& request, const RequestContext& caller, auto respond) {
-        respond(Find(request, caller));
-      });
-  table.Unary<v1::AddToTransactionRequest, v1::AddToTransactionResponse>(
-      methods::kAddToTransaction, executor, std::bind_front(&TransactionService::Add, this));
-  table.Unary<v1::AbortProducerTransactionRequest, v1::AbortTransactionResponse>(
-      methods::kAbortProducerTransaction, executor,
-      std::bind_front(&TransactionService::AbortProducer, this));
-  table.Unary<v1::DescribeTransactionRequest, v1::TransactionDescription>(
-      methods::kDescribeTransaction, executor,
-      std::bind_front(&TransactionService::Describe, this));
-  table.Unary<v1::ListTransactionsRequest, v1::ListTransactionsResponse>(
-      methods::kListTransactions, executor, std::bind_front(&TransactionService::List, this));
+  table.Unary(methods::kFindTransactionCoordinator, executor,
+              [this](const auto& request, const RequestContext& caller, auto respond) {
+                respond(Find(request, caller));
+              });
+  table.Unary(methods::kAddToTransaction, executor,
+              std::bind_front(&TransactionService::Add, this));
+  table.Unary(methods::kAbortProducerTransaction, executor,
+              std::bind_front(&TransactionService::AbortProducer, this));
+  table.Unary(methods::kDescribeTransaction, executor,
+              std::bind_front(&TransactionService::Describe, this));
+  table.Unary(methods::kListTransactions, executor,
+              std::bind_front(&TransactionService::List, this));
   AddCall(table, methods::kInitTransactions);
   AddCall(table, methods::kEndTransaction);
   AddCall(table, methods::kAbortTransaction);

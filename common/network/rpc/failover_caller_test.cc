@@ -29,7 +29,7 @@ class FailoverCallerTest : public ::testing::Test {
                     const std::string& message = "refused by the test") {
     attempts_ = 0;
     MethodTable table{std::make_shared<AllowAllGate>()};
-    table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
+    table.Unary(
         admin_methods::kDeleteTopics, server_executor_,
         [this, message, answers = std::move(answers)](v1::DeleteTopicsRequest, RequestContext,
                                                       Responder<v1::DeleteTopicsResponse> respond) {
@@ -110,17 +110,16 @@ TEST_F(FailoverCallerTest, AForwardedConnectionErrorDoesNotProveThatNothingHappe
 TEST_F(FailoverCallerTest, CallersOnDifferentExecutorsShareWhatTheyLearn) {
   int refused = 0;
   MethodTable wrong{std::make_shared<AllowAllGate>()};
-  wrong.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      admin_methods::kDeleteTopics, server_executor_,
-      [&refused](v1::DeleteTopicsRequest, RequestContext,
-                 Responder<v1::DeleteTopicsResponse> respond) {
-        ++refused;
-        v1::NodeHint hint;
-        hint.set_endpoint("server:2");
-        respond(MakeError(v1::NOT_CONTROLLER, "refused by the test", hint));
-      });
+  wrong.Unary(admin_methods::kDeleteTopics, server_executor_,
+              [&refused](v1::DeleteTopicsRequest, RequestContext,
+                         Responder<v1::DeleteTopicsResponse> respond) {
+                ++refused;
+                v1::NodeHint hint;
+                hint.set_endpoint("server:2");
+                respond(MakeError(v1::NOT_CONTROLLER, "refused by the test", hint));
+              });
   MethodTable right{std::make_shared<AllowAllGate>()};
-  right.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
+  right.Unary(
       admin_methods::kDeleteTopics, server_executor_,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
         respond(v1::DeleteTopicsResponse());

@@ -126,9 +126,8 @@ class TransportFixture : public ::testing::Test {
                                                       const v1::DeleteTopicsRequest& request,
                                                       CallOptions options = {}) {
     std::promise<absl::StatusOr<v1::DeleteTopicsResponse>> result;
-    CallMethod<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-        *client_transport_, endpoint, admin_methods::kDeleteTopics, request, options,
-        client_executor_, [&](auto answer) { result.set_value(std::move(answer)); });
+    CallMethod(*client_transport_, endpoint, admin_methods::kDeleteTopics, request, options,
+               client_executor_, [&](auto answer) { result.set_value(std::move(answer)); });
     return result.get_future().get();
   }
 
@@ -160,15 +159,15 @@ class GrpcOnlyTest : public TransportFixture {
 
 TEST_P(TransportTest, AUnaryCallIsAnswered) {
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      admin_methods::kDeleteTopics, server_executor_,
-      [](v1::DeleteTopicsRequest request, RequestContext context,
-         Responder<v1::DeleteTopicsResponse> respond) {
-        EXPECT_FALSE(context.peer.empty());
-        v1::DeleteTopicsResponse response;
-        for (const auto& name : request.names()) response.add_topics()->set_name(name + "!");
-        respond(std::move(response));
-      });
+  table.Unary(admin_methods::kDeleteTopics, server_executor_,
+              [](v1::DeleteTopicsRequest request, RequestContext context,
+                 Responder<v1::DeleteTopicsResponse> respond) {
+                EXPECT_FALSE(context.peer.empty());
+                v1::DeleteTopicsResponse response;
+                for (const auto& name : request.names())
+                  response.add_topics()->set_name(name + "!");
+                respond(std::move(response));
+              });
   Listen(std::move(table));
   v1::DeleteTopicsRequest request;
   request.add_names("a");
@@ -182,7 +181,7 @@ TEST_P(TransportTest, AUnaryCallIsAnswered) {
 
 TEST_P(TransportTest, AnErrorArrivesWithCodeMessageAndHint) {
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
+  table.Unary(
       admin_methods::kDeleteTopics, server_executor_,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
         v1::NodeHint hint;
@@ -198,9 +197,8 @@ TEST_P(TransportTest, AnErrorArrivesWithCodeMessageAndHint) {
 
 TEST_P(TransportTest, ARequestWithoutAResponseFailsWithNotReady) {
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      admin_methods::kDeleteTopics, server_executor_,
-      [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse>) {});
+  table.Unary(admin_methods::kDeleteTopics, server_executor_,
+              [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse>) {});
   Listen(std::move(table));
   EXPECT_EQ(ErrorCodeOf(CallDelete(server_->endpoint(), {}).status()), v1::NOT_READY);
 }
@@ -222,13 +220,12 @@ TEST_P(TransportTest, TheDeadlineIsKeptAndSeenByTheServer) {
   std::vector<Responder<v1::DeleteTopicsResponse>> parked;
   MonotonicTime seen;
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      admin_methods::kDeleteTopics, server_executor_,
-      [&](v1::DeleteTopicsRequest, RequestContext context,
-          Responder<v1::DeleteTopicsResponse> respond) {
-        seen = context.deadline;
-        parked.push_back(std::move(respond));
-      });
+  table.Unary(admin_methods::kDeleteTopics, server_executor_,
+              [&](v1::DeleteTopicsRequest, RequestContext context,
+                  Responder<v1::DeleteTopicsResponse> respond) {
+                seen = context.deadline;
+                parked.push_back(std::move(respond));
+              });
   Listen(std::move(table));
   const MonotonicTime deadline = clock_.Now() + Duration::Milliseconds(200);
   const auto response = CallDelete(server_->endpoint(), {}, {.deadline = deadline});
@@ -378,7 +375,7 @@ TEST_P(TransportTest, OnlyRequestsThatNoConnectionCarriedAreMarkedAsNotSent) {
   std::promise<void> received;
   std::vector<Responder<v1::DeleteTopicsResponse>> unanswered;
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
+  table.Unary(
       admin_methods::kDeleteTopics, silent,
       [&](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
         unanswered.push_back(std::move(respond));
@@ -387,9 +384,8 @@ TEST_P(TransportTest, OnlyRequestsThatNoConnectionCarriedAreMarkedAsNotSent) {
   Listen(std::move(table));
   const std::string endpoint = server_->endpoint();
   std::promise<absl::Status> result;
-  CallMethod<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      *client_transport_, endpoint, admin_methods::kDeleteTopics, v1::DeleteTopicsRequest(), {},
-      client_executor_, [&](auto answer) { result.set_value(answer.status()); });
+  CallMethod(*client_transport_, endpoint, admin_methods::kDeleteTopics, v1::DeleteTopicsRequest(),
+             {}, client_executor_, [&](auto answer) { result.set_value(answer.status()); });
   received.get_future().wait();
   silent.Stop();
   server_.reset();
@@ -406,13 +402,12 @@ TEST_P(TransportTest, OnlyRequestsThatNoConnectionCarriedAreMarkedAsNotSent) {
 TEST_P(TransportTest, TheCallerTravelsBesideTheRequest) {
   std::vector<RequestContext> seen;
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
-      admin_methods::kDeleteTopics, server_executor_,
-      [&](v1::DeleteTopicsRequest, RequestContext context,
-          Responder<v1::DeleteTopicsResponse> respond) {
-        seen.push_back(std::move(context));
-        respond(v1::DeleteTopicsResponse());
-      });
+  table.Unary(admin_methods::kDeleteTopics, server_executor_,
+              [&](v1::DeleteTopicsRequest, RequestContext context,
+                  Responder<v1::DeleteTopicsResponse> respond) {
+                seen.push_back(std::move(context));
+                respond(v1::DeleteTopicsResponse());
+              });
   Listen(std::move(table));
   const RequestContext client{.login = {.principal = "User:\xc3\xa4lice"},
                               .client_id = "console",
@@ -470,7 +465,7 @@ TEST_P(TransportTest, R41_AnErrorNamesAPortThatIsInUse) {
 TEST_F(GrpcOnlyTest, AFullQueueFailsWithOverloaded) {
   ThreadExecutor small(clock_, {.name = "small", .capacity = 1});
   MethodTable table{std::make_shared<AllowAllGate>()};
-  table.Unary<v1::DeleteTopicsRequest, v1::DeleteTopicsResponse>(
+  table.Unary(
       admin_methods::kDeleteTopics, small,
       [](v1::DeleteTopicsRequest, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
         respond(v1::DeleteTopicsResponse());

@@ -58,9 +58,9 @@ void BalanceWorkload::Send(const Method<Request, Response>& method, const Reques
                            std::function<void(absl::StatusOr<Response>)> done) {
   int broker = plane_.AnyBroker(random());
   while (plane_.IsRetired(broker)) broker = plane_.AnyBroker(random());
-  CallMethod<Request, Response>(cluster_.transport(), ControlPlane::EndpointTextOf(broker), method,
-                                request, {.deadline = cluster_.scheduler().now() + kCallTimeout},
-                                cluster_.executor(), std::move(done));
+  CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker), method, request,
+             {.deadline = cluster_.scheduler().now() + kCallTimeout}, cluster_.executor(),
+             std::move(done));
 }
 
 void BalanceWorkload::AddBroker() {

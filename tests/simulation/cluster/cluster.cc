@@ -371,19 +371,18 @@ void Cluster::Produce(int broker, const std::string& topic, int partition,
   part->set_topic(topic);
   part->set_partition(partition);
   for (const std::string& value : values) part->add_records()->set_value(value);
-  CallMethod<v1::ProduceRequest, v1::ProduceResponse>(
-      *transport_, ControlPlane::EndpointTextOf(broker), produce_methods::kProduce, request,
-      {.deadline = scheduler().now() + timeout + Duration::Seconds(5)}, executor_,
-      [this, topic, partition, acks,
-       answer = std::move(answer)](absl::StatusOr<v1::ProduceResponse> response) {
-        if (!response.ok()) return answer(response.status(), {});
-        const v1::ProducePartitionResult& result = response->partitions(0);
-        const absl::Status status = StatusFromError(result.error());
-        if (status.ok() && acks == v1::ACKS_ALL) {
-          Acknowledged(topic, partition, Offset(result.base_offset()));
-        }
-        answer(status, result);
-      });
+  CallMethod(*transport_, ControlPlane::EndpointTextOf(broker), produce_methods::kProduce, request,
+             {.deadline = scheduler().now() + timeout + Duration::Seconds(5)}, executor_,
+             [this, topic, partition, acks,
+              answer = std::move(answer)](absl::StatusOr<v1::ProduceResponse> response) {
+               if (!response.ok()) return answer(response.status(), {});
+               const v1::ProducePartitionResult& result = response->partitions(0);
+               const absl::Status status = StatusFromError(result.error());
+               if (status.ok() && acks == v1::ACKS_ALL) {
+                 Acknowledged(topic, partition, Offset(result.base_offset()));
+               }
+               answer(status, result);
+             });
 }
 
 bool Cluster::IsFsyncEverywhere(const PartitionId& id) const {

@@ -63,12 +63,11 @@ class CutOffScenario : public Scenario {
 TEST_P(CutOffScenario, ALeaderThatOnlyClientsReachStopsAfterASessionTimeout) {
   MakeTopic();
   std::optional<v1::ErrorCode> waiting_fetch;
-  CallMethod<v1::FetchRequest, v1::FetchResponse>(
-      cluster_.transport(), ControlPlane::EndpointTextOf(leader_), fetch_methods::kFetch,
-      FetchFrom(1), {}, cluster_.executor(),
-      [&](const absl::StatusOr<v1::FetchResponse>& response) {
-        waiting_fetch = response.value().partitions(0).error().code();
-      });
+  CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(leader_), fetch_methods::kFetch,
+             FetchFrom(1), {}, cluster_.executor(),
+             [&](const absl::StatusOr<v1::FetchResponse>& response) {
+               waiting_fetch = response.value().partitions(0).error().code();
+             });
   cluster_.CutOff(leader_, 0, plane().nodes());
   Send(leader_, "waiting");
   cluster_.RunFor(kLease);

@@ -74,10 +74,9 @@ class DamageScenario : public Scenario {
     partition->set_topic("t");
     partition->set_offset(offset.value());
     std::optional<absl::StatusOr<v1::FetchResponse>> answer;
-    CallMethod<v1::FetchRequest, v1::FetchResponse>(
-        cluster_.transport(), ControlPlane::EndpointTextOf(node), fetch_methods::kFetch, request,
-        {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
-        [&](absl::StatusOr<v1::FetchResponse> response) { answer = std::move(response); });
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(node), fetch_methods::kFetch,
+               request, {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
+               [&](absl::StatusOr<v1::FetchResponse> response) { answer = std::move(response); });
     cluster_.RunUntil(kTimeout * 2, [&] { return answer.has_value(); });
     if (!answer->ok()) return answer->status();
     return (*answer)->partitions(0);

@@ -104,10 +104,10 @@ class DeleteRecords : public Scenario {
   template <class Request, class Response>
   Response Call(const Method<Request, Response>& method, const Request& request) {
     std::optional<absl::StatusOr<Response>> answer;
-    CallMethod<Request, Response>(
-        cluster_.transport(), ControlPlane::EndpointTextOf(cluster_.LeaderOf("t", 0)), method,
-        request, {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
-        [&](absl::StatusOr<Response> response) { answer = std::move(response); });
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(cluster_.LeaderOf("t", 0)),
+               method, request, {.deadline = cluster_.scheduler().now() + kTimeout},
+               cluster_.executor(),
+               [&](absl::StatusOr<Response> response) { answer = std::move(response); });
     EXPECT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return answer.has_value(); }));
     EXPECT_TRUE(answer->ok()) << answer->status();
     return **answer;

@@ -97,7 +97,7 @@ class IdempotenceScenario : public Scenario {
 
   void InitProducer() {
     std::optional<absl::StatusOr<v1::InitProducerIdResponse>> answer;
-    CallMethod<v1::InitProducerIdRequest, v1::InitProducerIdResponse>(
+    CallMethod(
         cluster_.transport(), ControlPlane::EndpointTextOf(kFirstBroker),
         produce_methods::kInitProducerId, {}, {.deadline = cluster_.scheduler().now() + kTimeout},
         cluster_.executor(),

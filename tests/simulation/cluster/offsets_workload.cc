@@ -37,13 +37,12 @@ void OffsetsWorkload::Call(const Method<Request, Response>& method, const Reques
   // Sometimes uses a wrong or old address, because a deposed coordinator must not answer.
   const std::string endpoint =
       coordinator_.empty() || random_.Chance(0.1) ? AnyBroker() : coordinator_;
-  CallMethod<Request, Response>(cluster_.transport(), endpoint, method, request,
-                                {.deadline = cluster_.scheduler().now() + Duration::Seconds(5)},
-                                cluster_.executor(),
-                                [this, done = std::move(done)](absl::StatusOr<Response> response) {
-                                  --open_;
-                                  done(std::move(response));
-                                });
+  CallMethod(cluster_.transport(), endpoint, method, request,
+             {.deadline = cluster_.scheduler().now() + Duration::Seconds(5)}, cluster_.executor(),
+             [this, done = std::move(done)](absl::StatusOr<Response> response) {
+               --open_;
+               done(std::move(response));
+             });
 }
 
 void OffsetsWorkload::Refused(const absl::Status& why) {
@@ -55,13 +54,12 @@ void OffsetsWorkload::Refused(const absl::Status& why) {
   v1::FindCoordinatorRequest request;
   request.set_group(kOffsetsGroup);
   ++open_;
-  CallMethod<v1::FindCoordinatorRequest, v1::FindCoordinatorResponse>(
-      cluster_.transport(), AnyBroker(), group_methods::kFindCoordinator, request,
-      {.deadline = cluster_.scheduler().now() + Duration::Seconds(2)}, cluster_.executor(),
-      [this](absl::StatusOr<v1::FindCoordinatorResponse> response) {
-        --open_;
-        if (response.ok()) Found(response->endpoint());
-      });
+  CallMethod(cluster_.transport(), AnyBroker(), group_methods::kFindCoordinator, request,
+             {.deadline = cluster_.scheduler().now() + Duration::Seconds(2)}, cluster_.executor(),
+             [this](absl::StatusOr<v1::FindCoordinatorResponse> response) {
+               --open_;
+               if (response.ok()) Found(response->endpoint());
+             });
 }
 
 void OffsetsWorkload::Found(const std::string& coordinator) {

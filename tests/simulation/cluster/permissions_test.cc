@@ -61,13 +61,12 @@ class UserAccess : public Scenario {
   }
   v1::ErrorCode Fetch(int broker, const std::string& topic) {
     std::optional<v1::ErrorCode> code;
-    CallMethod<v1::FetchRequest, v1::FetchResponse>(
-        *ada_, ControlPlane::EndpointTextOf(broker), fetch_methods::kFetch, FetchOf(topic),
-        {.deadline = cluster_.scheduler().now() + Duration::Seconds(1)}, cluster_.executor(),
-        [&](absl::StatusOr<v1::FetchResponse> response) {
-          code = response.ok() ? response->partitions(0).error().code()
-                               : ErrorCodeOf(response.status());
-        });
+    CallMethod(*ada_, ControlPlane::EndpointTextOf(broker), fetch_methods::kFetch, FetchOf(topic),
+               {.deadline = cluster_.scheduler().now() + Duration::Seconds(1)}, cluster_.executor(),
+               [&](absl::StatusOr<v1::FetchResponse> response) {
+                 code = response.ok() ? response->partitions(0).error().code()
+                                      : ErrorCodeOf(response.status());
+               });
     cluster_.RunUntil(kTimeout, [&] { return code.has_value(); });
     return code.value_or(v1::REQUEST_TIMED_OUT);
   }

@@ -31,7 +31,7 @@ class ReadScenario : public Scenario {
     asked->set_topic("t");
     asked->set_spec(v1::OFFSET_SPEC_LATEST);
     std::optional<absl::StatusOr<v1::ListOffsetsResponse>> answer;
-    CallMethod<v1::ListOffsetsRequest, v1::ListOffsetsResponse>(
+    CallMethod(
         cluster_.transport(), ControlPlane::EndpointTextOf(leader), fetch_methods::kListOffsets,
         request, {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
         [&](absl::StatusOr<v1::ListOffsetsResponse> response) { answer = std::move(response); });
@@ -119,10 +119,9 @@ class CommittedReadScenario : public Scenario {
   absl::StatusOr<Response> Call(int broker, const Method<Request, Response>& method,
                                 const Request& request) {
     std::optional<absl::StatusOr<Response>> answer;
-    CallMethod<Request, Response>(
-        cluster_.transport(), ControlPlane::EndpointTextOf(broker), method, request,
-        {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
-        [&](absl::StatusOr<Response> response) { answer = std::move(response); });
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker), method, request,
+               {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
+               [&](absl::StatusOr<Response> response) { answer = std::move(response); });
     EXPECT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return answer.has_value(); }));
     return answer ? *std::move(answer) : absl::StatusOr<Response>(absl::UnknownError("no answer"));
   }
@@ -234,10 +233,9 @@ TEST_P(SlowReadScenario, AFollowerJoinsTheIsrAlthoughManyConsumersReadFromFiles)
   request.add_partitions()->set_topic("t");
   request.set_max_bytes(1);
   const std::function<void(ClientHost&)> fetch = [&](ClientHost& host) {
-    CallMethod<v1::FetchRequest, v1::FetchResponse>(
-        host.transport(), ControlPlane::EndpointTextOf(leader), fetch_methods::kFetch, request,
-        {.deadline = cluster_.scheduler().now() + kTimeout}, host.executor(),
-        [&fetch, &host](absl::StatusOr<v1::FetchResponse>) { fetch(host); });
+    CallMethod(host.transport(), ControlPlane::EndpointTextOf(leader), fetch_methods::kFetch,
+               request, {.deadline = cluster_.scheduler().now() + kTimeout}, host.executor(),
+               [&fetch, &host](absl::StatusOr<v1::FetchResponse>) { fetch(host); });
   };
   for (int i = 0; i < 20; ++i) {
     fetch(consumers.emplace_back(cluster_.scheduler(), plane().network(),

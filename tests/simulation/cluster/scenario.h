@@ -73,10 +73,9 @@ class Scenario : public testing::TestWithParam<int> {
   absl::StatusOr<Response> Ask(int node, const Method<Request, Response>& method,
                                const Request& request) {
     std::optional<absl::StatusOr<Response>> answer;
-    CallMethod<Request, Response>(
-        cluster_.transport(), ControlPlane::EndpointTextOf(node), method, request,
-        {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
-        [&answer](absl::StatusOr<Response> response) { answer = std::move(response); });
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(node), method, request,
+               {.deadline = cluster_.scheduler().now() + kTimeout}, cluster_.executor(),
+               [&answer](absl::StatusOr<Response> response) { answer = std::move(response); });
     cluster_.RunUntil(kTimeout * 2, [&answer] { return answer.has_value(); });
     return answer.value_or(absl::UnknownError("no answer: " + cluster_.violation()));
   }

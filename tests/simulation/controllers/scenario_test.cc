@@ -206,12 +206,11 @@ TEST_P(QuorumScenario, R6APausedLeaderReturnsNoOldData) {
   std::optional<absl::StatusOr<v1::DescribeTopicsResponse>> described;
   v1::DescribeTopicsRequest request;
   request.add_names("x");
-  CallMethod<v1::DescribeTopicsRequest, v1::DescribeTopicsResponse>(
-      *transport_, ControlPlane::EndpointTextOf(still), admin_methods::kDescribeTopics, request,
-      {.deadline = plane_.scheduler().now() + Duration::Seconds(60)}, executor_,
-      [&](absl::StatusOr<v1::DescribeTopicsResponse> response) {
-        described = std::move(response);
-      });
+  CallMethod(*transport_, ControlPlane::EndpointTextOf(still), admin_methods::kDescribeTopics,
+             request, {.deadline = plane_.scheduler().now() + Duration::Seconds(60)}, executor_,
+             [&](absl::StatusOr<v1::DescribeTopicsResponse> response) {
+               described = std::move(response);
+             });
   const MonotonicTime paused_at = plane_.scheduler().now();
   std::optional<absl::Status> created;
   Create("x", created);
