@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "controller/balance/decommissions.h"
-#include "controller/core/moves.h"
+#include "controller/core/placement/moves.h"
 
 namespace conclave::controller {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "controller/core/moves.h"
+#include "controller/core/placement/moves.h"
 
 namespace conclave::controller {
 

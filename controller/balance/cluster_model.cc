@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "controller/core/rack_rule.h"
+#include "controller/core/placement/rack_rule.h"
 
 namespace conclave::controller {
 

@@ -7,8 +7,8 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "controller/balance/planner.h"
-#include "controller/core/broker_records.h"
-#include "controller/core/moves.h"
+#include "controller/core/base/broker_records.h"
+#include "controller/core/placement/moves.h"
 
 namespace conclave::controller {
 

@@ -9,8 +9,8 @@
 #include "conclave/v1/balance.pb.h"
 #include "controller/balance/broker_watch.h"
 #include "controller/balance/load_tracker.h"
-#include "controller/core/batch_builder.h"
-#include "controller/core/change.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/change.h"
 
 namespace conclave::controller {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/types/time.h"
 #include "common/data/metadata/contents.h"
-#include "controller/core/health.h"
+#include "controller/core/health/health.h"
 
 namespace conclave::controller {
 

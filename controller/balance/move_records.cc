@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "controller/core/moves.h"
+#include "controller/core/placement/moves.h"
 
 namespace conclave::controller {
 

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "controller/balance/planner.h"
-#include "controller/core/batch_builder.h"
-#include "controller/core/replica_reports.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/replica_reports.h"
 
 namespace conclave::controller {
 

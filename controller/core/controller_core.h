@@ -13,14 +13,14 @@
 #include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/controller.pb.h"
-#include "controller/core/batch_builder.h"
-#include "controller/core/change.h"
-#include "controller/core/leader_balance.h"
-#include "controller/core/leadership_plan.h"
-#include "controller/core/metadata_lag.h"
-#include "controller/core/replica_reports.h"
-#include "controller/core/sessions.h"
-#include "controller/core/topic_creation.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/change.h"
+#include "controller/core/base/replica_reports.h"
+#include "controller/core/brokers/metadata_lag.h"
+#include "controller/core/brokers/sessions.h"
+#include "controller/core/leadership/leader_balance.h"
+#include "controller/core/leadership/leadership_plan.h"
+#include "controller/core/topics/topic_creation.h"
 
 namespace conclave::controller {
 

@@ -5,10 +5,10 @@
 #include <string>
 
 #include "common/data/metadata/testing.h"
-#include "controller/core/batch_builder.h"
-#include "controller/core/metadata_lag.h"
-#include "controller/core/placement.h"
-#include "controller/core/replica_reports.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/replica_reports.h"
+#include "controller/core/brokers/metadata_lag.h"
+#include "controller/core/placement/placement.h"
 
 namespace conclave::controller {
 namespace {

@@ -12,7 +12,7 @@
 #include "common/data/config/ip_address.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/certificate_subject.h"
-#include "controller/core/batch_builder.h"
+#include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/certificate_subject.h"
-#include "controller/core/batch_builder.h"
+#include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {
 namespace {

@@ -4,7 +4,7 @@
 #include "absl/status/statusor.h"
 #include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/security.pb.h"
-#include "controller/core/change.h"
+#include "controller/core/base/change.h"
 
 namespace conclave::controller {
 

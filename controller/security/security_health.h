@@ -5,8 +5,8 @@
 
 #include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/health.pb.h"
-#include "controller/core/health.h"
-#include "controller/core/quorum_health.h"
+#include "controller/core/health/health.h"
+#include "controller/core/health/quorum_health.h"
 
 namespace conclave::controller {
 

@@ -10,7 +10,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/secrets.h"
-#include "controller/core/batch_builder.h"
+#include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "absl/strings/ascii.h"
 #include "common/node/monitoring/node_metrics.h"
-#include "controller/core/health.h"
-#include "controller/core/rack_rule.h"
+#include "controller/core/health/health.h"
+#include "controller/core/placement/rack_rule.h"
 
 namespace conclave::controller {
 namespace {

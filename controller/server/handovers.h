@@ -9,7 +9,7 @@
 #include "common/base/executor/executor.h"
 #include "common/data/metadata/image.h"
 #include "common/network/transport/transport.h"
-#include "controller/core/change.h"
+#include "controller/core/base/change.h"
 
 namespace conclave::controller {
 

@@ -8,8 +8,8 @@
 #include "common/data/metadata/image.h"
 #include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
-#include "controller/core/health.h"
-#include "controller/core/quorum_health.h"
+#include "controller/core/health/health.h"
+#include "controller/core/health/quorum_health.h"
 
 namespace conclave::controller {
 

@@ -3,7 +3,7 @@
 
 #include "absl/status/status.h"
 #include "common/data/feature/release.h"
-#include "controller/core/change.h"
+#include "controller/core/base/change.h"
 
 namespace conclave::controller {
 

@@ -8,7 +8,7 @@
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
-#include "controller/core/health.h"
+#include "controller/core/health/health.h"
 
 namespace conclave::controller {
 

@@ -6,7 +6,7 @@
 #include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
-#include "controller/core/change.h"
+#include "controller/core/base/change.h"
 #include "controller/upgrade/node_versions.h"
 
 namespace conclave::controller {

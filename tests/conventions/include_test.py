@@ -37,6 +37,13 @@ MESSAGES = [r"conclave/v1/(?!\w+_service)\w+\.pb\.h"]
 CORES = {
     "raft/core": [r"raft/core/.*\.h"],
     "controller/core": [r"controller/core/.*\.h"],
+    "controller/core/base": [r"controller/core/base/.*\.h"],
+    "controller/core/recovery": [r"controller/core/(recovery|base)/.*\.h"],
+    "controller/core/placement": [r"controller/core/(placement|base)/.*\.h"],
+    "controller/core/leadership": [r"controller/core/(leadership|placement|recovery|base)/.*\.h"],
+    "controller/core/topics": [r"controller/core/(topics|leadership|placement|base)/.*\.h"],
+    "controller/core/brokers": [r"controller/core/(brokers|leadership|placement|base)/.*\.h"],
+    "controller/core/health": [r"controller/core/(health|base)/.*\.h"],
     "controller/balance": [r"controller/(balance|core)/.*\.h"],
     "broker/replication": [r"broker/replication/.*\.h"],
     "broker/coordinator": [r"broker/coordinator/.*\.h"],
@@ -80,6 +87,10 @@ class IncludeTest(unittest.TestCase):
                     wrong.append(f"{os.path.relpath(path, ROOT)}:{number}: {header}")
         self.assertEqual(wrong, [])
         self.assertGreater(checked, 60)
+
+    def test_every_subfolder_of_the_controller_core_has_a_rule(self):
+        for folder, _, _ in os.walk(os.path.join(ROOT, "controller/core")):
+            self.assertIn(os.path.relpath(folder, ROOT), CORES)
 
     def test_the_list_refuses_threads_clocks_and_files(self):
         allowed = [re.compile(p + "$") for p in LIBRARIES + COMMON + MESSAGES]

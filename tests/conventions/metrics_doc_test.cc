@@ -19,7 +19,7 @@
 #include "common/node/security/security_runtime.h"
 #include "common/node/tls/tls_metrics.h"
 #include "controller/server/controller_metrics.h"
-#include "tools/cli/console/server/console_metrics.h"
+#include "tools/console/server/console_metrics.h"
 
 namespace conclave {
 namespace {

@@ -14,7 +14,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/identity/stored_level.h"
 #include "common/data/snapshot/snapshot_directory.h"
-#include "controller/core/recovered_metadata.h"
+#include "controller/core/recovery/recovered_metadata.h"
 #include "raft/storage/rocksdb_log_storage.h"
 #include "raft/storage/snapshot_codec.h"
 #include "tools/storage/format.h"

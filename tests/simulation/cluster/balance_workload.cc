@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/client.h"
-#include "controller/core/rack_rule.h"
+#include "controller/core/placement/rack_rule.h"
 
 namespace conclave::cluster_sim {
 

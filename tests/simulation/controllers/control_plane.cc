@@ -8,7 +8,7 @@
 
 #include "common/base/error/error.h"
 #include "common/data/snapshot/snapshot_directory.h"
-#include "controller/core/recovered_metadata.h"
+#include "controller/core/recovery/recovered_metadata.h"
 #include "raft/core/voter_set.h"
 #include "raft/storage/snapshot_codec.h"
 #include "tests/simulation/controllers/sim_certificates.h"

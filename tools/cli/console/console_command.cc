@@ -9,8 +9,8 @@
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/base/warnings.h"
 #include "tools/cli/console/commands.h"
-#include "tools/cli/console/server/console_server.h"
 #include "tools/cli/session/cluster_access.h"
+#include "tools/console/server/console_server.h"
 
 namespace conclave::tools {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "tools/cli/consume/topic_pattern.h"
-#include "tools/cli/records/record_filter.h"
 #include "tools/cli/records/record_template.h"
+#include "tools/inspect/record_filter.h"
 
 namespace conclave::tools {
 

@@ -17,9 +17,9 @@
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/group/commands.h"
 #include "tools/cli/group/delete_offsets_command.h"
-#include "tools/cli/group/group_progress.h"
 #include "tools/cli/group/set_offsets_command.h"
 #include "tools/cli/session/admin_session.h"
+#include "tools/inspect/group_progress.h"
 
 namespace conclave::tools {
 namespace {

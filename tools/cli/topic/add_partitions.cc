@@ -6,7 +6,7 @@
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/topic_error.h"
 #include "tools/cli/topic/new_partitions.h"
-#include "tools/cli/topic/topic_settings.h"
+#include "tools/inspect/described_settings.h"
 
 namespace conclave::tools {
 

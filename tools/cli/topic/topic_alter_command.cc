@@ -14,6 +14,7 @@
 #include "tools/cli/topic/add_partitions.h"
 #include "tools/cli/topic/commands.h"
 #include "tools/cli/topic/topic_settings.h"
+#include "tools/inspect/described_settings.h"
 
 namespace conclave::tools {
 namespace {

@@ -19,6 +19,7 @@
 #include "tools/cli/topic/delete_records_command.h"
 #include "tools/cli/topic/new_partitions.h"
 #include "tools/cli/topic/topic_settings.h"
+#include "tools/inspect/described_settings.h"
 
 namespace conclave::tools {
 namespace {

@@ -84,17 +84,6 @@ void PrintSettingWarnings(const std::string& topic, const std::vector<std::strin
   }
 }
 
-std::string SettingOf(const v1::TopicDescription& topic, const std::string& key) {
-  for (const v1::ConfigEntry& entry : topic.configs()) {
-    if (entry.key() == key) return entry.value();
-  }
-  return "";
-}
-
-bool IsCompacted(const v1::TopicDescription& topic) {
-  return SettingOf(topic, "cleanup.policy").find("compact") != std::string::npos;
-}
-
 void AddSettings(const std::vector<std::string>& given,
                  google::protobuf::Map<std::string, std::string>& configs) {
   for (const std::string& config : given) {

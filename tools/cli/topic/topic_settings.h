@@ -27,10 +27,6 @@ std::vector<std::string> SettingWarnings(const std::vector<std::string>& given,
 void PrintSettingWarnings(const std::string& topic, const std::vector<std::string>& given,
                           const std::string& policy);
 
-// Returns the value of a setting; empty if the description lacks it.
-std::string SettingOf(const v1::TopicDescription& topic, const std::string& key);
-bool IsCompacted(const v1::TopicDescription& topic);
-
 // Returns where the value of a setting comes from, such as "default".
 const char* OriginName(v1::ConfigOrigin origin);
 

@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "tools/cli/base/size_text.h"
 #include "tools/cli/cluster/health_text.h"
-#include "tools/cli/topic/topic_settings.h"
+#include "tools/inspect/described_settings.h"
 
 namespace conclave::tools {
 

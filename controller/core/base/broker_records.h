@@ -1,0 +1,45 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_BASE_BROKER_RECORDS_H_
+#define CONCLAVE_CONTROLLER_CORE_BASE_BROKER_RECORDS_H_
+
+#include <cstdint>
+#include <string_view>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave::controller {
+
+// Returns the broker if `epoch` is its current broker epoch. Otherwise returns
+// BROKER_ID_NOT_REGISTERED or STALE_BROKER_EPOCH. The pointer is valid until the image changes.
+absl::StatusOr<const Broker*> FindIncarnation(const MetadataImage& image, BrokerId id,
+                                              BrokerEpoch epoch);
+
+// Returns a data directory of a broker. The errors BROKER_ID_NOT_REGISTERED and INVALID_REQUEST
+// name what exists instead. The pointer is valid until the image changes.
+absl::StatusOr<const BrokerDirectory*> FindDirectory(const MetadataImage& image, BrokerId id,
+                                                     std::string_view path);
+
+// Returns BROKER_ID_NOT_REGISTERED with a message for an operator.
+absl::Status UnknownBroker(BrokerId id);
+
+// Checks a cluster id from a request. Returns INCONSISTENT_CLUSTER_ID if it differs from the
+// image's, and NOT_READY if the image has no cluster id yet.
+absl::Status CheckClusterId(const MetadataImage& image, std::string_view bytes);
+// Checks a cluster id from a request against `ours`, the id that this controller was formatted
+// with.
+absl::Status CheckClusterId(ClusterId ours, std::string_view bytes);
+
+// Returns the record that fences or unfences a broker.
+v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced);
+// Returns the record that marks a broker as stopping.
+v1::MetadataRecord StoppingRecord(const Broker& broker);
+v1::MetadataRecord DirectoryRecord(const Broker& broker, const BrokerDirectory& changed);
+v1::MetadataRecord UnregisterRecord(const Broker& broker);
+v1::MetadataRecord RecordOf(const BalanceState& balance);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_BASE_BROKER_RECORDS_H_

@@ -1,0 +1,32 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_BASE_PRODUCER_IDS_H_
+#define CONCLAVE_CONTROLLER_CORE_BASE_PRODUCER_IDS_H_
+
+#include <cstdint>
+
+#include "absl/status/statusor.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/controller.pb.h"
+#include "controller/core/base/change.h"
+
+namespace conclave::controller {
+
+// The number of producer ids in a block.
+inline constexpr int32_t kProducerIdBlock = 1000;
+
+// Returns the next producer id of a recovered quorum, whose source has `next` as its next id. Lost
+// changes and other recoveries from the same source may have used further ids. The result therefore
+// lies a large random distance ahead. `random` must differ in each recovery.
+ProducerId SkipProducerIds(ProducerId next, Random& random);
+
+// Reserves a block of producer ids for a broker. No id is ever allocated twice. Ids that the broker
+// does not use are lost. The first id of a cluster is random and at least 2^61. So its producers
+// never get an id that is in batches copied from Kafka, which counts from 0, or from another
+// cluster.
+absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> AllocateProducerIds(
+    const MetadataImage& image, const v1::AllocateProducerIdsRequest& request, Random& random,
+    Now now);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_BASE_PRODUCER_IDS_H_

@@ -1,0 +1,33 @@
+#include "controller/core/brokers/directory_changes.h"
+
+#include <algorithm>
+
+#include "controller/core/base/broker_records.h"
+
+namespace conclave::controller {
+
+std::vector<BrokerDirectory> ChangedDirectories(const Broker& broker,
+                                                const ReplicaReports& reports) {
+  auto online = std::ranges::count(broker.directories, false, &BrokerDirectory::offline);
+  std::vector<BrokerDirectory> changed;
+  for (const BrokerDirectory& before : broker.directories) {
+    if (before.offline) continue;
+    const ReplicaReports::Disk disk = reports.DiskOf(broker.id, before.id);
+    BrokerDirectory after = before;
+    after.offline = disk.has_failed && online > 1;
+    if (after.offline) --online;
+    // A new controller does not know for how long the disk has been full.
+    after.cannot_write =
+        !after.offline && (disk.CannotWrite() || (before.cannot_write && disk.full.IsFull()));
+    if (after != before) changed.push_back(std::move(after));
+  }
+  return changed;
+}
+
+void AddDirectoryRecords(const Broker& broker, const ReplicaReports& reports,
+                         BatchBuilder& builder) {
+  for (const BrokerDirectory& directory : ChangedDirectories(broker, reports))
+    builder.Add(DirectoryRecord(broker, directory));
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,40 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_BROKERS_METADATA_LAG_H_
+#define CONCLAVE_CONTROLLER_CORE_BROKERS_METADATA_LAG_H_
+
+#include <map>
+
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+
+namespace conclave::controller {
+
+// Finds brokers that send heartbeats but whose metadata is too old. Such a broker acts on outdated
+// information.
+//
+// Each broker that is behind has a mark: the commit index at the time of one of its heartbeats. The
+// broker must reach it within `limit`. The heartbeat that reports this sets the next mark if the
+// broker is still behind.
+class MetadataLag {
+ public:
+  explicit MetadataLag(Duration limit) : limit_(limit) {}
+
+  // Handles a heartbeat of a broker that has applied metadata up to `at`. Returns true if the
+  // broker has missed its mark for `limit` or longer.
+  bool Observe(BrokerId broker, LogIndex at, LogIndex committed, MonotonicTime now);
+  void Forget(BrokerId broker) { marks_.erase(broker); }
+  void Clear() { marks_.clear(); }
+
+ private:
+  struct Mark {
+    LogIndex index;
+    MonotonicTime since;
+  };
+
+  const Duration limit_;
+  // The marks of all brokers whose metadata is behind the commit index.
+  std::map<BrokerId, Mark> marks_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_BROKERS_METADATA_LAG_H_

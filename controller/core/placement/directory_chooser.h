@@ -1,0 +1,39 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_PLACEMENT_DIRECTORY_CHOOSER_H_
+#define CONCLAVE_CONTROLLER_CORE_PLACEMENT_DIRECTORY_CHOOSER_H_
+
+#include <cstddef>
+#include <map>
+#include <set>
+
+#include "common/data/metadata/image.h"
+#include "controller/core/base/replica_reports.h"
+
+namespace conclave::controller {
+
+// Chooses the data directories of new replicas. A replica goes where there is most room.
+// Directories with at least 80 % of the greatest free space count as equal, and the one with the
+// fewest replicas wins; otherwise all partitions of a new topic would share one disk.
+//
+// Use one object for all replicas of a request. The references must outlive it.
+class DirectoryChooser {
+ public:
+  DirectoryChooser(const MetadataImage& image, const ReplicaReports& reports)
+      : image_(image), reports_(reports) {}
+
+  // Returns a directory that is online. One that is decommissioned or cannot write is chosen only
+  // if there is no other. `leads` is true for a preferred leader; these are spread, too.
+  DirectoryId Choose(const Broker& broker, bool leads = false);
+
+ private:
+  void CountReplicas(BrokerId broker);
+
+  const MetadataImage& image_;
+  const ReplicaReports& reports_;
+  std::set<BrokerId> counted_;
+  std::map<DirectoryId, size_t> replicas_;
+  std::map<DirectoryId, int64_t> leaders_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_PLACEMENT_DIRECTORY_CHOOSER_H_

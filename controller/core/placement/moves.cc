@@ -1,0 +1,90 @@
+#include "controller/core/placement/moves.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "controller/core/placement/reassignment.h"
+
+namespace conclave::controller {
+
+namespace {
+
+// Returns a move whose cancellation restores the state from before all moves that it replaces.
+PartitionMove NextMove(const Partition& before, v1::MoveReason reason, uint64_t bytes_per_second) {
+  return {reason, bytes_per_second, PreviousBrokers(before),
+          before.move ? before.move->was_placed_by_hand : before.is_placed_by_hand};
+}
+
+}  // namespace
+
+absl::Status CheckBalanceLevel(const MetadataImage& image, const char* feature) {
+  if (image.feature_level() >= kBalanceLevel) return absl::OkStatus();
+  return MakeError(v1::UNSUPPORTED_VERSION,
+                   absl::StrCat(feature, " needs feature level ", kBalanceLevel,
+                                ", but the cluster has level ", image.feature_level(),
+                                ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+}
+
+std::vector<BrokerId> PreviousBrokers(const Partition& partition) {
+  if (partition.move) return partition.move->previous;
+  std::vector<BrokerId> brokers;
+  for (const PartitionReplica& replica : partition.replicas) {
+    if (!partition.IsBeingAdded(replica.broker)) brokers.push_back(replica.broker);
+  }
+  return brokers;
+}
+
+Partition BeginMove(const MetadataImage& image, const Partition& before,
+                    std::vector<PartitionReplica> target, v1::MoveReason reason,
+                    uint64_t bytes_per_second) {
+  for (PartitionReplica& replica : target) {
+    if (before.HasReplica(replica.broker)) replica.directory = before.DirectoryOn(replica.broker);
+  }
+  Partition after = BeginReassignment(before, target);
+  after.move.reset();
+  if (after.IsReassigned() && image.feature_level() >= kBalanceLevel)
+    after.move = NextMove(before, reason, bytes_per_second);
+  MaybeFinishReassignment(
+      before, [&](BrokerId broker) { return image.FindBroker(broker)->IsEligible(); }, after);
+  return after;
+}
+
+Partition BeginDirectoryMove(const Partition& before, const PartitionReplica& future,
+                             v1::MoveReason reason, uint64_t bytes_per_second) {
+  Partition after = before;
+  after.move.reset();
+  if (future.directory == before.DirectoryOn(future.broker)) return after;
+  after.move = NextMove(before, reason, bytes_per_second);
+  after.move->future = future;
+  // What an earlier future replica has acknowledged must not count for this one.
+  if (before.future() == nullptr || *before.future() != future) ++after.leader_epoch;
+  return after;
+}
+
+void FinishDirectoryMove(Partition& partition) {
+  partition.replicas = partition.Target();
+  partition.move.reset();
+  // The new log may be that of the leader, and the leader must forget the old one in any case.
+  ++partition.leader_epoch;
+}
+
+Partition CancelMove(const MetadataImage& image, const Partition& before) {
+  if (!before.IsMoving()) return before;
+  const PartitionMove move = NextMove(before, v1::MOVE_REASON_OPERATOR, 0);
+  std::vector<PartitionReplica> target;
+  for (const BrokerId broker : move.previous) target.push_back({broker, DirectoryId()});
+  Partition after = BeginMove(image, before, std::move(target), move.reason);
+  after.is_placed_by_hand = move.was_placed_by_hand;
+  return after;
+}
+
+bool AddChange(const PartitionId& id, const Partition& before, Partition after,
+               BatchBuilder& builder) {
+  if (after == before) return false;
+  after.partition_epoch = before.partition_epoch + 1;
+  builder.Add(RecordOfChange(id, before, after));
+  return true;
+}
+
+}  // namespace conclave::controller

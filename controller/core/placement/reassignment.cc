@@ -1,0 +1,76 @@
+#include "controller/core/placement/reassignment.h"
+
+#include <algorithm>
+
+namespace conclave::controller {
+
+Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target) {
+  Partition after = before;
+  after.replicas = target;
+  after.adding.clear();
+  after.removing.clear();
+  bool any_new = false;
+  for (const PartitionReplica& replica : target) {
+    const bool is_new = !before.HasReplica(replica.broker);
+    any_new = any_new || is_new;
+    if (is_new || before.IsBeingAdded(replica.broker)) after.adding.push_back(replica.broker);
+  }
+  for (const PartitionReplica& replica : before.replicas) {
+    if (after.HasReplica(replica.broker)) continue;
+    const bool is_added = before.IsBeingAdded(replica.broker);
+    if (is_added && !before.IsElectable(replica.broker)) continue;
+    after.replicas.push_back(replica);
+    after.removing.push_back(replica.broker);
+    if (is_added) after.adding.push_back(replica.broker);
+  }
+  after.isr = after.InAssignmentOrder(before.isr);
+  after.elr = after.InAssignmentOrder(before.elr);
+  after.stopped_uncleanly = after.InAssignmentOrder(before.stopped_uncleanly);
+  after.not_compared = after.InAssignmentOrder(before.not_compared);
+  // Raises the leader epoch. A new broker may have had a replica of this partition before and
+  // deleted it. Its acknowledgements must not belong to an epoch in which its old log may have been
+  // counted.
+  if (any_new) after.leader_epoch = before.leader_epoch + 1;
+  return after;
+}
+
+void MaybeFinishReassignment(const Partition& before,
+                             const std::function<bool(BrokerId)>& is_eligible, Partition& after) {
+  if (!after.IsReassigned() || after.leader == kNoBroker) return;
+  std::vector<PartitionReplica> staying;
+  for (const PartitionReplica& replica : after.replicas) {
+    if (!after.Stays(replica.broker)) continue;
+    if (!after.InIsr(replica.broker)) return;
+    staying.push_back(replica);
+  }
+  BrokerId leader = after.leader;
+  if (!after.Stays(leader)) {
+    const auto next =
+        std::find_if(staying.begin(), staying.end(),
+                     [&](const PartitionReplica& replica) { return is_eligible(replica.broker); });
+    if (next == staying.end()) return;
+    leader = next->broker;
+  }
+  // The balancer counts preferred leaders, so the one that it has chosen leads at once.
+  const BrokerId preferred = staying.front().broker;
+  if (after.move && after.move->reason != v1::MOVE_REASON_OPERATOR &&
+      std::ranges::find(after.move->previous, preferred) != after.move->previous.begin() &&
+      is_eligible(preferred)) {
+    leader = preferred;
+  }
+  if (leader != after.leader) {
+    after.leader = leader;
+    after.leader_epoch = before.leader_epoch + 1;
+  }
+  after.replicas = std::move(staying);
+  after.adding.clear();
+  after.removing.clear();
+  after.move.reset();
+  after.isr = after.InAssignmentOrder(after.isr);
+  // All replicas are in sync, so each of them has every committed record.
+  after.elr.clear();
+  after.stopped_uncleanly.clear();
+  after.not_compared.clear();
+}
+
+}  // namespace conclave::controller

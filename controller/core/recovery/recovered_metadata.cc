@@ -1,0 +1,97 @@
+#include "controller/core/recovery/recovered_metadata.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
+#include "common/data/metadata/history_mark.h"
+#include "controller/core/base/producer_ids.h"
+
+namespace conclave::controller {
+namespace {
+
+// Returns a multiple of kRecoveryEpochStep that is at least half a step greater than `epoch`.
+int32_t Skip(int32_t epoch) {
+  return ((epoch + kRecoveryEpochStep / 2) / kRecoveryEpochStep + 1) * kRecoveryEpochStep;
+}
+
+void AwaitAllReplicas(Partition& partition) {
+  partition.leader = kNoBroker;
+  partition.isr.clear();
+  partition.elr.clear();
+  partition.stopped_uncleanly.clear();
+  for (const PartitionReplica& replica : partition.replicas)
+    partition.stopped_uncleanly.push_back(replica.broker);
+  partition.leader_epoch = LeaderEpoch(Skip(partition.leader_epoch.value()));
+  partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
+  partition.note = kRecoveryNote;
+}
+
+}  // namespace
+
+absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, QuorumId quorum,
+                                                 MetadataPosition position, WallTime now) {
+  MetadataContents contents = source.contents();
+  contents.recovered_from.push_back(source.history());
+  contents.history = {quorum, position};
+  contents.RecordChange(source.history(), now.unix_millis());
+  // Each recovery has a new random quorum id.
+  Random random = Random(0).Fork(quorum.ToBytes());
+  contents.next_producer_id = SkipProducerIds(source.next_producer_id(), random);
+  for (auto& [id, broker] : contents.brokers) broker.fenced = true;
+  for (auto& [id, topic] : contents.topics.Edit()) {
+    for (Partition& partition : topic.Edit().partitions) {
+      if (std::max(partition.leader_epoch.value(), partition.partition_epoch.value()) >
+          INT32_MAX - 3 * kRecoveryEpochStep) {
+        return MakeError(v1::INVALID_REQUEST, absl::StrCat("the epochs of topic ", topic->name,
+                                                           " are too large for another recovery"));
+      }
+      AwaitAllReplicas(partition);
+    }
+  }
+  return contents;
+}
+
+// Every election raises the leader epoch.
+bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition) {
+  return !image.recovered_from().empty() && partition.leader == kNoBroker &&
+         partition.leader_epoch > LeaderEpoch(0) &&
+         partition.leader_epoch.value() % kRecoveryEpochStep == 0;
+}
+
+std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partition, size_t minimum,
+                                 const ReplicaReports& reports) {
+  std::vector<int32_t> lost;
+  std::vector<int32_t> newer;
+  for (const PartitionReplica& replica : partition.replicas) {
+    const auto end = reports.EndOf(replica.broker, id);
+    if (!partition.HasStoppedUncleanly(replica.broker)) {
+      lost.push_back(replica.broker.value());
+    } else if (!end) {
+      return "";  // The partition still waits for this broker.
+    } else if (end->last_epoch >= partition.leader_epoch) {
+      newer.push_back(replica.broker.value());
+    }
+  }
+  if (lost.size() >= minimum) {
+    return absl::StrCat(
+        "possible loss of acknowledged records: the controller quorum was recovered, and the "
+        "replicas on these brokers are lost or damaged: ",
+        absl::StrJoin(lost, ", "),
+        ". They may have been the only ones in sync. To continue with the remaining records, use "
+        "'conclave topic elect-leader --unclean'");
+  }
+  if (newer.empty() || newer.size() == partition.stopped_uncleanly.size()) return "";
+  return absl::StrCat(
+      "possible loss of acknowledged records: only these brokers have records from an earlier "
+      "recovery of the quorum: ",
+      absl::StrJoin(newer, ", "),
+      ". The other replicas may have other records. Copy the partition's directories, stop the "
+      "brokers whose records you give up, and use 'conclave topic elect-leader --unclean'");
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_RECOVERY_RECOVERED_METADATA_H_
+#define CONCLAVE_CONTROLLER_CORE_RECOVERY_RECOVERED_METADATA_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
+#include "controller/core/base/replica_reports.h"
+
+namespace conclave::controller {
+
+// The note of every partition after a recovery of the quorum. Another note replaces it if the
+// partition has a further problem.
+inline constexpr char kRecoveryNote[] =
+    "no leader: the controller quorum was recovered, and the partition waits until the brokers of "
+    "all its replicas are active. If one will not return, use 'conclave topic elect-leader "
+    "--unclean', with possible loss of acknowledged records";
+
+// Returns the metadata with which a recovered quorum starts at `position` (docs/decisions/0038).
+//
+// `source` may lack the last changes, so nothing relies on its leaders and ISRs. All brokers are
+// fenced, and each partition elects the replica with the most records once all have reported.
+// Epochs and producer ids skip the values that lost changes may have used. Returns INVALID_REQUEST
+// if an epoch would overflow.
+absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, QuorumId quorum,
+                                                 MetadataPosition position, WallTime now);
+
+// Returns true if the partition has had no election since a recovery of the quorum.
+bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition);
+
+// For such a partition: returns why even the replica with the most records may lack acknowledged
+// ones, as a note for operators. Returns "" if it has them all, or if a report is missing.
+// `minimum` is the effective min.insync.replicas.
+std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partition, size_t minimum,
+                                 const ReplicaReports& reports);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_RECOVERY_RECOVERED_METADATA_H_

@@ -1,0 +1,147 @@
+#include "controller/core/recovery/recovered_metadata.h"
+
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "common/base/error/error.h"
+#include "controller/core/core_harness.h"
+#include "controller/core/recovery/history_check.h"
+
+namespace conclave::controller {
+namespace {
+
+class RecoveryTest : public testing::Test, public CoreHarness {
+ protected:
+  RecoveryTest() {
+    for (const int broker : {1, 2, 3}) Start(broker);
+    topic_ = Create("t", {{1, 2, 3}}, {{"unclean.leader.election.enable", "true"}});
+    seen_ = core.committed().history();
+  }
+
+  void Recover() {
+    const auto contents = RecoverMetadata(core.committed(), QuorumId::FromRandom(5, ++recoveries_),
+                                          {core.committed().position().index, ++term}, now.wall);
+    core.Deactivate();
+    core.Restore(*MetadataImage::FromSnapshot(contents->ToSnapshot().SerializeAsString()));
+    Activate();
+  }
+  void Report(int broker, int32_t epoch, int64_t log_end) {
+    v1::BrokerHeartbeat heartbeat = HeartbeatOf(broker);
+    v1::ReplicaEnd& end = *heartbeat.add_replica_ends();
+    end.set_topic_id(topic_.ToBytes());
+    end.set_last_epoch(epoch);
+    end.set_log_end_offset(log_end);
+    Open(broker);
+    Beat(heartbeat);
+  }
+  v1::ErrorCode Register(const HistoryMark& history, TopicId found) {
+    v1::RegisterBrokerRequest request = Registration(1);
+    *request.mutable_history() = history.ToProto();
+    request.add_topic_ids(found.ToBytes());
+    return ErrorCodeOf(core.RegisterBroker(request, now).status());
+  }
+
+  TopicId topic_;
+  HistoryMark seen_;
+  uint64_t recoveries_ = 0;
+};
+
+TEST_F(RecoveryTest, TheReplicaWithTheMostRecordsLeadsOnceAllHaveReported) {
+  Recover();
+  Report(1, 0, 90);
+  Report(2, 4, 80);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  Report(3, 4, 70);
+  EXPECT_EQ(Show(topic_), "2/1000001 [2]");
+  EXPECT_EQ(P(topic_).note, "");
+  EXPECT_GT(core.committed().next_producer_id(), ProducerId(1'000'000'000));
+}
+
+TEST_F(RecoveryTest, AnOperatorElectsTheBestOfTheRemainingReplicasAboveAllTheirEpochs) {
+  Recover();
+  Report(1, 0, 90);
+  Report(3, 1'000'007, 95);
+  v1::ElectLeadersRequest request;
+  request.set_type(v1::ELECTION_TYPE_UNCLEAN);
+  request.set_topic("t");
+  Do(core.ElectLeaders(request, now));
+  Commit();
+  EXPECT_EQ(Show(topic_), "3/1000008 [3]");
+}
+
+TEST_F(RecoveryTest, OnlyBrokersThatKnowNothingNewerMayRegister) {
+  HistoryMark later = seen_, other_term = seen_, other_quorum = seen_, other_change = seen_;
+  ++later.position.index;
+  other_term.position = {seen_.position.index - 1, seen_.position.term + 9};
+  other_quorum.quorum = QuorumId::FromRandom(9, 9);
+  ++other_change.changed_unix_ms;
+  for (int recoveries = 0; recoveries < 3; ++recoveries) {
+    for (const HistoryMark& mark : {later, other_term, other_quorum, other_change}) {
+      EXPECT_EQ(Register(mark, topic_), v1::BROKER_FENCED) << ToString(mark);
+    }
+    EXPECT_EQ(core.other_histories().size(), 1u);
+    EXPECT_EQ(Register(seen_, topic_), v1::NONE);
+    EXPECT_TRUE(core.other_histories().empty());
+    Recover();
+  }
+}
+
+TEST_F(RecoveryTest, LogsOfUnknownTopicsRevealALostChange) {
+  const TopicId unknown = TopicId::FromRandom(8, 8);
+  EXPECT_EQ(Register(HistoryMark(), topic_), v1::NONE);
+  EXPECT_EQ(Register(HistoryMark(), unknown), v1::BROKER_FENCED);
+  Recover();
+  EXPECT_EQ(Register(seen_, unknown), v1::BROKER_FENCED);
+  const HistoryMark accepted{core.committed().history().quorum, MetadataPosition()};
+  EXPECT_EQ(Register(accepted, unknown), v1::NONE);
+}
+
+TEST_F(RecoveryTest, AnEmptyDiskDoesNotWinEvenIfUncleanElectionsAreEnabled) {
+  Recover();
+  Start(1, 2, /*generation=*/1);
+  Report(2, 0, 80);
+  EXPECT_EQ(P(topic_).note, kRecoveryNote);
+  Report(3, 0, 90);
+  EXPECT_EQ(Show(topic_), "3/1000001 [3]");
+}
+
+TEST_F(RecoveryTest, TheFirstBrokerAfterAnUncleanStopDoesNotWinEither) {
+  topic_ = Create("u", {{1, 2}},
+                  {{"unclean.leader.election.enable", "true"}, {"flush.policy", "replicated"}});
+  Recover();
+  Start(1, 2);
+  Report(1, 0, 10);
+  Report(2, 0, 90);
+  EXPECT_EQ(Show(topic_), "2/1000001 [2]");
+}
+
+TEST_F(RecoveryTest, NobodyIsElectedIfAllInSyncReplicasMayBeLost) {
+  Recover();
+  for (const int broker : {1, 2}) Start(broker, 2, /*generation=*/1);
+  Report(3, 0, 10);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  EXPECT_NE(P(topic_).note.find("lost or damaged: 1, 2"), std::string::npos);
+}
+
+TEST_F(RecoveryTest, NobodyIsElectedIfTheLogsHaveTwoHistories) {
+  Recover();
+  Report(1, 1'000'001, 11);
+  for (const int broker : {2, 3}) Report(broker, 2, 100);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  EXPECT_NE(P(topic_).note.find("earlier recovery of the quorum: 1."), std::string::npos);
+}
+
+TEST_F(RecoveryTest, TwoRecoveriesFromOneSourceUseDifferentProducerIds) {
+  Recover();
+  const MetadataImage& source = core.committed();
+  const auto next_id = [&](uint64_t quorum) {
+    return RecoverMetadata(source, QuorumId::FromRandom(6, quorum), source.position(), now.wall)
+        ->next_producer_id.value();
+  };
+  EXPECT_GT(std::min(next_id(1), next_id(2)), source.next_producer_id().value() + 1'000'000'000);
+  EXPECT_GT(std::abs(next_id(1) - next_id(2)), 1'000'000'000);
+}
+
+}  // namespace
+}  // namespace conclave::controller

@@ -1,0 +1,33 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_TOPICS_TOPIC_CHANGES_H_
+#define CONCLAVE_CONTROLLER_CORE_TOPICS_TOPIC_CHANGES_H_
+
+#include "absl/status/statusor.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/admin.pb.h"
+#include "controller/core/base/change.h"
+#include "controller/core/base/replica_reports.h"
+#include "controller/core/topics/topic_creation.h"
+
+namespace conclave::controller {
+
+// Deletes topics. Each name gets its own result, in the order of the request. A broker deletes its
+// replicas when it receives the record; a stopped broker does so after its next start.
+Change<v1::DeleteTopicsResponse> DeleteTopics(const MetadataImage& image,
+                                              const v1::DeleteTopicsRequest& request,
+                                              Requester requester, Now now);
+
+// Changes the settings of a topic. Either all changes take effect or none. Returns INVALID_CONFIG
+// for invalid settings, and for settings under which __consumer_offsets could lose committed
+// offsets (CheckRequiredTopicConfigs).
+//
+// Some settings have an immediate effect on partitions:
+// - If unclean election becomes allowed, partitions without a leader elect one.
+// - If the minimum ISR size changes, the ELRs of partitions with a leader are cleared.
+// - With flush.policy=replicated, later unclean stops remove replicas from the ISR.
+absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::AlterConfigsRequest& request, Now now);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_TOPICS_TOPIC_CHANGES_H_

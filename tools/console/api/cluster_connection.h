@@ -1,0 +1,140 @@
+#ifndef CONCLAVE_TOOLS_CONSOLE_API_CLUSTER_CONNECTION_H_
+#define CONCLAVE_TOOLS_CONSOLE_API_CLUSTER_CONNECTION_H_
+
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "client/admin/admin_client.h"
+#include "client/admin/cluster_caller.h"
+#include "client/base/client_runtime.h"
+#include "client/config/client_config.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/random/entropy.h"
+#include "common/network/rpc/client.h"
+#include "conclave/v1/health.pb.h"
+#include "conclave/v1/metadata.pb.h"
+#include "tools/console/api/timestamp_cache.h"
+
+namespace conclave::tools::console {
+
+// The page asks again soon, so a read must not keep it waiting for long.
+inline constexpr Duration kReadTimeout = Duration::Seconds(4);
+inline constexpr Duration kReadAttemptTimeout = Duration::Seconds(2);
+inline constexpr Duration kChangeTimeout = Duration::Seconds(20);
+
+// The clients of one user of the console. They send that user's login with every request.
+//
+// Thread-safe. Every method waits for its result, at most until one of the timeouts above.
+class ClusterConnection {
+ public:
+  using Metadata = std::shared_ptr<const v1::GetMetadataResponse>;
+  // Requests or responses by the id of the broker.
+  template <class Message>
+  using ByBroker = std::map<int32_t, Message>;
+
+  // `config` must have bootstrap addresses.
+  explicit ClusterConnection(const client::ClientConfig& config);
+
+  // OK, or the reason why the credentials cannot be used.
+  const absl::Status& status() const { return runtime_.status(); }
+  // Keep the pointer until the client has called its callback.
+  std::shared_ptr<client::AdminClient> reader();
+  std::shared_ptr<client::AdminClient> changer();
+  TimestampCache& timestamps() { return timestamps_; }
+
+  // Returns the active brokers and these topics, as one broker knows them.
+  absl::StatusOr<Metadata> MetadataOf(const std::vector<std::string>& topics);
+  // The same for all topics. It fetches them only if the metadata has changed since the last call.
+  absl::StatusOr<Metadata> AllMetadata();
+
+  // Asks all active brokers about themselves. After a denial, it repeats the denial until the
+  // metadata changes, so that a page does not fill the audit log.
+  absl::StatusOr<ByBroker<absl::StatusOr<v1::DescribeBrokerResponse>>> DescribeBrokers(
+      const v1::GetMetadataResponse& metadata, const v1::DescribeBrokerRequest& request);
+
+  // Calls start(done) on the executor of the clients, and returns the argument of `done`.
+  template <class Response, class Start>
+  absl::StatusOr<Response> Await(Start start) {
+    return runtime_.Await<absl::StatusOr<Response>>(std::move(start));
+  }
+
+  // Like Await(), but calls start(client, done) with a new client, such as a GroupAdmin. The client
+  // lives only for this call, so that the connection does not grow with the names that it has seen.
+  template <class Client, class Response, class Options, class Start>
+  absl::StatusOr<Response> AwaitNew(Options options, Start start) {
+    options.bootstrap = clients()->addresses;
+    std::unique_ptr<Client> client;
+    auto response = Await<Response>([&](auto done) {
+      client = std::make_unique<Client>(std::move(options), runtime_.transport(),
+                                        runtime_.executor(), Random(EntropySeed()));
+      start(*client, std::move(done));
+    });
+    runtime_.Run([&] { client.reset(); });
+    return response;
+  }
+
+  // Sends all requests at the same time, each once. A broker that is not in `metadata` gets an
+  // error.
+  template <class Request, class Response>
+  ByBroker<absl::StatusOr<Response>> CallBrokers(const v1::GetMetadataResponse& metadata,
+                                                 const Method<Request, Response>& method,
+                                                 const ByBroker<Request>& requests) {
+    ByBroker<Buffer> bytes;
+    for (const auto& [broker, request] : requests) bytes[broker] = SerializeToBuffer(request);
+    ByBroker<absl::StatusOr<Response>> responses;
+    for (auto& [broker, answer] : CallWithBytes(metadata, method.name, std::move(bytes))) {
+      auto& response = responses[broker];
+      ParsingCallback<Response>(
+          method.name, [&](auto parsed) { response = std::move(parsed); })(std::move(answer));
+    }
+    return responses;
+  }
+
+ private:
+  // The clients for one list of addresses.
+  struct Clients {
+    Clients(std::vector<std::string> known_addresses, client::ClientRuntime& runtime);
+
+    const std::vector<std::string> addresses;
+    client::AdminClient reader;
+    client::AdminClient changer;
+    client::ClusterCaller caller;
+  };
+
+  absl::StatusOr<Metadata> AskForMetadata(v1::GetMetadataRequest request);
+  ByBroker<absl::StatusOr<Buffer>> CallWithBytes(const v1::GetMetadataResponse& metadata,
+                                                 const char* method, ByBroker<Buffer> requests);
+  // Replaces the clients if the active brokers have changed.
+  void LearnBrokers(const v1::GetMetadataResponse& metadata);
+  std::shared_ptr<Clients> clients();
+
+  client::ClientRuntime runtime_;
+  TimestampCache timestamps_;
+
+  Mutex mutex_;
+  Metadata all_topics_ ABSL_GUARDED_BY(mutex_);
+  std::shared_ptr<Clients> clients_ ABSL_GUARDED_BY(mutex_);
+  absl::Status denial_ ABSL_GUARDED_BY(mutex_);
+  std::string version_of_denial_ ABSL_GUARDED_BY(mutex_);
+};
+
+// Returns a text that changes whenever the metadata changes, including the permissions.
+std::string VersionOf(const v1::GetMetadataResponse& metadata);
+
+// Returns the same request for each active broker.
+template <class Request>
+ClusterConnection::ByBroker<Request> ForAllBrokers(const v1::GetMetadataResponse& metadata,
+                                                   const Request& request) {
+  ClusterConnection::ByBroker<Request> requests;
+  for (const v1::BrokerEndpoint& broker : metadata.brokers())
+    requests[broker.broker_id()] = request;
+  return requests;
+}
+
+}  // namespace conclave::tools::console
+
+#endif  // CONCLAVE_TOOLS_CONSOLE_API_CLUSTER_CONNECTION_H_

@@ -1,0 +1,46 @@
+#include "tools/console/api/message_json.h"
+
+#include <google/protobuf/message.h>
+#include <google/protobuf/util/json_util.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/error/error.h"
+#include "glog/logging.h"
+
+namespace conclave::tools::console {
+
+std::string ToJson(const google::protobuf::Message& message) {
+  google::protobuf::util::JsonPrintOptions options;
+  options.always_print_primitive_fields = true;
+  std::string json;
+  const auto printed = google::protobuf::util::MessageToJsonString(message, &json, options);
+  LOG_IF(ERROR, !printed.ok()) << "cannot write a " << message.GetTypeName()
+                               << " as JSON: " << printed.ToString();
+  return json;
+}
+
+size_t CountValuesAtMost(const std::string& json) {
+  // An object becomes a message, which needs more memory than a number.
+  return static_cast<size_t>(1 + std::ranges::count(json, ',') + 5 * std::ranges::count(json, '{'));
+}
+
+absl::Status ParseJson(const std::string& json, google::protobuf::Message& message) {
+  // This is enough for the offsets of 15,000 partitions.
+  constexpr size_t kMaxValues = 150'000;
+  if (CountValuesAtMost(json) > kMaxValues) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the request has too many items for the console; choose fewer, or use the "
+                     "conclave command");
+  }
+  if (IsValidUtf8(json) && google::protobuf::util::JsonStringToMessage(json, &message).ok())
+    return absl::OkStatus();
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat("the request is no valid ", message.GetTypeName(),
+                   " in JSON; a number may be too large, or the page may need a reload"));
+}
+
+}  // namespace conclave::tools::console

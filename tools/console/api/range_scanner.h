@@ -1,0 +1,49 @@
+#ifndef CONCLAVE_TOOLS_CONSOLE_API_RANGE_SCANNER_H_
+#define CONCLAVE_TOOLS_CONSOLE_API_RANGE_SCANNER_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "common/base/buffer/buffer.h"
+#include "conclave/console/console.pb.h"
+#include "tools/inspect/record_filter.h"
+
+namespace conclave::tools::console {
+
+// Applies the fetched batches of one step of a search to its ranges; see ReadRecordsRequest.
+//
+// A broker can only read forward. A backward step therefore fetches a window at the end of the
+// range. If the fetch does not reach that end, the step finds nothing and makes the window smaller.
+//
+// It does no I/O. The request must be valid and must outlive it. Not thread-safe.
+class RangeScanner {
+ public:
+  // The limit for the decompressed size of one batch. A step also opens no further batch once it
+  // has decompressed this much.
+  static constexpr size_t kMaxUnpackedBytesOfStep = size_t{64} << 20;
+
+  explicit RangeScanner(const v1::console::ReadRecordsRequest& request);
+
+  // The offset and the number of bytes to fetch for a range.
+  int64_t FetchOffset(const v1::console::OffsetRange& range) const;
+  int32_t FetchBytes() const;
+
+  // `batches` and `next_offset` are the broker's answer to that fetch. Any bytes are safe.
+  v1::console::RangeResult Scan(const v1::console::OffsetRange& range, const Buffer& batches,
+                                int64_t next_offset);
+
+ private:
+  struct Pass;
+
+  void ScanBatch(const Buffer& batch, Pass& pass);
+  void AddRecord(const RecordView& record, Pass& pass) const;
+  void FinishBackward(int64_t fetched_from, Pass& pass) const;
+
+  const v1::console::ReadRecordsRequest& request_;
+  RecordFilter filter_;
+  size_t unpacked_bytes_ = 0;
+};
+
+}  // namespace conclave::tools::console
+
+#endif  // CONCLAVE_TOOLS_CONSOLE_API_RANGE_SCANNER_H_

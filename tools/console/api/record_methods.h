@@ -1,0 +1,22 @@
+#ifndef CONCLAVE_TOOLS_CONSOLE_API_RECORD_METHODS_H_
+#define CONCLAVE_TOOLS_CONSOLE_API_RECORD_METHODS_H_
+
+#include "absl/status/statusor.h"
+#include "conclave/console/console.pb.h"
+#include "tools/console/api/cluster_connection.h"
+
+namespace conclave::tools::console {
+
+// Takes one step of a search; see console.proto. Returns INVALID_REQUEST if the request exceeds a
+// limit.
+absl::StatusOr<v1::console::ReadRecordsResponse> ReadRecords(
+    ClusterConnection& cluster, const v1::console::ReadRecordsRequest& request);
+
+// Returns after all in-sync replicas have stored the record. An error says whether the record may
+// be stored nevertheless.
+absl::StatusOr<v1::console::SendRecordResponse> SendRecord(
+    ClusterConnection& cluster, const v1::console::SendRecordRequest& request);
+
+}  // namespace conclave::tools::console
+
+#endif  // CONCLAVE_TOOLS_CONSOLE_API_RECORD_METHODS_H_

@@ -1,0 +1,87 @@
+#ifndef CONCLAVE_TOOLS_CONSOLE_SERVER_CONSOLE_SERVER_H_
+#define CONCLAVE_TOOLS_CONSOLE_SERVER_CONSOLE_SERVER_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "client/config/client_config.h"
+#include "common/base/clock/system_clock.h"
+#include "common/data/config/endpoint.h"
+#include "common/network/http/http_server.h"
+#include "conclave/console/console.pb.h"
+#include "tools/console/server/console_metrics.h"
+#include "tools/console/server/login_limit.h"
+#include "tools/console/server/request_check.h"
+#include "tools/console/server/request_threads.h"
+#include "tools/console/server/session_table.h"
+
+namespace conclave::tools::console {
+
+struct ConsoleOptions {
+  Endpoint listen;
+  // The directory with tls.crt and tls.key. Empty: the console serves plain HTTP.
+  std::string tls_dir = {};
+  // Further names under which browsers reach the console.
+  std::vector<std::string> host_names = {};
+  bool is_read_only = false;
+  // The addresses of the cluster, and its authority. If it uses TLS, each user must log in.
+  client::ClientConfig cluster = {};
+};
+
+// Serves the page of the web console and its API. It has no permissions of its own: it calls the
+// cluster with the login of the browser's user. docs/decisions/0058-console.md has the reasons.
+class ConsoleServer {
+ public:
+  // Returns INVALID_CONFIG if it cannot listen, or if it would listen beyond loopback without TLS
+  // and logins. The cluster need not be reachable.
+  static absl::StatusOr<std::unique_ptr<ConsoleServer>> Start(ConsoleOptions options);
+  // Waits for the running requests, which end at their timeouts at the latest.
+  ~ConsoleServer();
+
+  // Such as "http://127.0.0.1:7500".
+  std::string url() const;
+  // Removes expired sessions and loads new certificates. Call it every few seconds.
+  void Maintain();
+
+ private:
+  ConsoleServer(ConsoleOptions options, std::shared_ptr<TlsFiles> tls);
+
+  // These run on the thread of the HTTP server.
+  void Handle(const HttpRequest& request, HttpServer::Respond respond);
+  void HandleApi(const HttpRequest& request, HttpServer::Respond respond);
+  void AnswerOnThread(RequestThreads& threads, const std::string& client,
+                      const HttpServer::Respond& respond, std::function<HttpResponse()> answer);
+
+  // These run on a request's thread.
+  absl::StatusOr<std::shared_ptr<ClusterConnection>> LogInWithLimit(
+      const HttpRequest& request, const v1::console::LoginRequest& login, bool needs_proof);
+  absl::StatusOr<std::string> MetricsFor(const HttpRequest& request);
+  HttpResponse AnswerLogin(const HttpRequest& request);
+  HttpResponse AnswerCall(const HttpRequest& request, const Session& session);
+  // `session` is nullptr before the login.
+  std::string StateJson(const Session* session, bool with_proof) const;
+
+  const ConsoleOptions options_;
+  const std::shared_ptr<TlsFiles> tls_;
+  const bool is_beyond_loopback_;
+  const RequestCheck check_;
+  const SystemClock clock_{};
+  SessionTable sessions_{clock_};
+  LoginLimit login_limit_;
+  ConsoleMetrics metrics_;
+  // The session of everybody if the cluster has no logins. Otherwise it is nullptr.
+  std::shared_ptr<const Session> shared_session_;
+  // Logins have their own limits, so that strangers cannot use up the threads of users.
+  RequestThreads logins_{32, 4};
+  RequestThreads calls_{256, 48};
+  // A request with thousands of items needs much memory.
+  RequestThreads large_calls_{6, 3};
+  std::unique_ptr<HttpServer> http_;
+};
+
+}  // namespace conclave::tools::console
+
+#endif  // CONCLAVE_TOOLS_CONSOLE_SERVER_CONSOLE_SERVER_H_
