@@ -9,6 +9,7 @@
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "controller/core/base/broker_names.h"
+#include "controller/core/base/partition_note.h"
 #include "controller/core/placement/moves.h"
 #include "controller/core/placement/reassignment.h"
 #include "controller/core/recovery/recovered_metadata.h"
@@ -255,7 +256,7 @@ void LeadershipPlan::SetLeaderAfterPowerLoss(const PartitionId& id,
 
 void LeadershipPlan::SetFurthestLeader(const PartitionId& id, BrokerId leader) {
   Partition& partition = Edit(id);
-  if (partition.flush_policy == v1::FLUSH_POLICY_FSYNC || partition.note == kRecoveryNote) {
+  if (partition.flush_policy == v1::FLUSH_POLICY_FSYNC || HasRecoveryNote(partition)) {
     // A recovery of the quorum does not change any log.
     partition.leader = leader;
     partition.isr = {leader};
@@ -467,10 +468,8 @@ void LeadershipPlan::HandleJournalDamage(BrokerId broker, DirectoryId directory,
 }
 
 void LeadershipPlan::RemoveDamagedReplicas(BrokerId broker) {
-  const std::string damaged =
-      absl::StrCat("the replica on broker ", broker.value(), " is damaged: ");
   for (const PartitionId& id : image_.PartitionsLedBy(broker)) {
-    if (!Current(id).note.starts_with(damaged) || reports_.IsDamaged(broker, id)) continue;
+    if (!HasDamageNote(Current(id), broker) || reports_.IsDamaged(broker, id)) continue;
     Edit(id).note.clear();
   }
   for (const auto& [id, damage] : reports_.DamagedOn(broker)) {
@@ -481,7 +480,7 @@ void LeadershipPlan::RemoveDamagedReplicas(BrokerId broker) {
     Partition without = current;
     Erase(without.isr, broker);
     Erase(without.elr, broker);
-    const std::string found = damaged + damage.what;
+    const std::string found = DamageNote(broker, damage.what);
     const bool is_needed =
         current.leader == broker ? !CleanCandidate(without) : !HasOtherElectable(current, broker);
     if (damage.open && is_needed) {

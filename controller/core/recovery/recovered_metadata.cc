@@ -9,6 +9,7 @@
 #include "common/base/error/error.h"
 #include "common/base/random/random.h"
 #include "common/data/metadata/history_mark.h"
+#include "controller/core/base/partition_note.h"
 #include "controller/core/base/producer_ids.h"
 
 namespace conclave::controller {
@@ -28,7 +29,7 @@ void AwaitAllReplicas(Partition& partition) {
     partition.stopped_uncleanly.push_back(replica.broker);
   partition.leader_epoch = LeaderEpoch(Skip(partition.leader_epoch.value()));
   partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
-  partition.note = kRecoveryNote;
+  partition.note = RecoveryNote();
 }
 
 }  // namespace

@@ -12,13 +12,6 @@
 
 namespace conclave::controller {
 
-// The note of every partition after a recovery of the quorum. Another note replaces it if the
-// partition has a further problem.
-inline constexpr char kRecoveryNote[] =
-    "no leader: the controller quorum was recovered, and the partition waits until the brokers of "
-    "all its replicas are active. If one will not return, use 'conclave topic elect-leader "
-    "--unclean', with possible loss of acknowledged records";
-
 // Returns the metadata with which a recovered quorum starts at `position` (docs/decisions/0038).
 //
 // `source` may lack the last changes, so nothing relies on its leaders and ISRs. All brokers are
