@@ -6,14 +6,17 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/feature/level_gate.h"
+#include "common/network/rpc/controller_methods.h"
 #include "common/node/monitoring/node_metrics.h"
-#include "controller/server/handovers.h"
+#include "controller/server/cluster_methods.h"
 #include "controller/server/metadata_log.h"
+#include "controller/server/metadata_methods.h"
+#include "controller/server/method_registrar.h"
 #include "controller/server/quorum_requests.h"
-#include "controller/upgrade/batch_gate.h"
 
 namespace conclave::controller {
 namespace {
@@ -41,14 +44,6 @@ raft::RaftNode::Options RaftOptions(const ControllerConfig& config, const Identi
     options.endpoints.emplace(controller.node_id, ToString(controller.endpoint));
   }
   return options;
-}
-
-// The ACLs of a controller that is not active may be old, so it sends this instead of a denial.
-absl::Status NotActive(NodeId node) {
-  return MakeError(v1::NOT_CONTROLLER,
-                   absl::StrCat("controller ", node.value(),
-                                " is not active, and its users and ACLs do not allow the request; "
-                                "ask the active controller"));
 }
 
 void LogVoters(const raft::Entry& entry) {
@@ -89,31 +84,11 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
                                           core_.committed().position().index);
                     },
                 .commit_index = [this] { return core_.committed().position().index; },
-                .continues = [this](const v1::HistoryMark& seen) { return Continues(seen); },
-                .controllers = [this] { return VoterAddresses(*raft_); }}),
-      sessions_({.opened = [this](const v1::BrokerHeartbeat& first) { return OpenSession(first); },
-                 .heartbeat = [this](const v1::BrokerHeartbeat& heartbeat)
-                     -> absl::StatusOr<v1::BrokerHeartbeatReply> {
-                   RETURN_IF_ERROR(CheckHistory(heartbeat));
-                   auto change = core_.Heartbeat(heartbeat, Now());
-                   if (!change.ok()) return WithLeader(change.status());
-                   if (!Append(change->batches)) return NotController();
-                   ArmCoreTimer();
-                   return std::move(change->response);
-                 },
-                 .broken =
-                     [this](BrokerId broker, BrokerEpoch epoch) {
-                       core_.StreamBroken(broker, epoch, Now());
-                       ArmCoreTimer();
-                     }}),
-      balancer_(config.balance,
-                {.core = core_,
-                 .transport = environment_.transport,
-                 .executor = executor_,
-                 .planning_executor = environment_.planning_executor,
-                 .append = [this](Batches batches) { Append(std::move(batches)); }}) {
-  gate_->policy().SetOutdated(NotActive(config.node_id));
-}
+                .continues =
+                    [this](const v1::HistoryMark& seen) {
+                      return core_.committed().contents().Continues(HistoryMark::FromProto(seen));
+                    },
+                .controllers = [this] { return VoterAddresses(*raft_); }}) {}
 
 ControllerNode::~ControllerNode() = default;
 
@@ -134,6 +109,16 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
                                      node->environment_.random.Fork("raft"));
   if (!raft.ok()) return raft.status();
   node->raft_ = *std::move(raft);
+  node->leader_ = std::make_unique<LeaderRole>(
+      config, identity.cluster_id,
+      LeaderRole::Environment{
+          .core = node->core_,
+          .raft = *node->raft_,
+          .gate = *node->gate_,
+          .transport = node->environment_.transport,
+          .executor = node->executor_,
+          .planning_executor = node->environment_.planning_executor,
+          .on_fatal = [raw = node.get()](const absl::Status& why) { raw->Fail(why); }});
   node->raft_transport_.SetReceiver(
       {.on_message = [raw = node->raft_.get()](const v1::RaftMessage& m) { raw->Receive(m); },
        .on_stream_reset = [raw = node->raft_.get()](
@@ -144,16 +129,39 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
 void ControllerNode::AddMethods(MethodTable& table) {
   table.SetGate(gate_);
   raft_transport_.AddMethods(table);
-  AddAdminMethods(table);
-  AddControllerMethods(table);
-  AddQuorumMethods(table);
-  AddHealthMethods(table);
-  AddSecurityMethods(table);
-  AddBalanceMethods(table);
+  AddMetadataMethods(table, *leader_);
+  AddClusterMethods(table, *leader_, *raft_, config_.heartbeat_interval);
+  MethodRegistrar(table, *leader_)
+      .Add(controller_methods::kDescribeController, MethodRegistrar::Callers::kSameCluster,
+           [this](LeaderRole&, const auto&, auto respond) { respond(DescribeController()); });
+  table.Stream<v1::BrokerHeartbeat, v1::BrokerHeartbeatReply>(
+      controller_methods::kBrokerSession, executor_,
+      [this](std::unique_ptr<BrokerSessions::Stream> stream) {
+        leader_->sessions().Accept(std::move(stream));
+      });
+  table.Stream<v1::WatchMetadataRequest, v1::WatchMetadataResponse>(
+      controller_methods::kWatchMetadata, executor_,
+      [this](std::unique_ptr<MetadataWatches::Stream> stream) {
+        watches_.Accept(std::move(stream));
+      });
+}
+
+v1::DescribeControllerResponse ControllerNode::DescribeController() const {
+  v1::DescribeControllerResponse response;
+  response.set_node_id(config_.node_id.value());
+  if (environment_.describe_security) environment_.describe_security(*response.mutable_security());
+  *response.mutable_version()->mutable_release() = environment_.release.ToProto();
+  response.mutable_version()->set_stored_level(stored_level_.level());
+  response.mutable_version()->set_problem(
+      ToValidUtf8(std::string(stored_level_.failure().message())));
+  const QuorumId quorum = core_.committed().history().quorum;
+  if (!quorum.IsNone()) response.set_quorum_id(quorum.ToBytes());
+  response.set_disk_problem(ToValidUtf8(disk_.Problem(raft_->last_snapshot_result())));
+  return response;
 }
 
 void ControllerNode::Start(const std::string& endpoint) {
-  leaderless_since_ = Now().time;
+  leaderless_since_ = executor_.clock().Now();
   LOG_IF(WARNING, raft_->core().log().voters().empty() && config_.bootstrap.empty())
       << "This controller is not a voter and knows no other controller. To join a cluster, set "
          "controller.bootstrap and restart it. The first controller of a new cluster must be "
@@ -185,14 +193,9 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
   }
   raft_->SetQuorumId(core_.committed().history().quorum);
   gate_->policy().Publish(core_.committed().security());
-  applied_index_ = entries.back().index;
   // Brokers also learn a change of the voters from this message.
-  watches_.Committed(batches, Now().time);
-  pending_.ReleaseUpTo(applied_index_);
-  while (!reads_to_apply_.empty() && reads_to_apply_.begin()->first <= applied_index_) {
-    reads_to_apply_.begin()->second(absl::OkStatus());
-    reads_to_apply_.erase(reads_to_apply_.begin());
-  }
+  watches_.Committed(batches, executor_.clock().Now());
+  leader_->OnApplied(entries.back().index);
 }
 
 void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
@@ -210,7 +213,7 @@ void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
   if (!FollowLevel()) return;
   raft_->SetQuorumId(core_.committed().history().quorum);
   gate_->policy().Publish(core_.committed().security());
-  applied_index_ = snapshot.index();
+  leader_->OnSnapshot(snapshot.index());
   watches_.CloseAll(
       MakeError(v1::METADATA_BEHIND, "the controller has loaded a snapshot; connect again"));
 }
@@ -233,148 +236,14 @@ void ControllerNode::OnLeadership(const raft::LeadershipChange& change) {
   if (change.leader) {
     leaderless_since_.reset();
   } else if (!leaderless_since_) {
-    leaderless_since_ = Now().time;
+    leaderless_since_ = executor_.clock().Now();
   }
-  if (change.role != raft::Role::kLeader) Deactivate();
-}
-
-void ControllerNode::OnServing(Term term) {
-  LOG(INFO) << "Controller " << config_.node_id << " is active in term " << term
-            << "; its metadata is at index " << core_.committed().position().index;
-  gate_->policy().SetOutdated(absl::OkStatus());
-  if (!Append(core_.Activate(term, Now()))) return;
-  const auto bootstrap = core_.Bootstrap(identity_.cluster_id, Now());
-  if (!bootstrap.ok()) return Fail(bootstrap.status());
-  if (!Append(bootstrap->batches)) return;
-  balancer_.Begin();
-  ArmCoreTimer();
-}
-
-void ControllerNode::ReleaseOnceConfirmed(PendingReplies::Release release) {
-  if (!core_.active()) return release(NotController());
-  const raft::ReadContext context(++last_read_);
-  if (absl::Status taken = raft_->ReadIndex(context); !taken.ok()) {
-    return release(MakeError(v1::OVERLOADED, std::string(taken.message())));
-  }
-  reads_[context] = std::move(release);
-}
-
-void ControllerNode::OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> index) {
-  const auto it = reads_.find(context);
-  if (it == reads_.end()) return;
-  PendingReplies::Release release = std::move(it->second);
-  reads_.erase(it);
-  if (!index.ok()) return release(WithLeader(index.status()));
-  // The entries that this read needs may not all have been applied yet.
-  if (*index <= applied_index_) return release(absl::OkStatus());
-  reads_to_apply_.emplace(*index, std::move(release));
-}
-
-void ControllerNode::OnFatal(const absl::Status& why) { Fail(why); }
-
-bool ControllerNode::Append(Batches batches) {
-  if (batches.empty()) return true;
-  if (const absl::Status admitted = AdmitBatches(batches, core_.speculative().feature_level());
-      !admitted.ok()) {
-    Fail(admitted);
-    return false;
-  }
-  for (const v1::MetadataBatch& batch : batches) {
-    std::string bytes = batch.SerializeAsString();
-    // Every controller must be able to parse the batch once it is in the log.
-    if (v1::MetadataBatch again; !again.ParseFromString(bytes)) {
-      LOG(ERROR)
-          << "Dropped a batch of metadata records because its serialized form cannot be parsed: "
-          << batch.ShortDebugString();
-      Deactivate();
-      raft_->StepDown();
-      return false;
-    }
-    const auto position = raft_->Propose(std::move(bytes));
-    if (!position.ok()) {
-      LOG(ERROR) << "Raft refused a batch of metadata records: " << position.status();
-      Deactivate();
-      raft_->StepDown();
-      return false;
-    }
-    core_.Appended({position->index, position->term}, batch, Now().time);
-  }
-  balancer_.OnMetadata();
-  return true;
-}
-
-MetadataPosition ControllerNode::LastPosition() const {
-  const raft::LogPosition last = raft_->core().log().last();
-  return {last.index, last.term};
-}
-
-void ControllerNode::Deactivate() {
-  if (core_.active()) {
-    LOG(INFO) << "Controller " << config_.node_id << " is no longer active";
-    core_.Deactivate();
-    balancer_.End();
-    gate_->policy().SetOutdated(NotActive(config_.node_id));
-  }
-  if (core_timer_) executor_.Cancel(*core_timer_);
-  core_timer_.reset();
-  pending_.FailAll(MakeError(v1::CONTROLLER_CHANGED,
-                             "the controller lost its leadership before the change was committed. "
-                             "The change may or may not take effect; check before you retry"));
-  sessions_.CloseAll(NotController());
-}
-
-absl::Status ControllerNode::NotController() const {
-  return WithLeader(MakeError(v1::NOT_CONTROLLER, ""));
-}
-
-absl::Status ControllerNode::WithLeader(const absl::Status& status) const {
-  if (ErrorCodeOf(status) != v1::NOT_CONTROLLER) return status;
-  const auto leader = raft_->core().leader();
-  if (!leader || leader == raft_->core().self()) {
-    return MakeError(
-        v1::NOT_CONTROLLER,
-        absl::StrCat("controller ", config_.node_id.value(),
-                     " is not active and does not know the active one. An election may be "
-                     "running; see 'conclave quorum status'"));
-  }
-  v1::NodeHint hint;
-  hint.set_node_id(leader->node.value());
-  hint.set_endpoint(raft_->EndpointOf(*leader));
-  hint.set_epoch(static_cast<int64_t>(raft_->core().term().value()));
-  return MakeError(v1::NOT_CONTROLLER,
-                   absl::StrCat("controller ", config_.node_id.value(),
-                                " is not active; the active one is controller ",
-                                leader->node.value(), " at ", hint.endpoint()),
-                   hint);
-}
-
-bool ControllerNode::Continues(const v1::HistoryMark& seen) const {
-  return core_.committed().contents().Continues(HistoryMark::FromProto(seen));
-}
-
-absl::Status ControllerNode::CheckHistory(const v1::BrokerHeartbeat& heartbeat) const {
-  // This controller may only be a deposed leader. The registration decides, because the controller
-  // confirms its leadership for that.
-  if (core_.active() && !Continues(heartbeat.history())) {
-    return MakeError(v1::STALE_BROKER_EPOCH,
-                     "the broker has applied metadata that this controller does not have");
-  }
-  return absl::OkStatus();
-}
-
-absl::Status ControllerNode::OpenSession(const v1::BrokerHeartbeat& first) {
-  // A broker of another cluster may have the same id as one of this cluster.
-  RETURN_IF_ERROR(CheckCluster(first.cluster_id()));
-  RETURN_IF_ERROR(CheckHistory(first));
-  const absl::Status opened =
-      core_.StreamOpened(BrokerId(first.broker_id()), BrokerEpoch(first.broker_epoch()), Now());
-  ArmCoreTimer();
-  return WithLeader(opened);
+  if (change.role != raft::Role::kLeader) leader_->Deactivate();
 }
 
 void ControllerNode::AddMetrics(MetricSamples& samples) const {
   AddControllerMetrics(core_.committed(), core_.active(), elections_, samples);
-  if (core_.active()) AddBalanceMetrics(core_.committed(), balancer_.status(), samples);
+  if (core_.active()) AddBalanceMetrics(core_.committed(), leader_->balancer().status(), samples);
   const raft::RaftLog& log = raft_->core().log();
   AddLogMetrics(log.last_index() + 1 - log.first_index(), raft_->core().snapshot_index(),
                 raft_->snapshot_failures(), samples);
@@ -382,40 +251,10 @@ void ControllerNode::AddMetrics(MetricSamples& samples) const {
   AddFullDisk(disk_.IsFull(), samples);
 }
 
-controller::Now ControllerNode::Now() const {
-  return {executor_.clock().Now(), executor_.clock().WallNow()};
-}
-
-void ControllerNode::ArmCoreTimer() {
-  if (core_timer_) executor_.Cancel(*core_timer_);
-  core_timer_.reset();
-  const MonotonicTime deadline = core_.NextDeadline();
-  if (deadline == MonotonicTime::Never()) return;
-  core_timer_ = executor_.PostAt(deadline, [this] {
-    core_timer_.reset();
-    if (!core_.active()) return;
-    if (!Append(core_.Tick(Now()))) return;
-    BalanceLeaders();
-    ArmCoreTimer();
-  });
-}
-
-void ControllerNode::BalanceLeaders() {
-  std::vector<PartitionId> due = core_.TakeDueElections(Now());
-  const auto elect = [this, due](const Handovers& handovers) mutable {
-    if (!core_.active()) return;
-    const auto unready = handovers.Unready(core_.speculative(), core_.ElectPreferred(due, Now()));
-    std::erase_if(due, [&](const PartitionId& id) { return unready.contains(id); });
-    Append(core_.ElectPreferred(due, Now()));
-  };
-  Handovers::Prepare(core_.speculative(), core_.ElectPreferred(due, Now()), environment_.transport,
-                     executor_, elect);
-}
-
 void ControllerNode::OnWatchTimer() {
   if (failed_) return;
   disk_.Refresh(raft_->RunningWriteTime());
-  const MonotonicTime now = Now().time;
+  const MonotonicTime now = executor_.clock().Now();
   if (leaderless_since_ && now - *leaderless_since_ >= config_.election_timeout_max) {
     const bool waits = raft_->core().waits_for_all_voters();
     LOG_IF(INFO, waits) << "A majority would elect this controller. It waits for the other voters, "

@@ -2,7 +2,6 @@
 #define CONCLAVE_CONTROLLER_SERVER_CONTROLLER_NODE_H_
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,23 +20,21 @@
 #include "common/network/rpc/server.h"
 #include "common/network/transport/transport.h"
 #include "common/security/access/node_gate.h"
-#include "conclave/v1/admin.pb.h"
 #include "conclave/v1/controller.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/core/controller_core.h"
-#include "controller/server/balancer.h"
-#include "controller/server/broker_sessions.h"
 #include "controller/server/controller_metrics.h"
 #include "controller/server/disk_monitor.h"
+#include "controller/server/leader_role.h"
 #include "controller/server/metadata_watches.h"
-#include "controller/server/pending_replies.h"
 #include "raft/node/raft_node.h"
 #include "raft/transport/raft_transport.h"
 
 namespace conclave::controller {
 
 // A controller process: the Raft node, the metadata state machine, and the services for brokers,
-// other controllers and administrators.
+// other controllers and administrators. The node applies the committed entries and passes them to
+// the brokers. LeaderRole does the work of the active controller.
 //
 // Everything runs on `executor`, except the writes of the Raft log, which run on
 // `storage_executor`, and those of snapshots. Objects that are passed by reference must outlive the
@@ -62,10 +59,6 @@ class ControllerNode : private raft::RaftListener {
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
     Release release = ThisRelease();
   };
-
-  // The maximum number of requests that wait for a commit. Further requests are refused with
-  // OVERLOADED.
-  static constexpr size_t kMaxPendingRequests = 10'000;
 
   // Creates a node from the state that was loaded from `storage`. Returns the errors of
   // RaftNode::Create and ReadStoredLevel().
@@ -105,90 +98,15 @@ class ControllerNode : private raft::RaftListener {
   void OnSnapshot(const raft::Snapshot& snapshot) override;
   raft::SnapshotWriter::Serialize CaptureState() override;
   void OnLeadership(const raft::LeadershipChange& change) override;
-  void OnServing(Term term) override;
-  void OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> index) override;
-  void OnFatal(const absl::Status& why) override;
+  void OnServing(Term term) override { leader_->Activate(term); }
+  void OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> index) override {
+    leader_->OnRead(context, index);
+  }
+  void OnFatal(const absl::Status& why) override { Fail(why); }
 
-  // Defined in controller_services.cc.
-  void AddAdminMethods(MethodTable& table);
-  void AddControllerMethods(MethodTable& table);
-  void AddQuorumMethods(MethodTable& table);
-  void AddHealthMethods(MethodTable& table);
-  void AddSecurityMethods(MethodTable& table);
-  void AddBalanceMethods(MethodTable& table);
-  void DecommissionBroker(const v1::DecommissionBrokerRequest& request,
-                          Responder<v1::DecommissionBrokerResponse> respond);
-  void GetHealth(Responder<v1::GetHealthResponse> respond);
-  void UpgradeCluster(const v1::UpgradeClusterRequest& request,
-                      Responder<v1::UpgradeClusterResponse> respond);
   v1::DescribeControllerResponse DescribeController() const;
-  void CheckStop(const v1::CheckStopRequest& request, Responder<v1::CheckStopResponse> respond);
-  v1::DescribeQuorumResponse DescribeQuorum() const;
-  // Checks the cluster id in a request. Returns INCONSISTENT_CLUSTER_ID if the caller expects
-  // another cluster at this address. Requests without a cluster id are always accepted.
-  absl::Status CheckCluster(const std::string& bytes) const;
-  // Like CheckCluster(), but also refuses a request from a broker that knows that a recovery has
-  // replaced this quorum. It accepts other differences in the history of the metadata, so that
-  // operators can still examine the quorum through such a broker.
-  absl::Status CheckQuorum(const std::string& cluster_id, const RequestContext& context) const;
-  // Like CheckQuorum(), but refuses a request from every broker whose history of the metadata this
-  // controller does not continue.
-  absl::Status CheckCaller(const std::string& cluster_id, const RequestContext& context) const;
-
-  using AnyChange = absl::StatusOr<Change<AnyMessage>>;
-
-  // Appends the batches of a change and answers the request once they are committed. If `change` is
-  // an error or has no batches, the answer waits until all earlier entries are committed and a
-  // majority has confirmed that this controller is still the leader.
-  void Answer(AnyChange change, AnyResponder respond);
-  // Like Answer(), but first prepares the leaders that the change replaces. It may call `plan`
-  // twice.
-  void AnswerAfterHandovers(std::function<AnyChange()> plan, AnyResponder respond);
-  // Adds a method that changes metadata. `handle` is called only if this controller is active and
-  // fewer than kMaxPendingRequests requests are waiting.
-  // It takes the request and the time, and returns an absl::StatusOr<Change<Response>>.
-  template <class Request, class Response, class Handle>
-  void AddChangeMethod(MethodTable& table, const Method<Request, Response>& method, Handle handle);
-  void AddAnyChangeMethod(MethodTable& table, const AnyMethod& method,
-                          std::function<AnyChange(AnyMessage, Permissions&)> plan);
-  // Adds a method that reads committed metadata. The controller answers only after a majority has
-  // confirmed that it is still the leader, so the answer is never outdated.
-  // `read` takes the request, and returns an absl::StatusOr<Response>.
-  template <class Request, class Response, class Read>
-  void AddReadMethod(MethodTable& table, const Method<Request, Response>& method, Read read);
-  void AddAnyReadMethod(MethodTable& table, const AnyMethod& method,
-                        std::function<absl::StatusOr<AnyMessage>(AnyMessage, Permissions&)> read);
-
-  // Adds a method of quorum_requests.h. It runs one heartbeat after the request has arrived, so
-  // that it notices a controller that has just died.
-  template <class Request, class Response>
-  using QuorumStep = absl::StatusOr<Response> (*)(raft::RaftNode&, const Request&, MonotonicTime);
-  template <class Request, class Response>
-  void AddQuorumStep(MethodTable& table, const Method<Request, Response>& method,
-                     QuorumStep<Request, Response> step);
-  // Calls `release` with OK once this controller may answer a read (ReadIndex, section 6.4 of
-  // Ongaro's thesis). For that, a majority must confirm that it is still the leader, and everything
-  // that was committed before must be applied.
-  void ReleaseOnceConfirmed(PendingReplies::Release release);
-  // Proposes the batches to Raft, in order. Returns false if one of them cannot be appended: this
-  // controller is then no longer active.
-  bool Append(Batches batches);
-  // Returns the position of the last entry in the log. A reply may be based on any entry up to it.
-  MetadataPosition LastPosition() const;
-  void Deactivate();
-  absl::Status NotController() const;
-  // Adds the address of the active controller to a NOT_CONTROLLER error. Returns other errors
-  // unchanged.
-  absl::Status WithLeader(const absl::Status& status) const;
-  // Returns true if the committed metadata contains a state that a broker has applied.
-  bool Continues(const v1::HistoryMark& seen) const;
-  absl::Status CheckHistory(const v1::BrokerHeartbeat& heartbeat) const;
-  absl::Status OpenSession(const v1::BrokerHeartbeat& first);
   // Stores the committed feature level. Returns false if this program does not support that level.
   bool FollowLevel();
-  controller::Now Now() const;
-  void ArmCoreTimer();
-  void BalanceLeaders();
   void OnWatchTimer();
   void Fail(const absl::Status& why);
 
@@ -204,18 +122,8 @@ class ControllerNode : private raft::RaftListener {
   std::unique_ptr<raft::RaftNode> raft_;
   ControllerCore core_;
   ElectionCounter elections_;
-  PendingReplies pending_;
   MetadataWatches watches_;
-  BrokerSessions sessions_;
-  Balancer balancer_;
-  // The index of the last entry that was applied to the metadata.
-  LogIndex applied_index_;
-  // Reads that wait for a confirmation of the leadership.
-  std::map<raft::ReadContext, PendingReplies::Release> reads_;
-  // Confirmed reads that wait until the entry with this index is applied.
-  std::multimap<LogIndex, PendingReplies::Release> reads_to_apply_;
-  uint64_t last_read_ = 0;
-  std::optional<TimerId> core_timer_;
+  std::unique_ptr<LeaderRole> leader_;
   // The time since which no leader has been known; empty while there is one.
   std::optional<MonotonicTime> leaderless_since_;
   bool failed_ = false;

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "common/base/error/error.h"
+#include "controller/core/base/partition_note.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/recovery/history_check.h"
 
@@ -101,7 +102,7 @@ TEST_F(RecoveryTest, AnEmptyDiskDoesNotWinEvenIfUncleanElectionsAreEnabled) {
   Recover();
   Start(1, 2, /*generation=*/1);
   Report(2, 0, 80);
-  EXPECT_EQ(P(topic_).note, kRecoveryNote);
+  EXPECT_EQ(P(topic_).note, RecoveryNote());
   Report(3, 0, 90);
   EXPECT_EQ(Show(topic_), "3/1000001 [3]");
 }

@@ -1,0 +1,167 @@
+#include "controller/server/cluster_methods.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "common/base/error/error.h"
+#include "common/network/rpc/admin_methods.h"
+#include "controller/balance/balance_status.h"
+#include "controller/core/health/health.h"
+#include "controller/core/health/quorum_health.h"
+#include "controller/core/health/stop_check.h"
+#include "controller/core/placement/rack_rule.h"
+#include "controller/security/security_health.h"
+#include "controller/server/method_registrar.h"
+#include "controller/server/quorum_requests.h"
+#include "controller/server/survey.h"
+#include "controller/upgrade/upgrade_step.h"
+#include "controller/upgrade/version_health.h"
+
+namespace conclave::controller {
+
+namespace {
+
+void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResponse> respond) {
+  AskAllNodes(
+      leader.core().committed(), leader.DescribeQuorum(), leader.transport(), leader.executor(),
+      [&leader, silence, respond](const BrokerAnswers& brokers,
+                                  const ControllerAnswers& controllers) mutable {
+        if (!leader.core().active()) return respond(leader.NotController());
+        const MetadataImage& image = leader.core().committed();
+        v1::GetHealthResponse health = AssessHealth(
+            {image, leader.core().reports(), leader.core().FencedReasons(), leader.DescribeQuorum(),
+             silence, brokers, leader.core().other_histories(), controllers});
+        for (const auto& findings :
+             {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
+              FindSecurityProblems(image.security(), brokers, controllers),
+              FindVersionProblems(
+                  image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {
+          health.mutable_findings()->Add(findings.begin(), findings.end());
+        }
+        respond(std::move(health));
+      });
+}
+
+void CheckStop(LeaderRole& leader, Duration silence, const v1::CheckStopRequest& request,
+               Responder<v1::CheckStopResponse> respond) {
+  const auto answer = [](absl::StatusOr<std::vector<v1::HealthFinding>> obstacles)
+      -> absl::StatusOr<v1::CheckStopResponse> {
+    if (!obstacles.ok()) return obstacles.status();
+    v1::CheckStopResponse response;
+    for (v1::HealthFinding& obstacle : *obstacles) *response.add_obstacles() = std::move(obstacle);
+    return response;
+  };
+  if (request.has_controller_id()) {
+    return AskControllers(
+        leader.DescribeQuorum(), {}, leader.transport(), leader.executor(),
+        [&leader, silence, answer, node = NodeId(request.controller_id()),
+         respond](const ControllerAnswers& answers) mutable {
+          if (!leader.core().active()) return respond(leader.NotController());
+          respond(answer(FindObstaclesToStop(leader.DescribeQuorum(), node, silence, answers)));
+        });
+  }
+  if (!request.has_broker_id()) {
+    return respond(
+        MakeError(v1::INVALID_REQUEST, "the request names neither a broker nor a controller"));
+  }
+  AskBrokers(
+      leader.core().committed(), leader.transport(), leader.executor(),
+      [&leader, answer, broker = BrokerId(request.broker_id()),
+       respond](const BrokerAnswers& answers) mutable {
+        if (!leader.core().active()) return respond(leader.NotController());
+        std::set<BrokerId> away;
+        for (const auto& [id, described] : answers) {
+          if (!described.ok() || std::ranges::any_of(described->directories(),
+                                                     &v1::DirectoryDescription::has_hung_recently))
+            away.insert(id);
+        }
+        respond(answer(FindObstaclesToStop(leader.core().committed(), broker, away)));
+      });
+}
+
+void UpgradeCluster(LeaderRole& leader, const v1::UpgradeClusterRequest& request,
+                    Responder<v1::UpgradeClusterResponse> respond) {
+  // A running observer may become a voter, so the upgrade treats it like a voter.
+  const auto members = [&leader] {
+    v1::DescribeQuorumResponse quorum = leader.DescribeQuorum();
+    for (const v1::QuorumMember& observer : quorum.observers()) {
+      if (observer.state() != v1::QUORUM_MEMBER_STATE_UNREACHABLE) *quorum.add_voters() = observer;
+    }
+    return quorum;
+  };
+  AskAllNodes(leader.core().committed(), members(), leader.transport(), leader.executor(),
+              [&leader, request, respond, members](const BrokerAnswers& brokers,
+                                                   const ControllerAnswers& controllers) mutable {
+                if (!leader.core().active()) return respond(leader.NotController());
+                const MetadataImage& image = leader.core().speculative();
+                leader.Answer(ToAnyChange(PlanUpgradeStep(
+                                  image, ListNodeVersions(image, members(), brokers, controllers),
+                                  request, leader.Now())),
+                              std::move(respond));
+              });
+}
+
+// Returns the handler for a function of quorum_requests.h. The function runs one heartbeat after
+// the request has arrived, so that it notices a controller that has just died.
+template <class Step>
+auto QuorumStep(raft::RaftNode& raft, Duration heartbeat_interval, Step step) {
+  return [&raft, heartbeat_interval, step](LeaderRole& leader, auto request, auto respond) {
+    const auto take_step = [&leader, &raft, step, request, respond,
+                            arrival = leader.Now().time](absl::Status current) mutable {
+      if (!current.ok()) return respond(current);
+      if (raft.core().role() != raft::Role::kLeader) return respond(leader.NotController());
+      respond(step(raft, request, arrival));
+    };
+    leader.executor().PostAfter(heartbeat_interval,
+                                [&leader, take_step] { leader.ReleaseOnceConfirmed(take_step); });
+  };
+}
+
+void AddHealthMethods(MethodRegistrar& methods, Duration silence) {
+  using enum MethodRegistrar::Callers;
+  methods.Add(
+      admin_methods::kGetHealth, kSameQuorum,
+      [silence](LeaderRole& leader, const auto&, auto respond) {
+        leader.ReleaseOnceConfirmed([&leader, silence, respond](absl::Status current) mutable {
+          if (!current.ok()) return respond(current);
+          GetHealth(leader, silence, std::move(respond));
+        });
+      });
+  methods.Add(admin_methods::kCheckStop, kSameHistory,
+              [silence](LeaderRole& leader, auto request, auto respond) {
+                const auto check = [&leader, silence, request,
+                                    respond](absl::Status current) mutable {
+                  if (!current.ok()) return respond(current);
+                  CheckStop(leader, silence, request, std::move(respond));
+                };
+                // A node that has just died must be noticed first.
+                leader.executor().PostAfter(
+                    silence, [&leader, check] { leader.ReleaseOnceConfirmed(check); });
+              });
+}
+
+}  // namespace
+
+void AddClusterMethods(MethodTable& table, LeaderRole& leader, raft::RaftNode& raft,
+                       Duration heartbeat_interval) {
+  using enum MethodRegistrar::Callers;
+  MethodRegistrar methods(table, leader);
+  AddHealthMethods(methods, VoterSilence(heartbeat_interval));
+  methods.Add(admin_methods::kUpgradeCluster, kSameHistory, &UpgradeCluster);
+  methods.Add(admin_methods::kChangeVoters, kSameHistory,
+              QuorumStep(raft, heartbeat_interval, &ChangeVoters));
+  methods.Add(admin_methods::kTransferLeader, kSameHistory,
+              QuorumStep(raft, heartbeat_interval, &TransferLeader));
+  methods.Add(admin_methods::kDescribeQuorum, kSameQuorum,
+              [&raft](LeaderRole& role, const auto&, auto respond) {
+                const auto known = raft.core().leader();
+                // Only the leader knows the positions of the other members. If there is no leader,
+                // each controller answers with what it knows.
+                if (known && known != raft.core().self()) return respond(role.NotController());
+                respond(role.DescribeQuorum());
+              });
+}
+
+}  // namespace conclave::controller

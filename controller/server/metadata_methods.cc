@@ -1,0 +1,155 @@
+#include "controller/server/metadata_methods.h"
+
+#include <utility>
+
+#include "common/base/error/status_macros.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/controller_methods.h"
+#include "common/network/rpc/security_methods.h"
+#include "common/security/scram/scram_keys.h"
+#include "controller/balance/decommissions.h"
+#include "controller/core/health/describe.h"
+#include "controller/core/placement/kafka_throttle.h"
+#include "controller/security/acl_changes.h"
+#include "controller/security/quota_changes.h"
+#include "controller/security/user_changes.h"
+#include "controller/server/method_registrar.h"
+
+namespace conclave::controller {
+
+namespace {
+
+void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
+  methods.AddChange(admin_methods::kCreateTopics, [&core](const auto& request, Now now) {
+    return core.CreateTopics(request, Requester::kUser, now);
+  });
+  methods.AddChange(controller_methods::kCreateInternalTopics,
+                    [&core](const auto& request, Now now) {
+                      return core.CreateTopics(request, Requester::kCluster, now);
+                    });
+  methods.AddChange(admin_methods::kDeleteTopics, [&core](const auto& request, Now now) {
+    return core.DeleteTopics(request, Requester::kUser, now);
+  });
+  methods.AddChange(admin_methods::kCreatePartitions, [&core](const auto& request, Now now) {
+    return core.CreatePartitions(request, now);
+  });
+  methods.AddChange(admin_methods::kReassignPartitions, [&core](const auto& request, Now now) {
+    return core.ReassignPartitions(request, now);
+  });
+  methods.AddChange(admin_methods::kUnregisterBroker,
+                    [&core](const auto& request,
+                            Now now) -> absl::StatusOr<Change<v1::UnregisterBrokerResponse>> {
+                      ASSIGN_OR_RETURN(auto change,
+                                       core.UnregisterBroker(BrokerId(request.broker_id()), now));
+                      return Change<v1::UnregisterBrokerResponse>{std::move(change.batches), {}};
+                    });
+  methods.AddChange(admin_methods::kAlterConfigs, [&core](const auto& request, Now now) {
+    return core.AlterConfigs(request, now);
+  });
+  methods.AddChange(admin_methods::kElectLeaders, [&core](const auto& request, Now now) {
+    return core.ElectLeaders(request, now);
+  });
+  methods.AddRead(admin_methods::kDescribeTopics, [&core](const auto& request) {
+    return DescribeTopics(core.committed(), request, core.reports());
+  });
+  methods.AddRead(admin_methods::kDescribeCluster,
+                  [&core](const auto&) { return DescribeCluster(core.committed()); });
+}
+
+void AddControllerMethods(MethodRegistrar& methods, ControllerCore& core) {
+  methods.AddChange(controller_methods::kRegisterBroker, [&core](const auto& request, Now now) {
+    return core.RegisterBroker(request, now);
+  });
+  methods.AddChange(controller_methods::kAlterPartition, [&core](const auto& request, Now now) {
+    return core.AlterPartition(request, now);
+  });
+  methods.AddChange(
+      controller_methods::kAllocateProducerIds,
+      [&core](const auto& request, Now now) { return core.AllocateProducerIds(request, now); });
+}
+
+void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
+  const auto next = [&core] { return core.speculative().security(); };
+  const auto committed = [&core] { return core.committed().security(); };
+  methods.AddChange(security_methods::kAlterUsers, [next](const auto& request, Now now) {
+    return AlterUsers(*next().users, request, security::CredentialOf, now);
+  });
+  methods.AddChange(security_methods::kCreateAcls, [next](const auto& request, Now now) {
+    return CreateAcls(*next().acls, request, now);
+  });
+  methods.AddChange(security_methods::kDeleteAcls, [next](const auto& request, Now now) {
+    return DeleteAcls(*next().acls, request, now);
+  });
+  methods.AddChange(security_methods::kAlterQuotas, [next](const auto& request, Now now) {
+    return AlterQuotas(*next().quotas, request, now);
+  });
+  methods.AddRead(security_methods::kDescribeUsers,
+                  [committed](const auto&) { return DescribeUsers(*committed().users); });
+  methods.AddRead(security_methods::kDescribeAcls, [committed](const auto& request) {
+    return DescribeAcls(*committed().acls, request);
+  });
+  methods.AddRead(security_methods::kExplainAccess, [committed](const auto& request) {
+    return ExplainAccess(*committed().acls, request);
+  });
+  methods.AddRead(security_methods::kDescribeQuotas,
+                  [committed](const auto&) { return DescribeQuotas(*committed().quotas); });
+}
+
+void GetBalance(LeaderRole& leader, const v1::GetBalanceRequest&,
+                Responder<v1::GetBalanceResponse> respond) {
+  leader.balancer().Describe([&leader, respond](absl::StatusOr<v1::GetBalanceResponse> status) {
+    if (!status.ok()) return leader.Answer(status.status(), respond);
+    leader.Answer(Change<AnyMessage>{{}, AnyMessage::Of(*std::move(status))}, respond);
+  });
+}
+
+void DecommissionBroker(LeaderRole& leader, const v1::DecommissionBrokerRequest& request,
+                        Responder<v1::DecommissionBrokerResponse> respond) {
+  const MetadataImage& image = leader.core().speculative();
+  const absl::StatusOr<Decommission> goal = ReadDecommission(image, request);
+  if (goal.ok() && request.cancel())
+    return leader.AnswerAfterHandovers(
+        [&leader, request]() -> AnyChange {
+          ASSIGN_OR_RETURN(const auto current,
+                           ReadDecommission(leader.core().speculative(), request));
+          return ToAnyChange<v1::DecommissionBrokerResponse>(
+              CancelDecommission(leader.core().speculative(), current, leader.Now()));
+        },
+        respond);
+  const auto begin = [&leader, respond](const absl::StatusOr<Decommission>& checked) {
+    if (!checked.ok()) return leader.Answer(checked.status(), respond);
+    if (!leader.core().active()) return leader.Answer(leader.NotController(), respond);
+    leader.balancer().Wake();
+    leader.Answer(
+        ToAnyChange(BeginDecommission(leader.core().speculative(), *checked, leader.Now())),
+        respond);
+  };
+  if (!goal.ok() || image.balance().IsDecommissioned(goal->broker, goal->directory))
+    return begin(goal);
+  leader.balancer().Check(*goal, begin);
+}
+
+void AddBalanceMethods(MethodRegistrar& methods, ControllerCore& core, Balancer& balancer) {
+  using enum MethodRegistrar::Callers;
+  methods.AddChange(admin_methods::kAlterBrokerConfigs, [&core](const auto& request, Now now) {
+    return AlterBrokerConfigs(core.speculative(), request, now);
+  });
+  methods.AddChange(admin_methods::kAlterBalance, [&core, &balancer](const auto& request, Now now) {
+    balancer.Wake();
+    return AlterBalance(core.speculative(), request, now);
+  });
+  methods.Add(admin_methods::kGetBalance, kSameHistory, &GetBalance);
+  methods.Add(admin_methods::kDecommissionBroker, kSameHistory, &DecommissionBroker);
+}
+
+}  // namespace
+
+void AddMetadataMethods(MethodTable& table, LeaderRole& leader) {
+  MethodRegistrar methods(table, leader);
+  AddAdminMethods(methods, leader.core());
+  AddControllerMethods(methods, leader.core());
+  AddSecurityMethods(methods, leader.core());
+  AddBalanceMethods(methods, leader.core(), leader.balancer());
+}
+
+}  // namespace conclave::controller

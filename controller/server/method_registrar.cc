@@ -1,0 +1,74 @@
+#include "controller/server/method_registrar.h"
+
+#include "common/base/error/status_macros.h"
+#include "controller/core/recovery/history_check.h"
+
+namespace conclave::controller {
+
+namespace {
+
+// Returns an empty history, which every controller continues, if no broker has sent the request.
+v1::BrokerHistory HistoryOf(const RequestContext& context) {
+  v1::BrokerHistory history;
+  if (!history.ParseFromString(context.broker_history)) history.Clear();
+  return history;
+}
+
+// Returns true if the request can replace a working leader without its knowledge.
+bool PlansElections(AnyMessage& request) {
+  return request.As<v1::ElectLeadersRequest>() != nullptr ||
+         request.As<v1::ReassignPartitionsRequest>() != nullptr;
+}
+
+absl::Status CheckCaller(const LeaderRole& leader, MethodRegistrar::Callers callers,
+                         const std::string& cluster_id, const RequestContext& context) {
+  RETURN_IF_ERROR(leader.CheckCluster(cluster_id));
+  if (callers == MethodRegistrar::Callers::kSameCluster) return absl::OkStatus();
+  const v1::BrokerHistory history = HistoryOf(context);
+  RETURN_IF_ERROR(CheckNotReplaced(leader.core().committed(), history));
+  if (callers == MethodRegistrar::Callers::kSameQuorum) return absl::OkStatus();
+  if (!leader.core().active()) return leader.NotController();
+  return CheckSameHistory(leader.core().committed(), history);
+}
+
+}  // namespace
+
+void MethodRegistrar::AddAny(const AnyMethod& method, Callers callers, AnyHandler handle) {
+  auto checked = [&leader = leader_, callers, handle = std::move(handle)](
+                     AnyMessage request, RequestContext context, AnyResponder respond) {
+    const absl::Status accepted = CheckCaller(leader, callers, request.cluster_id(), context);
+    if (!accepted.ok()) return respond(accepted);
+    handle(std::move(request), std::move(context), std::move(respond));
+  };
+  table_.AnyUnary(method, leader_.executor(), std::move(checked));
+}
+
+void MethodRegistrar::AddAnyChange(const AnyMethod& method,
+                                   std::function<AnyChange(AnyMessage, Permissions&)> plan) {
+  AddAny(
+      method, Callers::kSameHistory,
+      [&leader = leader_, plan](AnyMessage request, RequestContext context, AnyResponder respond) {
+        if (const absl::Status room = leader.CheckCapacity(); !room.ok()) return respond(room);
+        if (!PlansElections(request))
+          return leader.Answer(plan(std::move(request), *context.guard), std::move(respond));
+        leader.AnswerAfterHandovers(
+            [plan, request, guard = context.guard] { return plan(request, *guard); },
+            std::move(respond));
+      });
+}
+
+void MethodRegistrar::AddAnyRead(
+    const AnyMethod& method,
+    std::function<absl::StatusOr<AnyMessage>(AnyMessage, Permissions&)> read) {
+  AddAny(
+      method, Callers::kSameHistory,
+      [&leader = leader_, read](AnyMessage request, RequestContext context, AnyResponder respond) {
+        leader.ReleaseOnceConfirmed([read, request = std::move(request), guard = context.guard,
+                                     respond = std::move(respond)](absl::Status current) mutable {
+          if (!current.ok()) return respond(current);
+          respond(read(std::move(request), *guard));
+        });
+      });
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,94 @@
+#ifndef CONCLAVE_CONTROLLER_SERVER_METHOD_REGISTRAR_H_
+#define CONCLAVE_CONTROLLER_SERVER_METHOD_REGISTRAR_H_
+
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "common/network/rpc/server.h"
+#include "controller/server/leader_role.h"
+#include "controller/server/topic_permissions.h"
+
+namespace conclave::controller {
+
+// Adds the controller's unary methods to a table. It puts the check of the caller before each
+// handler, and decides when the answer may be sent. The handlers run on the leader's executor.
+//
+// Not thread-safe. The methods refer to `leader`, but not to the registrar.
+class MethodRegistrar {
+ public:
+  // Says which callers a method accepts. Each value includes the checks of the one before it.
+  enum class Callers {
+    // The caller must not expect another cluster at this address.
+    kSameCluster,
+    // A broker must not know that a recovery has replaced this quorum. Its history of the metadata
+    // may differ otherwise, so that operators can still examine the quorum through it.
+    kSameQuorum,
+    // This controller must be active, and must continue a broker's history of the metadata.
+    kSameHistory,
+  };
+
+  MethodRegistrar(MethodTable& table, LeaderRole& leader) : table_(table), leader_(leader) {}
+
+  // Adds a method that changes metadata. `handle` takes the request and the time, and returns an
+  // absl::StatusOr<Change<Response>>. It is called only if this controller is active and not
+  // overloaded.
+  template <class Request, class Response, class Handle>
+  void AddChange(const Method<Request, Response>& method, Handle handle) {
+    AddAnyChange(method, [&leader = leader_, handle](AnyMessage message, Permissions& permissions) {
+      Request request = message.Take<Request>();
+      if constexpr (requires { ScreenTopics(leader.core().speculative(), permissions, request); }) {
+        const Screened<Response> screened =
+            ScreenTopics(leader.core().speculative(), permissions, request);
+        absl::StatusOr<Change<Response>> change = Change<Response>();
+        if (!screened.denies_all) change = handle(request, leader.Now());
+        if (change.ok() && screened.add_denials) screened.add_denials(change->response);
+        return ToAnyChange(std::move(change));
+      } else {
+        return ToAnyChange<Response>(handle(request, leader.Now()));
+      }
+    });
+  }
+
+  // Adds a method that reads committed metadata. The controller answers only after a majority has
+  // confirmed that it is still the leader, so the answer is never outdated.
+  // `read` takes the request, and returns an absl::StatusOr<Response>.
+  template <class Request, class Response, class Read>
+  void AddRead(const Method<Request, Response>& method, Read read) {
+    AddAnyRead(method,
+               [read](AnyMessage message, Permissions& permissions) -> absl::StatusOr<AnyMessage> {
+                 const Request request = message.Take<Request>();
+                 absl::StatusOr<Response> response = read(request);
+                 if (!response.ok()) return response.status();
+                 if constexpr (requires { HideTopics(permissions, request, *response); })
+                   HideTopics(permissions, request, *response);
+                 return AnyMessage::Of(*std::move(response));
+               });
+  }
+
+  // Adds a method that decides itself when it answers. `handle` takes the LeaderRole, the request
+  // and a Responder<Response>.
+  template <class Request, class Response, class Handle>
+  void Add(const Method<Request, Response>& method, Callers callers, Handle handle) {
+    AddAny(method, callers,
+           [&leader = leader_, handle](AnyMessage&& request, RequestContext&&,
+                                       AnyResponder&& respond) {
+             handle(leader, request.Take<Request>(), Responder<Response>(std::move(respond)));
+           });
+  }
+
+ private:
+  void AddAny(const AnyMethod& method, Callers callers, AnyHandler handle);
+  void AddAnyChange(const AnyMethod& method,
+                    std::function<AnyChange(AnyMessage, Permissions&)> plan);
+  void AddAnyRead(const AnyMethod& method,
+                  std::function<absl::StatusOr<AnyMessage>(AnyMessage, Permissions&)> read);
+
+  MethodTable& table_;
+  LeaderRole& leader_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_SERVER_METHOD_REGISTRAR_H_
