@@ -57,6 +57,13 @@ install_promtool() {
   rm -rf "$directory"
 }
 
+# Installs everything that tools/test needs. The development container calls this, too.
+install_test_packages() {
+  # Only the tests of the web console need these.
+  install_packages chromium chromium-driver fonts-liberation node-typescript nodejs python3-selenium
+  install_promtool
+}
+
 # Sets JAVA_HOME. Otherwise Debian's Bazel looks for the link `javac`, which may not exist.
 use_java() {
   [ -n "${JAVA_HOME:-}" ] && return 0
@@ -88,8 +95,27 @@ run_bazel() {
   bazel "$verb" $options "$@" 2>&1 |
     sed -u -e 's/\x1b\[[0-9;]*[A-Za-z]//g' -e 's/\r//g' |
     grep --line-buffered -v -e 'linux-sandbox\(-pid1\)\?\.cc' -e '^Loading:' -e '^Analyzing:' \
-      -e '^INFO: From ' -e '^    [A-Z].*; [0-9]*s [a-z-]*' >&2
+      -e '^INFO: From ' -e '^    [A-Z/].*; [0-9]*s [a-z-]*' >&2
   status=${PIPESTATUS[0]}
   set -e
   return "$status"
 }
+
+# Like run_bazel, but the progress shows how many of the named targets are finished, and about how
+# long the rest takes. Bazel writes its build events to EVENTS, which must be an empty file.
+run_bazel_with_estimate() (  # run_bazel_with_estimate EVENTS VERB ARGUMENT...
+  set -o pipefail
+  run_bazel "$2" --build_event_json_file="$1" "${@:3}" 2>&1 |
+    /usr/bin/python3 tools/lib/progress.py "$1" >&2
+)
+
+# Builds programs with an estimate. It also names their libraries, because Bazel reports only the
+# targets on its command line.
+build_with_estimate() (  # build_with_estimate TARGET...
+  use_java
+  libraries=$(bazel query --noshow_progress "filter('^//', kind(cc_library, deps(set($*))))")
+  events=$(mktemp)
+  trap 'rm -f "$events"' EXIT
+  # shellcheck disable=SC2086
+  run_bazel_with_estimate "$events" build "$@" $libraries
+)

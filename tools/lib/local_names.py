@@ -1,14 +1,14 @@
-"""Checks that no two source files of a folder define the same name in their unnamed namespaces.
+"""Checks that no two source files of a package define the same name in their unnamed namespaces.
 
 usage: local_names.py FILE...
 
-The build joins the source files of a folder (docs/building.md). The compiler refuses most repeated
+The build joins the source files of a package (docs/building.md). The compiler refuses most repeated
 names, but only if both files are in the same group, and it accepts two functions as overloads. A
 call may then reach the function of the other file. The files must be formatted by clang-format.
 """
 
 import collections
-import os
+import pathlib
 import re
 import sys
 
@@ -29,6 +29,11 @@ def defined_name(line):
     return found[1] if found else None
 
 
+def package_of(path):
+    """Returns the nearest folder above a file that has a BUILD.bazel."""
+    return next(folder for folder in pathlib.Path(path).parents if (folder / "BUILD.bazel").exists())
+
+
 def main(paths):
     # For each name, the files that define it, with the first line of the definition.
     definitions = collections.defaultdict(dict)
@@ -38,7 +43,7 @@ def main(paths):
         namespace = NAMESPACE.search(text)
         if not path.endswith(".cc") or not namespace or "\nint main(" in text:
             continue
-        unit = (os.path.dirname(path), path.endswith("_test.cc"), namespace[1])
+        unit = (package_of(path), path.endswith("_test.cc"), namespace[1])
         for line in "".join(UNNAMED_NAMESPACE.findall(text)).splitlines():
             if name := defined_name(line):
                 definitions[unit, name][path] = line
