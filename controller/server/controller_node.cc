@@ -67,7 +67,7 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       disk_(environment_.fs, config.data_dir, executor_, environment_.snapshot_executor),
       stored_level_(environment_.fs, config.data_dir, executor_, environment_.snapshot_executor,
                     [] {}),
-      gate_(environment_.gate != nullptr ? environment_.gate : security::OpenGate(executor_)),
+      gate_(CHECK_NOTNULL(environment_.gate)),
       raft_transport_(environment_.transport, executor_,
                       environment_.random.Fork("raft transport")),
       core_({.broker_session_timeout = config.broker_session_timeout,
@@ -127,7 +127,7 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
 }
 
 void ControllerNode::AddMethods(MethodTable& table) {
-  table.SetGate(gate_);
+  CHECK(&table.gate() == gate_.get()) << "the table must have the gate of the node";
   raft_transport_.AddMethods(table);
   AddMetadataMethods(table, *leader_);
   AddClusterMethods(table, *leader_, *raft_, config_.heartbeat_interval);

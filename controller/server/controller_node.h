@@ -53,8 +53,8 @@ class ControllerNode : private raft::RaftListener {
     Random random;
     // Called once, on the executor, if the process must end (see RaftListener::OnFatal).
     std::function<void(const absl::Status&)> on_fatal;
-    // Checks all requests. If it is nullptr, the node uses one that needs no logins.
-    std::shared_ptr<security::NodeGate> gate = nullptr;
+    // Checks all requests. It must not be nullptr.
+    std::shared_ptr<security::NodeGate> gate;
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
     Release release = ThisRelease();
@@ -67,8 +67,9 @@ class ControllerNode : private raft::RaftListener {
       std::unique_ptr<raft::LogStorage> storage, Environment environment);
   ~ControllerNode() override;
 
+  const std::shared_ptr<security::NodeGate>& gate() const { return gate_; }
   // Adds the controller's services to `table`. Before Start(), the controller answers requests as
-  // if it did not know a leader.
+  // if it did not know a leader. `table` must have gate().
   void AddMethods(MethodTable& table);
 
   // Starts the node. `endpoint` is the address at which other nodes reach it. Must be called on the

@@ -40,7 +40,7 @@ class ControllerNodeTest : public ::testing::Test {
         raft::FormatInitialVoters(*raft::VoterSet::Of({{{NodeId(1), directory}, "a:1"}})),
         std::make_unique<DiscardingStorage>(),
         {*transport_, executor_, executor_, executor_, executor_, fs_, Random(1),
-         [](const absl::Status& why) { ADD_FAILURE() << why; }});
+         [](const absl::Status& why) { ADD_FAILURE() << why; }, gate_});
     node_->AddMethods(table_);
   }
   ~ControllerNodeTest() override { executor_.Stop(); }
@@ -60,7 +60,8 @@ class ControllerNodeTest : public ::testing::Test {
   MemoryNetwork network_;
   std::unique_ptr<Transport> transport_ = network_.Join("a");
   std::unique_ptr<ControllerNode> node_;
-  MethodTable table_;
+  const std::shared_ptr<security::NodeGate> gate_ = security::OpenGate(executor_);
+  MethodTable table_{gate_};
 };
 
 TEST_F(ControllerNodeTest, AnInactiveControllerDescribesOnlyItselfAndTheQuorum) {

@@ -98,6 +98,7 @@ void LeaderRole::OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> inde
 }
 
 void LeaderRole::Answer(AnyChange change, AnyResponder respond) {
+  executor_.CheckCurrent();
   if (!core_.active()) return respond(NotController());
   // A client may ask for something that the feature level does not allow yet.
   if (const absl::Status admitted =
@@ -185,6 +186,7 @@ controller::Now LeaderRole::Now() const {
 }
 
 bool LeaderRole::Append(Batches batches) {
+  executor_.CheckCurrent();
   if (batches.empty()) return true;
   if (const absl::Status admitted = AdmitBatches(batches, core_.speculative().feature_level());
       !admitted.ok()) {

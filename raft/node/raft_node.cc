@@ -136,6 +136,7 @@ std::string RaftNode::EndpointOf(const ReplicaKey& key) const {
 }
 
 void RaftNode::Process() {
+  executor_.CheckCurrent();
   // If the listener called this, the running loop below does the work.
   if (processing_) return;
   processing_ = true;
@@ -160,6 +161,7 @@ void RaftNode::MaybeWriteSnapshot() {
 }
 
 void RaftNode::ProcessSoon() {
+  executor_.CheckCurrent();
   if (processing_ || process_posted_) return;
   process_posted_ = true;
   executor_.Post([this] {

@@ -46,9 +46,9 @@ class Prober {
                                               const Method<Request, Response>& method,
                                               const Request& request = {}) {
     auto answer = std::make_shared<std::promise<absl::StatusOr<Response>>>();
-    CallMethod<Request, Response>(
-        *transport_, endpoint, method, request, {.deadline = clock_.Now() + kAttemptTimeout},
-        executor_, [answer](absl::StatusOr<Response> r) { answer->set_value(std::move(r)); });
+    CallMethod(*transport_, endpoint, method, request, {.deadline = clock_.Now() + kAttemptTimeout},
+               executor_,
+               [answer](absl::StatusOr<Response> r) { answer->set_value(std::move(r)); });
     return answer->get_future();
   }
 
