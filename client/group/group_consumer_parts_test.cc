@@ -92,6 +92,24 @@ TEST_F(GroupConsumerPartsTest, ReconcilerWaitsHalfOfTheTimeoutForOutstandingReco
   EXPECT_FALSE(held_.contains(name_));
 }
 
+TEST_F(GroupConsumerPartsTest, ARevocationDuringAnotherOneSharesItsDeadline) {
+  options_.rebalance_timeout = Duration::Seconds(12);
+  held_.Add({"t", PartitionIndex(1)}, TopicId(), v1::CommittedOffset());
+  held_.CountAsConsumed();
+  RecordView record;
+  record.offset = Offset(4);
+  held_.NoteReturned({name_, {record}, Offset(5), {}});
+  Reconciler reconciler(options_, held_, commits_, caller_, membership_, executor_, random_, *this);
+  reconciler.SetTarget({{name_, TopicId()}}, "");
+  ASSERT_TRUE(commits_.is_running());
+  reconciler.SetTarget({}, "");
+  cluster_.RunFor(Duration::Seconds(5));
+  EXPECT_EQ(events_.size(), 1u);
+  EXPECT_TRUE(held_.contains(name_));
+  cluster_.RunFor(Duration::Seconds(6));
+  EXPECT_FALSE(held_.contains(name_));
+}
+
 }  // namespace
 
 }  // namespace conclave::client

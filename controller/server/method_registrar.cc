@@ -1,5 +1,7 @@
 #include "controller/server/method_registrar.h"
 
+#include <glog/logging.h>
+
 #include "common/base/error/status_macros.h"
 #include "controller/core/recovery/history_check.h"
 
@@ -32,6 +34,13 @@ absl::Status CheckCaller(const LeaderRole& leader, MethodRegistrar::Callers call
 }
 
 }  // namespace
+
+void MethodRegistrar::CheckDeclaration(const AnyMethod& method, bool checks_items) {
+  CHECK(checks_items || !MethodRule(method.name).access().each_item())
+      << method.name << " has the rule each_item, so it needs a function in topic_permissions.h";
+  CHECK(method.request.prototype->GetDescriptor()->FindFieldByName("cluster_id") != nullptr)
+      << "the request of " << method.name << " needs the field cluster_id";
+}
 
 void MethodRegistrar::AddAny(const AnyMethod& method, Callers callers, AnyHandler handle) {
   auto checked = [&leader = leader_, callers, handle = std::move(handle)](

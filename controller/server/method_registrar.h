@@ -36,9 +36,14 @@ class MethodRegistrar {
   // overloaded.
   template <class Request, class Response, class Handle>
   void AddChange(const Method<Request, Response>& method, Handle handle) {
+    constexpr bool kChecksItems =
+        requires(MetadataImage image, Permissions & client, Request request) {
+      ScreenTopics(image, client, request);
+    };
+    CheckDeclaration(method, kChecksItems);
     AddAnyChange(method, [&leader = leader_, handle](AnyMessage message, Permissions& permissions) {
       Request request = message.Take<Request>();
-      if constexpr (requires { ScreenTopics(leader.core().speculative(), permissions, request); }) {
+      if constexpr (kChecksItems) {
         const Screened<Response> screened =
             ScreenTopics(leader.core().speculative(), permissions, request);
         absl::StatusOr<Change<Response>> change = Change<Response>();
@@ -56,13 +61,17 @@ class MethodRegistrar {
   // `read` takes the request, and returns an absl::StatusOr<Response>.
   template <class Request, class Response, class Read>
   void AddRead(const Method<Request, Response>& method, Read read) {
+    constexpr bool kChecksItems =
+        requires(Permissions & client, Request request, Response response) {
+      HideTopics(client, request, response);
+    };
+    CheckDeclaration(method, kChecksItems);
     AddAnyRead(method,
                [read](AnyMessage message, Permissions& permissions) -> absl::StatusOr<AnyMessage> {
                  const Request request = message.Take<Request>();
                  absl::StatusOr<Response> response = read(request);
                  if (!response.ok()) return response.status();
-                 if constexpr (requires { HideTopics(permissions, request, *response); })
-                   HideTopics(permissions, request, *response);
+                 if constexpr (kChecksItems) HideTopics(permissions, request, *response);
                  return AnyMessage::Of(*std::move(response));
                });
   }
@@ -71,6 +80,7 @@ class MethodRegistrar {
   // and a Responder<Response>.
   template <class Request, class Response, class Handle>
   void Add(const Method<Request, Response>& method, Callers callers, Handle handle) {
+    CheckDeclaration(method, /*checks_items=*/false);
     AddAny(method, callers,
            [&leader = leader_, handle](AnyMessage&& request, RequestContext&&,
                                        AnyResponder&& respond) {
@@ -79,6 +89,8 @@ class MethodRegistrar {
   }
 
  private:
+  // Ends the process if the controller cannot check the callers as the .proto file declares it.
+  static void CheckDeclaration(const AnyMethod& method, bool checks_items);
   void AddAny(const AnyMethod& method, Callers callers, AnyHandler handle);
   void AddAnyChange(const AnyMethod& method,
                     std::function<AnyChange(AnyMessage, Permissions&)> plan);

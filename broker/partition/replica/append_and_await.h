@@ -1,6 +1,8 @@
 #ifndef CONCLAVE_BROKER_PARTITION_REPLICA_APPEND_AND_AWAIT_H_
 #define CONCLAVE_BROKER_PARTITION_REPLICA_APPEND_AND_AWAIT_H_
 
+#include <glog/logging.h>
+
 #include <optional>
 #include <utility>
 #include <variant>
@@ -26,11 +28,9 @@ struct AppendedBatch {
 // if `acks` needs that. Producers, markers and coordinators all write through this function.
 //
 // - `prepare(const Replica&)` returns an absl::StatusOr<PreparedAppend>. It runs directly before
-// the
-//   append, so that its checks still hold. It does not run if the wait for the log fails.
+//   the append, so that its checks still hold. It does not run if the wait for the log fails.
 // - `on_appended(const absl::StatusOr<AppendedBatch>&)` is called once. After an error, the log
-// does
-//   not have the batch.
+//   does not have the batch.
 // - `on_committed` is called later if there is a wait; see Replica::AwaitCommit().
 //
 // Returns true if the batch waits for the log, and false if `on_appended` has been called already.
@@ -38,9 +38,12 @@ struct AppendedBatch {
 template <class Prepare, class OnAppended>
 bool AppendAndAwait(Replica& leader, const BatchHeader& header, v1::Acks acks, Prepare prepare,
                     OnAppended on_appended, Replica::Callback on_committed) {
-  auto append = [&leader, header, acks, prepare = std::move(prepare),
+  const LeaderEpoch epoch = CHECK_NOTNULL(leader.leader())->leader_epoch();
+  auto append = [&leader, header, acks, epoch, prepare = std::move(prepare),
                  on_committed =
                      std::move(on_committed)]() mutable -> absl::StatusOr<AppendedBatch> {
+    CHECK(leader.leader() != nullptr && leader.leader()->leader_epoch() == epoch)
+        << leader.name() << ": an append has outlived its leadership";
     ASSIGN_OR_RETURN(PreparedAppend prepared, prepare(std::as_const(leader)));
     if (const Buffer* batch = std::get_if<Buffer>(&prepared)) {
       if (acks == v1::ACKS_ALL) RETURN_IF_ERROR(leader.leader()->CheckAppendToAll());

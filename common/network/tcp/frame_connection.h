@@ -103,7 +103,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   const Shared& shared_;
   const Listener& listener_;
   const std::string peer_;
-  Lifetime lifetime_;
+
   StreamHandler* handler_ = nullptr;
   // The id in the poller and in the budgets.
   uint64_t id_ = 0;
@@ -121,6 +121,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   bool has_peer_closed_ = false;
   bool is_finishing_ = false;
   bool is_closed_ = false;
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave

@@ -82,13 +82,19 @@ void Monitoring::ServeMetrics(HttpServer::Respond respond) const {
       });
 }
 
+Monitoring::Protection Monitoring::Protection::AllowAll() {
+  return {.authorize = [](const HttpRequest&, const auto& done) { done(absl::OkStatus()); }};
+}
+
 void Monitoring::Handle(const HttpRequest& request, HttpServer::Respond respond) const {
   if (request.path == "/metrics" || request.path == "/metrics/partitions") {
     const auto serve = [this, request, respond](const absl::Status& allowed) {
       if (!allowed.ok()) return respond([allowed] { return RefusalOf(allowed); });
       request.path == "/metrics" ? ServeMetrics(respond) : ServePartitions(request, respond);
     };
-    return protection_.authorize ? protection_.authorize(request, serve) : serve(absl::OkStatus());
+    if (protection_.authorize) return protection_.authorize(request, serve);
+    return serve(
+        MakeError(v1::CLUSTER_AUTHORIZATION_FAILED, "this server lets nobody read its metrics"));
   }
   if (request.path == "/livez") {
     return VisitSources(

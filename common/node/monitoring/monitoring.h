@@ -43,8 +43,10 @@ class Monitoring {
   using WhyNotReady = std::function<std::string(bool in_sync)>;
 
   struct Protection {
+    static Protection AllowAll();
+
     // Decides whether a client may read the metrics. It calls the function once, on any thread.
-    // Empty: everybody may.
+    // Empty: nobody may.
     std::function<void(const HttpRequest&, std::function<void(absl::Status)>)> authorize = nullptr;
     // /readyz needs no login. If this is true, its response does not say why the node is not ready.
     bool hides_reasons = false;

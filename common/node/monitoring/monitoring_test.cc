@@ -19,6 +19,8 @@ constexpr Metric kOwn{"own", MetricType::kGauge, "Thread-safe."};
 
 class MonitoringTest : public testing::Test {
  protected:
+  MonitoringTest() { monitoring_.Protect(Monitoring::Protection::AllowAll()); }
+
   HttpResponse Get(const std::string& path, std::map<std::string, std::string> query = {}) {
     std::optional<HttpResponse> response;
     monitoring_.Handle({path, std::move(query)},
@@ -83,6 +85,11 @@ TEST_F(MonitoringTest, DoesNotLiveWhileAnExecutorStandsStill) {
 TEST_F(MonitoringTest, ListsItsPages) {
   EXPECT_NE(Get("/").body.find("/metrics"), std::string::npos);
   EXPECT_EQ(Get("/unknown").status, 404);
+}
+
+TEST_F(MonitoringTest, NobodyMayReadTheMetricsByDefault) {
+  monitoring_.Protect({});
+  EXPECT_EQ(Get("/metrics").status, 403);
 }
 
 }  // namespace

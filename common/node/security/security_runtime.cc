@@ -140,7 +140,7 @@ void SecurityRuntime::EndPeriodLater() {
 }
 
 Monitoring::Protection SecurityRuntime::MonitoringProtection() {
-  if (gate_->mode() == SecurityConfig::Mode::kOpen) return {};
+  if (gate_->mode() == SecurityConfig::Mode::kOpen) return Monitoring::Protection::AllowAll();
   const auto check = [this](absl::StatusOr<RequestContext> client) -> absl::Status {
     static const auto* const kRule = new MethodRule(MethodRule::AnyUser("metrics"));
     RETURN_IF_ERROR(client.status());

@@ -363,10 +363,10 @@ void ControlPlane::StartBroker(int node) {
 }
 
 void ControlPlane::CheckBlockingCall(int node, const char* operation, const std::string& path) {
-  // No simulated operator deletes these files.
+  // No simulated operator deletes these files. The suffix ".new" marks a temporary copy.
   for (const char* kept : {"/stray/", "/set-aside/", "/given-up."}) {
     if (std::string_view(operation) == "remove" && path.find(kept) != std::string::npos &&
-        !path.ends_with(".tmp"))
+        !path.ends_with(".new"))
       Break(NameOf(node) + " deletes what may be the last copy of records: " + path);
   }
   const Host& h = host(node);
