@@ -101,11 +101,13 @@ absl::Status CheckKeepsRecords(const Topic& topic, const ConfigMap& after) {
       DescribeAddedDeletion(WithRequiredTopicConfigs(topic.name, topic.configs),
                             WithRequiredTopicConfigs(topic.name, after));
   if (deletion.empty()) return absl::OkStatus();
-  return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("this change can delete records that topic ", topic.name,
-                                " keeps now. ", deletion,
-                                ". Nothing was changed. If you want this, repeat the command with "
-                                "--allow-deletion, or the request with allow_deletion"));
+  return WithCause(
+      MakeError(v1::POLICY_VIOLATION,
+                absl::StrCat("this change can delete records that topic ", topic.name,
+                             " keeps now. ", deletion,
+                             ". Nothing was changed. If you want this, repeat the command with "
+                             "--allow-deletion, or the request with allow_deletion")),
+      v1::Error::DELETION_NOT_ALLOWED);
 }
 
 bool MinimumChanges(const Topic& topic, const ConfigMap& after) {

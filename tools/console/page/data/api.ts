@@ -13,6 +13,8 @@ export class ApiError extends Error {
   constructor(
     readonly code: string,
     message: string,
+    /** A value of Error.Cause in errors.proto. */
+    readonly causeCode?: string,
   ) {
     super(message);
   }
@@ -59,7 +61,7 @@ export async function call<Response>(method: string, request: object = {}, signa
     const body = await response.json();
     if (response.ok) return body;
     if (response.status === 401 && method !== "LogIn") window.dispatchEvent(new Event(SESSION_ENDED));
-    throw new ApiError(body.code, body.message);
+    throw new ApiError(body.code, body.message, body.cause);
   } catch (error) {
     if (error instanceof ApiError) throw error;
     throw new ApiError(

@@ -154,8 +154,8 @@ export function SettingDialog({ topic, setting, close }: { topic: string; settin
       });
       return `The setting ${key} of the topic ${topic} was changed.`;
     } catch (error) {
-      const { code, message } = toApiError(error);
-      if (code !== "POLICY_VIOLATION" || !message.includes("allow_deletion")) throw error;
+      const { causeCode, message } = toApiError(error);
+      if (causeCode !== "DELETION_NOT_ALLOWED") throw error;
       // The last sentence is advice for the command line.
       setRefusal({ change, text: sentence(message.replace(/ If you want this.*/, "")) });
     }
