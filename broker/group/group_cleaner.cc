@@ -31,7 +31,8 @@ bool HasExpired(const Group& group, Duration retention, WallTime now) {
   };
   if (!group.pending.empty()) return false;
   if (group.MemberCount() > 0 || !group.empty_since || !is_old(*group.empty_since)) return false;
-  // Commits move `empty_since` only once a minute, which is not enough for a short retention.
+  // Commits update `empty_since` only once a minute. The retention may be shorter, so the age of
+  // each offset counts, too.
   return std::all_of(group.offsets.begin(), group.offsets.end(),
                      [&](const auto& entry) { return is_old(entry.second.committed_at); });
 }

@@ -47,7 +47,8 @@ class MemberSessions {
   void WatchRevocations(const MemberName& name, Now now);
   // Returns the members that have missed a deadline, and schedules a tick for the others.
   Reasons FindExpired(Now now);
-  // Ends the session of a removed member. If it has a stream, the caller must defer the result.
+  // Ends the session of a removed member. If the member has a stream, returns the action that ends
+  // the stream. The caller must run that action only after the removal is committed.
   std::optional<MemberDismissal> End(const MemberName& name, const std::string& reason,
                                      bool has_left);
   void EndAll(const absl::Status& why);

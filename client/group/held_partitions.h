@@ -35,7 +35,8 @@ class HeldPartitions {
   void AssignConsumer();
   // Stops reading the partitions that are not in `target`. Returns false if it has stopped none.
   bool RevokeAllBut(const GroupPartitions& target);
-  // Forgets a partition. Returns true if it has uncommitted records; `why` is then their error.
+  // Forgets a partition. Returns true if it has uncommitted records; `why` explains to the
+  // application why it can no longer commit them.
   bool Remove(const TopicPartition& name, const absl::Status& why);
   // Forgets all partitions, returns them, and starts a new generation.
   std::vector<TopicPartition> LoseAll(const absl::Status& why);
@@ -54,7 +55,8 @@ class HeldPartitions {
 
   // Returns true if the reset policy has chosen a position, which the member must commit.
   bool HandleEvent(const ConsumerEvent& event);
-  // Notes records that Poll() returns. They are outstanding until CountAsConsumed().
+  // Notes records that Poll() returns. They count as outstanding (still in use by the application)
+  // until CountAsConsumed().
   void NoteReturned(const PartitionRecords& part);
   void CountAsConsumed();
   void ForgetConsumed();
@@ -102,7 +104,8 @@ class HeldPartitions {
   Consumer& consumer_;
   uint64_t generation_ = 0;
   std::map<TopicPartition, Held> held_;
-  // The positions that the reset policy chose before Rewind(). It must not choose later ones.
+  // The positions that the reset policy chose before Rewind(). The member returns to them, because
+  // a new choice could skip records.
   std::map<TopicPartition, Held> rewound_;
   UncommittedRecords uncommitted_;
 };

@@ -56,11 +56,13 @@ class Reconciler {
   ~Reconciler() { CancelTimer(); }
 
   void SetTarget(GroupPartitions partitions, const std::string& reason);
-  // Takes the steps that are possible now. Call this after records were consumed or committed.
+  // Revokes and starts partitions as far as that is possible now. Call this after records were
+  // consumed or committed.
   void Reconcile();
-  // Starts all partitions of the target again, at the committed offsets.
+  // Reads all partitions of the target assignment again, from their committed offsets.
   void Rewind();
-  // Forgets the target and the running steps. Call this when the member loses all partitions.
+  // Forgets the target assignment, and all unfinished starts and revocations. Call this when the
+  // member loses all partitions.
   void Clear();
   void CancelTimer() { executor_.Cancel(revoke_timer_); }
 

@@ -9,7 +9,8 @@ namespace conclave::controller {
 
 namespace {
 
-// Returns an empty history, which every controller continues, if no broker has sent the request.
+// Returns which metadata the broker that sent the request has applied. If the sender is not a
+// broker, the result is empty, and every controller accepts it.
 v1::BrokerHistory HistoryOf(const RequestContext& context) {
   v1::BrokerHistory history;
   if (!history.ParseFromString(context.broker_history)) history.Clear();

@@ -22,10 +22,12 @@ class MethodRegistrar {
   enum class Callers {
     // The caller must not expect another cluster at this address.
     kSameCluster,
-    // A broker must not know that a recovery has replaced this quorum. Its history of the metadata
+    // The controller refuses a broker that reports that a recovery has replaced this quorum. Its
+    // history of the metadata
     // may differ otherwise, so that operators can still examine the quorum through it.
     kSameQuorum,
-    // This controller must be active, and must continue a broker's history of the metadata.
+    // This controller must be active, and its log must contain the metadata that a calling broker
+    // has applied.
     kSameHistory,
   };
 
