@@ -4,7 +4,7 @@ usage: bazel ... --build_event_json_file=EVENTS 2>&1 | progress.py EVENTS
 
 Bazel's own total grows while it runs, and most of its actions take no time. This program counts C++
 targets and tests instead, which the build events announce before the work starts. It divides the
-typical cost of the unfinished ones by the speed that it has recently measured.
+typical cost of the unfinished ones by the speed that it has measured.
 """
 
 import json
@@ -15,11 +15,14 @@ import sys
 import time
 
 # The average costs, in seconds of one core. They come from cold runs on two cores: 12 minutes for
-# the 160 targets of the programs, and 14 minutes for running all tests.
+# the 160 targets of the programs, and 17 minutes for running all tests.
 BUILD_COST = 9
-TEST_COSTS = {"SMALL": 2, "MEDIUM": 12, "LARGE": 60, "ENORMOUS": 60}
-# The first targets finish late, so the number of cores counts like a measurement of this length.
-ASSUMED_SECONDS = 120
+TEST_COSTS = {"SMALL": 3, "MEDIUM": 15, "LARGE": 75, "ENORMOUS": 75}
+# Targets finish in bursts, minutes apart. To keep the estimate steady, the typical speed has the
+# weight of a measurement of this length.
+ASSUMED_SECONDS = 600
+# Cached targets finish within this time, so the measurement begins after it.
+CACHED_SECONDS = 45
 # The estimate assumes no gain from further cores, because targets also wait for each other.
 MAX_CORES = 12
 REPORT_SECONDS = 15
@@ -71,13 +74,13 @@ class Estimator:
 
     def __init__(self, cores):
         self._cores = min(cores, MAX_CORES)
-        self._samples = []
+        self._first_sample = None
 
     def seconds_left(self, now, remaining):
-        self._samples.append((now, remaining))
-        # Only the later half of the run counts, because cached targets mostly finish early.
-        middle = (self._samples[0][0] + now) / 2
-        then, before = next(sample for sample in self._samples if sample[0] >= middle)
+        """`now` is the number of seconds since Bazel started."""
+        if now <= CACHED_SECONDS or not self._first_sample:
+            self._first_sample = (now, remaining)
+        then, before = self._first_sample
         finished = max(before - remaining, 0) + self._cores * ASSUMED_SECONDS
         return remaining * (now - then + ASSUMED_SECONDS) / finished
 
@@ -105,7 +108,7 @@ def main(events_path):
                 reported = now
                 work.read(events.read())
                 if work.remaining():
-                    print(describe(work, now - start, estimator.seconds_left(now, work.remaining())))
+                    print(describe(work, now - start, estimator.seconds_left(now - start, work.remaining())))
             sys.stdout.flush()
 
 

@@ -51,13 +51,13 @@ class EstimatorTest(unittest.TestCase):
         self.assertEqual(self.estimate(64, 0, lambda now: 1440), 120)
 
     def test_learns_that_a_machine_is_slow(self):
-        self.assertAlmostEqual(self.estimate(2, 1200, lambda now: 5000 - now), 3800, delta=600)
+        self.assertAlmostEqual(self.estimate(2, 3000, lambda now: 5000 - now), 2000, delta=300)
 
     def test_cached_targets_do_not_make_the_rest_look_fast(self):
         self.assertEqual(self.estimate(2, 60, lambda now: 5000 if now < 30 else 720 - 2 * now), 300)
 
-    def test_the_estimate_grows_while_nothing_finishes(self):
-        self.assertGreater(self.estimate(2, 300, lambda now: 600), 300)
+    def test_the_estimate_grows_slowly_while_nothing_finishes(self):
+        self.assertEqual(self.estimate(2, 345, lambda now: 600), 450)
 
 
 if __name__ == "__main__":
