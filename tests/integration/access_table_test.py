@@ -105,8 +105,6 @@ class AccessTableTest(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = cluster = TlsCluster(brokers=1)
         cls.addClassCleanup(cluster.close)
-        # Each method must also pass through the router, which a broker with one shard lacks.
-        cluster.brokers[0].settings["broker.threads"] = 2
         cluster.start()
         cls.channels = {}
         cls.addClassCleanup(lambda: [channel.close() for channel in cls.channels.values()])

@@ -12,6 +12,10 @@ from waiting import wait_until
 # For one command. A slow machine must not fail the test.
 COMMAND_TIMEOUT_S = 120
 
+# The brokers of tests get this value of broker.threads. On a small machine, they would otherwise
+# have one shard and no router, unlike on a real server.
+SHARDS = 4
+
 # Each test program has its own list of local clusters, which is not the user's. It does not use
 # the user's credentials either.
 _STATE = tempfile.TemporaryDirectory(prefix="state.", dir=os.environ.get("TEST_TMPDIR"))
@@ -49,9 +53,11 @@ class Cluster:
     """A local cluster with its own directory and its own loopback host. close() stops the cluster
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
     they have --client-config. With `console=True`, the attribute `console` is the URL of the
-    cluster's web console."""
+    cluster's web console. With `shards=None`, the brokers choose the number of their shards and
+    are not restarted to configure it."""
 
-    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0, console=False):
+    def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0, console=False,
+                 shards=SHARDS):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
@@ -63,6 +69,17 @@ class Cluster:
         self.console = self.description["console"]
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
+        if shards and brokers:
+            self._restart_with_shards(shards)
+
+    def _restart_with_shards(self, shards):
+        """Edits the files of the brokers, because 'cluster start' accepts no settings."""
+        names = [node["name"] for node in self.description["nodes"] if node["role"] == "broker"]
+        self.must("cluster", "kill", *names, "--signal", "TERM", "--dir", self.dir)
+        for name in names:
+            self.configure(name, "broker.id =", f"broker.threads = {shards}\nbroker.id =")
+        self.description["nodes"] = self.json("cluster", "start", "--dir", self.dir,
+                                              *([] if self.console else ["--no-console"]))["nodes"]
 
     def close(self):
         run(CONCLAVE, "cluster", "kill", "--all", "--dir", self.dir)
@@ -128,7 +145,7 @@ class Cluster:
         self.must("cluster", "restart", name, "--dir", self.dir)
 
     def add_broker(self, *options):
-        """Adds a broker, and returns its description."""
+        """Adds a broker with the default number of shards, and returns its description."""
         self.description = self.json("cluster", "add-broker", "--dir", self.dir, *options)
         self.bootstrap = self.description["bootstrap"]
         return self.description["nodes"][-1]

@@ -9,7 +9,6 @@ import test_main
 from conclave_cluster import Cluster, files_of, run
 from waiting import wait_until
 
-BROKERS = ("broker-1", "broker-2", "broker-3")
 PARTITIONS = 12
 VALUES = sorted(str(number) for number in range(300))
 LINES = "".join(f"{value}:{value}\n" for value in VALUES)
@@ -20,11 +19,7 @@ class DirectoriesTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(Cluster(controllers=1, data_dirs=2))
-        for name in BROKERS:
-            cls.cluster.configure(name, "data.dirs", "broker.threads = 4\ndata.dirs")
-        cls.cluster.must("cluster", "stop", "--dir", cls.cluster.dir)
-        cls.cluster.must("cluster", "start", "--dir", cls.cluster.dir)
+        cls.cluster = cls.enterClassContext(Cluster(controllers=1, data_dirs=2, shards=4))
 
     def create(self, topic, replicas=3):
         self.cluster.must("topic", "create", topic, "--partitions", PARTITIONS,

@@ -27,7 +27,8 @@ class ExamplesTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(controllers=1, brokers=1)
+        # These tests keep one shard, to cover a broker without a router.
+        cls.cluster = Cluster(controllers=1, brokers=1, shards=1)
         cls.broker = cls.cluster.node("broker-1")["endpoint"]
 
     @classmethod

@@ -24,7 +24,8 @@ def serves(url):
 class LocalConsoleTest(unittest.TestCase):
 
     def make(self, **options):
-        self.cluster = Cluster(controllers=1, brokers=1, **options)
+        # These tests check the cluster as the first 'cluster start' leaves it.
+        self.cluster = Cluster(controllers=1, brokers=1, shards=None, **options)
         self.addCleanup(self.cluster.close)
         self.url = f"http://{self.cluster.host}:7500"
 

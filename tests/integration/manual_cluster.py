@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import tempfile
 
-from conclave_cluster import BROKER, CONCLAVE, CONTROLLER, CommandFailed, run
+from conclave_cluster import BROKER, CONCLAVE, CONTROLLER, SHARDS, CommandFailed, run
 from loopback import new_addresses
 from waiting import wait_until
 
@@ -32,7 +32,7 @@ class Node:
         self.address = next(cluster.addresses)
         self.settings = {"node.id" if role == "controller" else "broker.id": node_id,
                          "data.dir": self.dir, "http.listener": next(cluster.addresses),
-                         **settings}
+                         **({"broker.threads": SHARDS} if role == "broker" else {}), **settings}
         self.process = None
         self.directory_id = None
         cluster.nodes.append(self)

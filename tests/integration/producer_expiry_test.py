@@ -17,7 +17,7 @@ class ProducerExpiryTest(unittest.TestCase):
         cluster = TlsCluster(brokers=1)
         self.addCleanup(cluster.close)
         broker = cluster.brokers[0]
-        broker.settings.update({"producer.id.expiration.ms": 1000, "broker.threads": 2})
+        broker.settings["producer.id.expiration.ms"] = 1000
         cluster.start()
         cluster.must("topic", "create", "t", "--partitions", 1)
         command = [CONCLAVE, "--bootstrap", broker.address, "--client-config", os.path.join(cluster.admin, "client.toml")]

@@ -14,7 +14,8 @@ class TransactionsCliTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(controllers=1, brokers=1)
+        # These tests keep one shard, to cover a broker without a router.
+        cls.cluster = Cluster(controllers=1, brokers=1, shards=1)
         cls.addClassCleanup(cls.cluster.close)
 
     def setUp(self):

@@ -94,6 +94,8 @@ class Running:
 
 @contextlib.contextmanager
 def started(context, controllers=3, brokers=3, secure=False):
-    with load(context).Cluster(controllers=controllers, brokers=brokers, secure=secure) as cluster:
+    # Benchmarks measure the default number of shards.
+    with load(context).Cluster(controllers=controllers, brokers=brokers, secure=secure,
+                               shards=None) as cluster:
         cluster.wait_until_active(brokers)
         yield Running(context, cluster)
