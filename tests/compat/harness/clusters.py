@@ -6,6 +6,7 @@ first use."""
 
 import itertools
 import json
+import os
 import re
 import subprocess
 
@@ -18,6 +19,8 @@ from wire import Connection
 
 # This setting of Conclave chooses the transaction protocol of clients. For Kafka, it is a feature.
 TRANSACTION_VERSION = "kafka.transaction.version"
+# On a small machine, a broker would have one shard and no router, unlike on a real server.
+_SHARDS = int(os.environ.get("CONCLAVE_COMPAT_SHARDS", 4))
 
 
 class _Cluster:
@@ -67,11 +70,10 @@ class ConclaveCluster(_Cluster):
         nodes = self._create("--host", new_host(), "--brokers", brokers,
                              "--controllers", min(brokers, 3))["nodes"]
         self.brokers = {node["id"]: node["kafka"] for node in nodes if node["role"] == "broker"}
-        if settings:
-            self._run("stop")
-            for broker in self.brokers:
-                self._configure(broker, settings)
-            self._run("start", "--no-console")
+        self._run("stop")
+        for broker in self.brokers:
+            self._configure(broker, {"broker.threads": _SHARDS, **settings})
+        self._run("start", "--no-console")
         self._wait_until_ready()
 
     def _configure(self, broker, settings):

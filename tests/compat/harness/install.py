@@ -28,7 +28,8 @@ PROTOCOL_PACKAGES = ["kio==0.6.5", "confluent-kafka==2.16.1"]
 KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout==2.4.0",
                          "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
                          "zstandard==0.25.0"]
-# Artifacts of the group org.apache.kafka: name, version and classifier.
+# Maven artifacts: name, version and classifier. The group is org.apache.kafka, unless the name has
+# the form GROUP:ARTIFACT.
 KAFKA_JARS = [(name, KAFKA, "") for name in ("kafka_2.13", "kafka-clients", "kafka-tools")]
 # The file connectors and MirrorMaker are not published for 4.4.0, and do not run with its jars.
 CONNECT_JARS = [(name, "4.3.1", "") for name in (
@@ -40,6 +41,11 @@ STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test
 # libraries, up to 4.3.
 NEW_STREAMS_JARS = [("kafka-streams", "4.3.1", ""), ("kafka-clients", "4.3.1", ""),
                     ("kafka-streams", "3.9.2", "test")]
+FLINK_JARS = [("org.apache.flink:flink-connector-kafka", "5.0.0-2.2", ""),
+              *((f"org.apache.flink:flink-{name}", "2.2.0", "")
+                for name in ("clients", "streaming-java", "connector-base"))]
+DEBEZIUM_JARS = [("connect-runtime", KAFKA, ""), ("connect-json", KAFKA, ""),
+                 ("io.debezium:debezium-connector-postgres", "3.7.1.Final", "")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
 
@@ -114,14 +120,17 @@ def kafka_python():
     return directory / f"kafka_python-{KAFKA_PYTHON}", directory / "packages"
 
 
+def _dependency(name, version, classifier):
+    group, _, artifact = name.rpartition(":")
+    return (f"<dependency><groupId>{group or 'org.apache.kafka'}</groupId>"
+            f"<artifactId>{artifact}</artifactId><version>{version}</version>"
+            f"<classifier>{classifier}</classifier></dependency>")
+
+
 def _jars(name, artifacts):
     def fill(directory):
         dependencies = "".join(
-            f"<dependency><groupId>{group}</groupId><artifactId>{artifact}</artifactId>"
-            f"<version>{version}</version><classifier>{classifier}</classifier></dependency>"
-            for group, artifact, version, classifier in [
-                *(("org.apache.kafka", *it) for it in artifacts),
-                ("org.slf4j", "slf4j-simple", "1.7.36", "")])
+            _dependency(*it) for it in [*artifacts, ("org.slf4j:slf4j-simple", "1.7.36", "")])
         (directory / "pom.xml").write_text(
             "<project><modelVersion>4.0.0</modelVersion><groupId>conclave</groupId>"
             "<artifactId>compat</artifactId><version>1</version>"
@@ -152,6 +161,22 @@ def streams_jars():
 def new_streams_jars():
     """Returns a directory with the jars of Kafka Streams 4 and the test of exactly-once."""
     return _jars("streams", NEW_STREAMS_JARS)
+
+
+def flink_jars():
+    """Returns a directory with the jars of Flink and its connector for Kafka."""
+    return _jars("flink", FLINK_JARS)
+
+
+def flink_classes(file):
+    """Returns a directory with the classes of a Java file that uses Flink."""
+    return _cached("flink-job", (FLINK_JARS, file.read_bytes()), lambda it: _run(
+        it, "javac", "-proc:none", "-cp", flink_jars() / "*", "-d", it, file))
+
+
+def debezium_jars():
+    """Returns a directory with the jars of Kafka Connect and Debezium's PostgreSQL connector."""
+    return _jars("debezium", DEBEZIUM_JARS)
 
 
 def _franz_go_source(directory):

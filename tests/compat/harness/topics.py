@@ -28,6 +28,11 @@ def partitions(cluster, topic, broker=1):
     return sorted(described["partitions"], key=lambda it: it["partition_index"])
 
 
+def led_by(cluster, topic, broker):
+    """Returns the numbers of the topic's partitions that the broker leads."""
+    return {it["partition_index"] for it in partitions(cluster, topic) if it["leader_id"] == broker}
+
+
 def create(cluster, topic, count=1, replicas=None, settings=None):
     """`replicas` has the brokers of each partition, the leader first."""
     fields = ({"num_partitions": count, "replication_factor": len(cluster.brokers)} if not replicas

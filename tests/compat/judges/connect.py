@@ -20,7 +20,7 @@ _TIMEOUT_S = 300
 class Worker:
     """A worker of Connect, which runs until the exit stack is closed."""
 
-    def __init__(self, session, cluster, stack):
+    def __init__(self, session, cluster, stack, jars=None, settings=None):
         self.address = unused_address()
         directory = session.new_directory("worker")
         converter = "org.apache.kafka.connect.converters.ByteArrayConverter"
@@ -32,11 +32,12 @@ class Worker:
             "value.converter": converter, "plugin.discovery": "service_load",
             "offset.flush.interval.ms": 1000, "scheduled.rebalance.max.delay.ms": 0,
             **{f"{it}.storage.topic": f"connect-{it}" for it in stores},
-            **{f"{it}.storage.replication.factor": replicas for it in stores}})
+            **{f"{it}.storage.replication.factor": replicas for it in stores},
+            **(settings or {})})
         self._log = directory / "log"
         self.process = stack.enter_context(session.programs.running(
             java("org.apache.kafka.connect.cli.ConnectDistributed", config, log_level="info",
-                 jars=install.connect_jars()), self._log))
+                 jars=jars or install.connect_jars()), self._log))
 
     def request(self, path, body=None):
         """Returns the response of the REST API, or None while the worker is not ready for it."""
