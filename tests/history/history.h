@@ -13,7 +13,7 @@
 #include <vector>
 
 // A history: what the clients of a cluster did, and which answers they received. check.h checks it,
-// text.h reads and writes it. This file contains only values, without I/O.
+// This file contains only values, without I/O.
 namespace conclave::history {
 
 // Nanoseconds on a clock that all recording processes share. The origin does not matter.

@@ -185,12 +185,13 @@ def _franz_go_source(directory):
     return Path(_run(directory, "go", "env", "GOMODCACHE").strip()) / module
 
 
-def franz_go_program(file):
-    """Returns the program that is built from a Go file that uses franz-go."""
+def franz_go_program(*files):
+    """Returns the program that is built from Go files that use franz-go."""
     def fill(directory):
-        _run(_franz_go_source(directory), "go", "build", "-o", directory / file.stem, file)
+        _run(_franz_go_source(directory), "go", "build", "-o", directory / files[0].stem, *files)
 
-    return _cached("franz-go-program", (FRANZ_GO, file.read_bytes()), fill) / file.stem
+    versions = (FRANZ_GO, *(file.read_bytes() for file in files))
+    return _cached("franz-go-program", versions, fill) / files[0].stem
 
 
 def franz_go():
@@ -205,15 +206,17 @@ def franz_go():
     return _cached("kgo", FRANZ_GO, fill)
 
 
-def kafka_go_program(file):
-    """Returns the program that is built from a Go file that uses segmentio/kafka-go."""
+def kafka_go_program(*files):
+    """Returns the program that is built from Go files that use segmentio/kafka-go."""
     def fill(directory):
-        shutil.copyfile(file, directory / file.name)
-        _run(directory, "go", "mod", "init", file.stem)
+        for file in files:
+            shutil.copyfile(file, directory / file.name)
+        _run(directory, "go", "mod", "init", files[0].stem)
         _run(directory, "go", "get", f"github.com/segmentio/kafka-go@{KAFKA_GO}")
         _run(directory, "go", "build")
 
-    return _cached("kafka-go-program", (KAFKA_GO, file.read_bytes()), fill) / file.stem
+    versions = (KAFKA_GO, *(file.read_bytes() for file in files))
+    return _cached("kafka-go-program", versions, fill) / files[0].stem
 
 
 def kafkajs():

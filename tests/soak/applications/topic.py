@@ -1,0 +1,60 @@
+"""A topic of an episode, with its ledger."""
+
+import dataclasses
+import json
+
+from applications.member import Member
+from applications.producer import Ticker
+from checks.ledger import Ledger, Record
+
+
+class Topic:
+    """`settings` are those of the topic. With `keeps_all`, they must not delete any record."""
+
+    def __init__(self, episode, partitions=3, settings=None, keeps_all=True):
+        self.episode, self.partitions, self.name = episode, partitions, episode.new_name("topic")
+        self.ledger = Ledger(self.fail, keeps_all)
+        # The groups that must keep up.
+        self.groups = []
+        self._soak = episode.soak
+        self._soak.repeat("topic", "create", self.name, "--partitions", partitions, "--replicas", 3,
+                          *(f"--config={key}={value}" for key, value in (settings or {}).items()),
+                          done_if="TOPIC_ALREADY_EXISTS")
+        episode.topics.append(self)
+        self._ticker = Ticker(self, episode.libraries(kafka=False)).start()
+
+    def fail(self, kind, text):
+        self.episode.has_failed = True
+        self._soak.journal.fail(kind, f"In {self.name}, {text}")
+
+    def start_group(self, libraries, members=1, lifetime=40, member_class=Member):
+        """Starts a group, with those of the libraries that can share it."""
+        libraries, options = self.episode.draw_group(libraries)
+        self.groups.append(options["group"])
+        for _ in range(members):
+            member_class(self, libraries, lifetime, **options).start()
+
+    def await_groups(self):
+        """Waits until each group has read a record of each partition that is sent after this call."""
+        begin, until = self._soak.journal.now(), self._soak.progress.until
+        until(lambda: self._ticker.last_writes and self._ticker.last_writes[0].time > begin,
+              f"all partitions of {self.name} store a record")
+        writes = self._ticker.last_writes
+        for group in self.groups:
+            for write in writes:
+                until(lambda: self.ledger.position(group, write.partition) > write.offset,
+                      f"{group} reads offset {write.offset} of {self.name}-{write.partition}")
+
+    def finish(self):
+        """Stops the producers, lets the groups catch up, stops them, and returns all records."""
+        applications = [it for it in self.episode.applications if it.topic is self]
+        self.episode.stop([it for it in applications if "output" in it.options and it is not self._ticker])
+        self.await_groups()
+        self.episode.stop(applications)
+        lines = self._soak.repeat("consume", self.name, "--from-beginning", "--exit-at-end", "--format", "json")
+        return [Record(*map(json.loads(line).get, Record._fields)) for line in lines.splitlines()]
+
+    def save_writes(self, directory):
+        with open(directory / f"{self.name}.writes.jsonl", "w", encoding="utf-8") as file:
+            for write in list(self.ledger.writes.values()):
+                print(json.dumps(dataclasses.asdict(write), default=str), file=file)

@@ -1,0 +1,129 @@
+"""Tests that each check of the soak fails for its fault, and only for it."""
+
+import io
+import os
+import sys
+import types
+import unittest
+
+ROOT = os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORKSPACE"])
+sys.path.insert(0, os.path.join(ROOT, "tests/integration"))
+import test_main  # noqa: E402
+from checks.errors import ErrorJudge  # noqa: E402
+from checks.growth import Growth  # noqa: E402
+from checks.health import HealthProbe  # noqa: E402
+from checks.ledger import Ledger, Outcome, Record, Write  # noqa: E402
+from checks.progress import LIMIT_S, Progress  # noqa: E402
+from journal import Journal  # noqa: E402
+from machines.system import CommandFailed  # noqa: E402
+
+
+def log(names):
+    """Returns one record for each letter. A dash is an offset without a record."""
+    return [Record(0, offset, name, name) for offset, name in enumerate(names) if name != "-"]
+
+
+def violations(final, reads=(), outcome=Outcome.ACKNOWLEDGED, **fields):
+    """Returns the kinds of violations after a producer has sent a, b and c."""
+    kinds = []
+    ledger = Ledger(lambda kind, _: kinds.append(kind))
+    for name in "abc":
+        ledger.add_write(Write("producer", 0, name, outcome=outcome, **fields), name)
+    for names in reads:
+        ledger.add_reads("consumer", "group", log(names))
+    ledger.check(log(final))
+    return kinds
+
+
+class LedgerTest(unittest.TestCase):
+    def test_gaps_and_repeated_reads_are_allowed(self):
+        self.assertEqual(violations("a-bc", ["a-b", "a-bc"]), [])
+
+    def test_an_acknowledged_record_must_stay(self):
+        self.assertEqual(violations("ac"), ["lost record"])
+
+    def test_a_record_with_an_unknown_outcome_must_stay_once_it_was_read(self):
+        self.assertEqual(violations("a", outcome=Outcome.UNKNOWN), [])
+        self.assertEqual(violations("a", ["ab"], Outcome.UNKNOWN), ["lost record"])
+        self.assertEqual(violations("ac", ["ab"], Outcome.UNKNOWN), ["lost record"])
+
+    def test_a_transaction_with_an_unknown_outcome_is_atomic(self):
+        for final, expected in (("", []), ("abc", []), ("ab", ["lost record"])):
+            self.assertEqual(violations(final, outcome=Outcome.UNKNOWN, transaction="t"), expected)
+
+    def test_only_a_producer_without_idempotence_may_double_a_record(self):
+        self.assertEqual(violations("abbc"), ["doubled record"])
+        self.assertEqual(violations("abbc", idempotent=False), [])
+
+    def test_the_log_and_the_groups_keep_the_order(self):
+        self.assertEqual(violations("acb"), ["reordered record"])
+        self.assertEqual(violations("abc", ["a-c", "-b"]), ["reordered record"])
+
+    def test_a_group_skips_nothing(self):
+        self.assertEqual(violations("abc", ["a-c"]), ["skipped record"])
+
+    def test_nobody_reads_an_aborted_record(self):
+        self.assertEqual(violations("", outcome=Outcome.UNCOMMITTED), [])
+        self.assertEqual(violations("a", outcome=Outcome.UNCOMMITTED), ["aborted record"])
+
+    def test_nobody_reads_a_record_that_was_not_sent(self):
+        self.assertEqual(violations("abcd"), ["invented record"])
+
+    def test_a_record_has_its_acknowledged_offset(self):
+        self.assertEqual(violations("abc", offset=0), ["wrong offset"])
+
+
+class TimedChecksTest(unittest.TestCase):
+    def setUp(self):
+        self.time = 0
+        self.journal = Journal(io.StringIO(), lambda: self.time)
+
+    def take_failures(self):
+        failures, self.journal.failures = self.journal.failures, []
+        return [kind for _, kind, _ in failures]
+
+    def test_the_limit_for_progress_begins_after_the_last_fault(self):
+        progress = Progress(self.journal)
+        with progress.expect("a client returns"):
+            with progress.hindered():
+                self.time += 1000
+                progress.check()
+            self.time += LIMIT_S
+            progress.check()
+            self.assertEqual(self.take_failures(), [])
+            self.time += 1
+            progress.check()
+            self.assertEqual(self.take_failures(), ["no progress"])
+
+    def test_a_round_explains_only_some_errors_of_the_calls_that_it_overlaps(self):
+        with self.journal.period(self.journal.rounds, "round", "Round 1 begins."):
+            self.time = 10
+        for op, begin, error, fails in (("send", 9, "timed out", False), ("send", 11, "timed out", True),
+                                        ("send", 9, "OutOfOrderSequenceException", True),
+                                        ("commit_offsets", 11, "REBALANCE_IN_PROGRESS", False)):
+            ErrorJudge(self.journal).judge("client", op, begin, error)
+            self.assertEqual(self.take_failures(), ["unexplained error"] * fails, error)
+
+    def test_steady_growth_is_a_leak_but_peaks_and_a_full_cache_are_not(self):
+        for memory, fails in ((lambda time: time / 60, True), (lambda time: min(time, 600), False),
+                              (lambda time: time * (time % 100), False)):
+            growth = Growth(self.journal)
+            for self.time in range(0, 1800, 2):
+                growth.add("broker-1", 7, {"memory": memory(self.time), "files": 50, "threads": 40})
+            growth.check()
+            self.assertEqual(self.take_failures(), ["growth"] * fails)
+
+    def test_a_cluster_whose_clients_keep_failing_must_not_be_healthy(self):
+        def fail(*_, **__):
+            raise CommandFailed("timed out")
+
+        for healthy in (False, True):
+            cluster = types.SimpleNamespace(health=lambda: {"healthy": healthy}, command=fail)
+            probe = HealthProbe(types.SimpleNamespace(cluster=cluster, journal=self.journal, repeat=lambda *_, **__: ""))
+            for self.time in range(0, 60, 10):
+                probe.check()
+            self.assertEqual(self.take_failures(), ["wrong health"] * healthy)
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)

@@ -1,0 +1,63 @@
+"""The client libraries of the soak, and what each of them can do."""
+
+import dataclasses
+import shutil
+import sys
+from pathlib import Path
+from typing import Callable
+
+import install
+from machines.system import run
+from programs import java
+
+_ROOT = Path(__file__).resolve().parents[3]
+_DRIVERS = _ROOT / "tests/soak/drivers"
+
+
+@dataclasses.dataclass(frozen=True)
+class Library:
+    name: str
+    # Installs the library, and returns the command of its driver. It gets a directory for programs.
+    install: Callable[[Path], list]
+    # Members can share a group if they have one of these in common. "consumer" is KIP-848; the others
+    # are assignors of the classic protocol.
+    group_kinds: tuple
+    kafka: bool = True
+    # Whether its producers are idempotent and have transactions.
+    exactly_once: bool = True
+    skips_aborted_records: bool = True
+
+
+def _python(packages, driver):
+    return ["env", f"PYTHONPATH={packages}", sys.executable, "-B", _DRIVERS / driver]
+
+
+def _conclave_python(directory):
+    # pip writes into the source directory.
+    for folder in ("client/python", "proto"):
+        shutil.copytree(_ROOT / folder, directory / "source" / folder)
+    run(sys.executable, "-m", "pip", "install", "--no-build-isolation", "--no-deps", "--no-index",
+        "--target", directory / "python", directory / "source/client/python")
+    return _python(directory / "python", "conclave_python.py")
+
+
+def _go(build, driver):
+    return lambda _: [build(_DRIVERS / driver, _DRIVERS / "serving.go")]
+
+
+LIBRARIES = {library.name: library for library in (
+    Library("conclave-cpp", lambda it: [it / "conclave_cpp"], ("consumer",), kafka=False),
+    Library("conclave-python", _conclave_python, ("consumer",), kafka=False),
+    Library("librdkafka", lambda _: _python(install.protocol_packages(), "librdkafka.py"),
+            ("consumer", "range")),
+    Library("java", lambda _: java(_DRIVERS / "Driver.java", log_level="info"), ("consumer", "range")),
+    Library("franz-go", _go(install.franz_go_program, "franz_go.go"), ("consumer", "range")),
+    # KafkaJS calls its idempotent producer experimental.
+    Library("kafkajs", lambda _: ["env", f"NODE_PATH={install.kafkajs()}", "node", _DRIVERS / "kafkajs.js"],
+            ("RoundRobinAssigner",), exactly_once=False),
+    # kafka-go ignores the list of aborted transactions in a fetch response.
+    Library("kafka-go", _go(install.kafka_go_program, "kafka_go.go"), ("range",), exactly_once=False,
+            skips_aborted_records=False),
+)}
+# These need neither Java, Go nor Node.js.
+QUICK_LIBRARIES = ["conclave-cpp", "conclave-python", "librdkafka"]

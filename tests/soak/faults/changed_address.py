@@ -1,0 +1,10 @@
+"""Restarts nodes at other IP addresses, as Kubernetes does. Each gets the old address of another one."""
+
+
+def inject(fault):
+    nodes = fault.take_up_to(2, fault.random.choice(["broker", "broker", "controller"]))
+    with fault.active(f"The address changes for {' and '.join(map(str, nodes))}."):
+        for node in nodes:
+            node.kill()
+            node.host.change_address()
+            node.start()

@@ -1,0 +1,10 @@
+"""Makes all writes to one disk wait."""
+
+
+def inject(fault):
+    node = fault.take()
+    disk = fault.random.choice(node.disks)
+    with fault.active(f"{disk.path.name} of {node} hangs."):
+        disk.freeze()
+        fault.hold()
+        disk.thaw()

@@ -1,0 +1,12 @@
+"""Kills a node, and starts it again at once or later."""
+
+WEIGHT = 3
+
+
+def inject(fault):
+    node = fault.take()
+    with fault.active(f"{node} is killed."):
+        node.kill()
+        if fault.random.random() < 0.7:
+            fault.hold()
+        node.start()

@@ -1,0 +1,11 @@
+"""Pauses the process of a node."""
+
+import signal
+
+
+def inject(fault):
+    node = fault.take()
+    with fault.active(f"{node} is paused."):
+        node.send_signal(signal.SIGSTOP)
+        fault.hold()
+        node.send_signal(signal.SIGCONT)

@@ -1,0 +1,92 @@
+"""Injects rounds of overlapping faults, and waits after each for the cluster and the clients."""
+
+import contextlib
+import itertools
+import random
+import shutil
+import time
+
+from checks.growth import MINIMUM_LIFETIME_S
+from checks.progress import Stalled
+from fault import Fault
+
+# Health shows this problem for a minute after its end. Only the last round waits for that.
+_PAST_PROBLEM = "broker_disk"
+
+
+class Rounds:
+    """`modules` are the files of faults/, by name. Each kind occurs before any is repeated, except
+    that a module with a WEIGHT occurs that many times."""
+
+    def __init__(self, soak, modules):
+        self._soak, self._journal, self._modules = soak, soak.journal, modules
+        self._random = random.Random(f"{soak.seed}/rounds")
+        self._numbers = itertools.count(1)
+        self._deck = []
+        self._problems = None
+
+    def run(self):
+        cluster = self._soak.cluster
+        self._rest()
+        if cluster.programs != self._soak.programs:
+            self._run_round(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
+        # Only a process that lives for long can show a leak.
+        spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds > MINIMUM_LIFETIME_S else []
+        while self._journal.now() < self._soak.seconds - 30:
+            self._run_round(self._draw(self._random.randint(2, 4)), spared)
+        self._run_round(self._modules.keys() & {"power_loss"}, [], is_final=True)
+
+    def _draw(self, count):
+        if len(set(self._deck)) < count:
+            more = [kind for kind, it in self._modules.items() for _ in range(getattr(it, "WEIGHT", 1))]
+            self._deck += self._random.sample(more, len(more))
+        kinds = list(dict.fromkeys(self._deck))[:count]
+        for kind in kinds:
+            self._deck.remove(kind)
+        return kinds
+
+    def _run_round(self, kinds, spared, is_final=False):
+        number = next(self._numbers)
+        with self._journal.period(self._journal.rounds, "round", f"Round {number} begins."):
+            faults = [Fault(self._soak, kind, number, spared, is_final) for kind in kinds]
+            for thread in [self._soak.spawn(it.run, self._modules[it.kind]) for it in faults]:
+                thread.join()
+            self._deck[:0] = [it.kind for it in faults if not it.has_run]
+            repaired = self._journal.now()
+            self._await_recovery(is_final)
+        self._journal.note(f"Everything works {self._journal.now() - repaired:.0f} s after the last fault.", show=True)
+        self._rest()
+
+    def _await_recovery(self, is_final):
+        for node in self._soak.cluster.nodes():
+            if not node.is_running():  # The journal has its crash.
+                node.start()
+        with contextlib.suppress(Stalled):
+            self._soak.progress.until(lambda: self._is_healthy(is_final), "the cluster is healthy", interval=1)
+        # The second pass covers the first work that each client begins in the healthy cluster.
+        for _ in range(2):
+            moment = self._journal.now()
+            for seconds in itertools.count(1):
+                time.sleep(1)
+                if not (waits := self._soak.progress.waits_from_before(moment)):
+                    break
+                if seconds % 20 == 0:
+                    self._journal.note(f"The soak waits until {', and '.join(waits[:4])}.", show=True)
+
+    def _is_healthy(self, is_final):
+        report = self._soak.cluster.health()
+        problems = ["no controller answers"] if report is None else [
+            f"{it['problem']}: {it['what']}" for it in report["findings"]
+            if not it["warning"] and (is_final or it["problem"] != _PAST_PROBLEM)]
+        if problems != self._problems:
+            self._problems = problems
+            self._journal.note(f"Health reports {problems}.")
+        # These are records that a follower has truncated. The ledgers show whether one was acknowledged.
+        for folder in self._soak.directory.glob("broker-*/disk*/set-aside/*"):
+            shutil.move(folder, folder.parents[2] / f"set-aside.{self._journal.now():.0f}.{folder.name}")
+            self._journal.count("logs with records that were set aside")
+        return not problems
+
+    def _rest(self):
+        """No fault explains an error during this time."""
+        time.sleep(self._random.uniform(5, 15))

@@ -1,0 +1,134 @@
+"""Runs the cluster, the workloads, the faults and the checks of one soak."""
+
+import itertools
+import json
+import random
+import threading
+import traceback
+
+from applications.episode import Episode
+from checks.errors import ErrorJudge
+from checks.growth import Growth
+from checks.health import HealthProbe
+from checks.progress import Progress, Stalled
+from clients.driver import Driver
+from clients.libraries import LIBRARIES
+from machines.cluster import Cluster
+from machines.system import CommandFailed
+from rounds import Rounds
+
+_EPISODES_AT_ONCE = 3
+
+
+class Soak:
+    """`options` are those of main.py. `commands` has the command of each library's driver."""
+
+    def __init__(self, options, commands, journal):
+        self.seed, self.seconds, self.directory = options.seed, options.minutes * 60, options.dir
+        self.journal, self.programs = journal, options.dir / "programs"
+        self.progress, self.errors, self.growth = Progress(journal), ErrorJudge(journal), Growth(journal)
+        self.cluster = Cluster(options.dir, options.upgrade_from or self.programs,
+                               self.programs / "libclock_shift.so", journal)
+        self.libraries = [LIBRARIES[name] for name in commands]
+        self.drivers = {name: Driver(name, it, options.dir, journal) for name, it in commands.items()}
+        # It is set after the last round. The workloads then finish, and check their records.
+        self.ending = threading.Event()
+        self._options = options
+        self._unfinished_episodes = set()
+
+    def run(self):
+        """Returns at the end, or at the first failure."""
+        work = self.spawn(self._work)
+        while work.is_alive() and (self._options.keep_going or not self.journal.failures):
+            work.join(2)
+            self.progress.check()
+            for node in self.cluster.nodes():
+                if usage := node.usage():
+                    self.growth.add(node.name, *usage)
+        self.growth.check()
+
+    def save_evidence(self):
+        for episode in self._unfinished_episodes.copy():
+            for topic in episode.topics:
+                topic.save_writes(self.directory)
+        with open(self.directory / "state.txt", "w", encoding="utf-8") as file:
+            for command in ("cluster health", "quorum status", "broker list", "topic describe", "balance status",
+                            "group describe --all", "transaction list --all"):
+                try:
+                    output = self.cluster.command(*command.split(), timeout=5)
+                except CommandFailed as failure:
+                    output = f"{failure.output}\n{failure}\n"
+                print(f"$ conclave {command}\n{output}", file=file)
+
+    def spawn(self, function, *arguments):
+        """Starts a thread. An exception in it fails the soak."""
+        def run():
+            try:
+                function(*arguments)
+            except Stalled:
+                pass  # The journal has the failure.
+            except Exception:
+                self.journal.fail("error of the soak", traceback.format_exc())
+
+        thread = threading.Thread(target=run, daemon=True)
+        thread.start()
+        return thread
+
+    def repeat(self, *arguments, stdin="", done_if=None):
+        """Repeats a command until it succeeds, and returns its output. An error with the text
+        `done_if` shows that an earlier attempt has succeeded."""
+        command = " ".join(map(str, arguments[:3]))
+
+        def attempt():
+            begin = self.journal.now()
+            try:
+                return [self.cluster.command(*arguments, stdin=stdin)]
+            except CommandFailed as failure:
+                self.errors.judge("The operator", command, begin, str(failure))
+                return [""] if done_if and done_if in str(failure) else None
+
+        return self.progress.until(attempt, f"'conclave {command}' succeeds", interval=1)[0]
+
+    def ask(self, *arguments):
+        return json.loads(self.repeat(*arguments, "--output", "json"))
+
+    def await_active(self, brokers):
+        self.progress.until(
+            lambda: {it.id for it in brokers} <= {
+                it["id"] for it in self.ask("broker", "list")["brokers"] if it["state"] == "active"},
+            "the new brokers are active", interval=1)
+
+    def _work(self):
+        with self.journal.period(self.journal.rounds, "start", "The cluster starts."):
+            self.cluster.start()
+            self.await_active(self.cluster.brokers)
+        lasting = [it for it, module in self._options.workloads.items() if hasattr(module, "RUNS_ALL_THE_TIME")]
+        others = [it for it in self._options.workloads if it not in lasting]
+        random.Random(self.seed).shuffle(others)
+        episodes = enumerate(itertools.cycle(others), 1)
+        threads = [self.spawn(self._probe_health), *(self.spawn(self._run_episode, it, 0) for it in lasting),
+                   *(self.spawn(self._run_episodes, episodes) for _ in range(_EPISODES_AT_ONCE))]
+        Rounds(self, self._options.faults).run()
+        self.journal.note("The workloads finish, and check their records.", show=True)
+        self.ending.set()
+        for thread in threads:
+            thread.join()
+
+    def _probe_health(self):
+        probe = HealthProbe(self)
+        while not self.ending.wait(3):
+            probe.check()
+
+    def _run_episodes(self, episodes):
+        for number, workload in episodes:
+            if self.ending.is_set():
+                return
+            self.spawn(self._run_episode, workload, number).join()
+
+    def _run_episode(self, workload, number):
+        episode = Episode(self, f"{workload.replace('_', '-')}{number or ''}")
+        self._unfinished_episodes.add(episode)
+        episode.run(self._options.workloads[workload])
+        if not episode.has_failed:
+            self._unfinished_episodes.remove(episode)
+            self.journal.count(f"episodes of the workload '{workload}'")

@@ -1,0 +1,60 @@
+"""Producers replace and delete keys, also in transactions, while the brokers compact the topic."""
+
+from applications.producer import Producer
+from applications.topic import Topic
+from applications.transactor import Transactor
+from checks.ledger import Outcome, name_of
+
+_SETTINGS = {"cleanup.policy": "compact", "segment.bytes": "8KiB", "min.cleanable.dirty.ratio": 0.01,
+             "delete.retention.ms": "15s"}
+
+
+class _Keys:
+    """Draws the records of one producer. No other producer has its keys, and a deleted key is never
+    used again."""
+
+    def __init__(self):
+        self._keys = list(range(12))
+
+    def __call__(self, producer):
+        drawn = []
+        for index in producer.random.sample(range(len(self._keys)), producer.random.randint(1, 6)):
+            key, deletes = self._keys[index], producer.random.random() < 0.05
+            drawn.append((key % producer.topic.partitions, f"{producer.name}/key{key}", None if deletes else 200))
+            if deletes:
+                self._keys[index] = max(self._keys) + 1
+        return drawn
+
+
+def _check_latest_values(topic, final):
+    """The last acknowledged record of a key wins, or a record with an unknown outcome."""
+    acknowledged, unknown = {}, {}
+    for write in topic.ledger.writes.values():
+        value = None if write.is_tombstone else write.name
+        if write.outcome is Outcome.ACKNOWLEDGED:
+            acknowledged[write.key] = value
+        elif write.outcome is Outcome.UNKNOWN:
+            unknown.setdefault(write.key, []).append(value)
+    latest = {record.key: record.value and name_of(record.key, record.value) for record in final}
+    for key, value in acknowledged.items():
+        if latest.get(key) not in (value, *unknown.get(key, ())):
+            topic.fail("lost record", f"the key {key} has {latest.get(key) or 'no value'} instead of "
+                                      f"{value or 'no value'}.")
+            return
+
+
+def run(episode):
+    topic = Topic(episode, partitions=2, settings=_SETTINGS, keeps_all=False)
+    writers, readers = episode.libraries(exactly_once=True), episode.libraries()
+    Producer(topic, writers, lifetime=5, draw=_Keys(), rest=0.3).start()
+    if episode.random.random() < 0.5:
+        Transactor(topic, writers, draw=_Keys()).start()
+        readers = episode.libraries(skips_aborted_records=True)
+    topic.start_group(readers)
+    episode.work(40)
+    for library in episode.random.sample(readers, 3):
+        topic.start_group([library])
+    final = topic.finish()
+    topic.ledger.check(final, may_be_deleted=lambda write: True)
+    _check_latest_values(topic, final)
+    episode.soak.journal.count("records that compaction has removed", topic.ledger.count_removed(final))
