@@ -13,7 +13,6 @@ namespace conclave::broker {
 
 namespace {
 
-constexpr int32_t kDefaultPartitionBytes = 1 << 20;
 constexpr size_t kMaxAbortedPerRead = 1'000;
 
 absl::Status CheckRange(const Replica& replica, Offset position) {

@@ -14,7 +14,8 @@ int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts) {
 }
 
 void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_t& turn,
-                const std::function<int64_t(int)>& asked_offset) {
+                const std::function<int64_t(int)>& asked_offset,
+                const std::function<int32_t(int)>& asked_bytes) {
   const size_t limit = FetchLimit(max_bytes, kDefaultFetchBytes);
   const size_t count = response.payloads.size();
   const size_t first = turn;
@@ -28,7 +29,11 @@ void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_
     // A client may get the same empty batch in every response. It must not displace a large batch.
     if (bytes == kBatchHeaderBytes) continue;
     for (const v1::Record& record : result.records()) bytes += record.ByteSizeLong();
-    if (kept == 0 || bytes == 0 || kept + bytes <= limit || result.has_error()) {
+    if (bytes == 0) continue;
+    const size_t own_limit =
+        asked_bytes ? FetchLimit(asked_bytes(static_cast<int>(index)), kDefaultPartitionBytes)
+                    : limit;
+    if (kept == 0 || (kept + bytes <= limit && bytes <= own_limit) || result.has_error()) {
       kept += bytes;
       continue;
     }

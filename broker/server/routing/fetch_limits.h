@@ -17,9 +17,11 @@ int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts);
 // batch, but only the first batch of a response may exceed the limit (KIP-74). The partition at
 // index `turn` is served first. Afterwards, `turn` is the first partition that lost its records, so
 // that no partition starves. `asked_offset` returns the requested offset for the result with a
-// given index.
+// given index. If `asked_bytes` is set, it returns the partition's own `max_bytes`, and only the
+// first batch may exceed that, too.
 void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_t& turn,
-                const std::function<int64_t(int)>& asked_offset);
+                const std::function<int64_t(int)>& asked_offset,
+                const std::function<int32_t(int)>& asked_bytes = nullptr);
 
 }  // namespace conclave::broker
 

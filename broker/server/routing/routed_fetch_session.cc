@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "broker/server/routing/fetch_limits.h"
 #include "broker/server/routing/request_items.h"
 #include "common/base/error/error.h"
 
@@ -12,13 +11,12 @@ void RoutedFetchSession::OnMessage(v1::FetchSessionRequest request) {
   if (has_ended_) return;
   // The routes would keep unknown fields, which the size of a session does not count.
   request.DiscardUnknownFields();
-  is_incremental_ = request.incremental();
-  if (unanswered_ > 0 || (!std::exchange(has_begun_, true) && is_incremental_)) {
+  if (unanswered_ > 0 || (!std::exchange(has_begun_, true) && request.incremental())) {
     return End(MakeError(v1::INVALID_REQUEST,
                          "the first request of a fetch session must not be incremental, and each "
                          "further request must wait for the previous response"));
   }
-  if (!is_incremental_) mode_ = FetchMode::Of(request.fetch());
+  if (!request.incremental()) mode_ = FetchMode::Of(request.fetch());
   mode_.CopyTo(*request.mutable_fetch());
   max_bytes_ = request.fetch().max_bytes();
   auto requests = routes_.Split(std::move(request), finder_);
@@ -49,10 +47,7 @@ void RoutedFetchSession::OnResponse(fetch_methods::FetchResponse response) {
 
 void RoutedFetchSession::Respond() {
   fetch_methods::FetchResponse response = std::exchange(response_, {});
-  routes_.Finish(response, !is_incremental_);
-  if (!is_incremental_) turn_ = 0;
-  DropExcess(response, max_bytes_, turn_,
-             [&](int index) { return routes_.OffsetOf(response.message.partitions(index)); });
+  routes_.Finish(response, max_bytes_);
   stream_->Send(response);
   if (is_half_closed_) return End(absl::OkStatus());
   // A client that does not read its responses gets no further ones.

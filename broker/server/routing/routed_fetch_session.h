@@ -40,10 +40,8 @@ class RoutedFetchSession
   FetchMode mode_;
   // These describe the request in progress.
   size_t unanswered_ = 0;
-  bool is_incremental_ = false;
   int32_t max_bytes_ = 0;
   fetch_methods::FetchResponse response_;
-  size_t turn_ = 0;
   bool is_half_closed_ = false;
 };
 

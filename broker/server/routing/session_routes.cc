@@ -1,5 +1,6 @@
 #include "broker/server/routing/session_routes.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -39,7 +40,7 @@ absl::StatusOr<SessionRoutes::Parts> SessionRoutes::Split(v1::FetchSessionReques
     Add(route, parts);
   }
   for (v1::FetchPartition& asked : ItemsOf(*request.mutable_fetch())) {
-    const auto [entry, is_new] = routes_.try_emplace(KeyOf(asked), Route{.place = routes_.size()});
+    const auto [entry, is_new] = routes_.try_emplace(KeyOf(asked), Route{.place = next_place_++});
     if (std::ssize(routes_) > kMostPartitionsPerRequest) {
       return MakeError(v1::INVALID_REQUEST, absl::StrCat("a fetch session can have at most ",
                                                          kMostPartitionsPerRequest, " partitions"));
@@ -56,16 +57,27 @@ absl::StatusOr<SessionRoutes::Parts> SessionRoutes::Split(v1::FetchSessionReques
   return parts;
 }
 
-void SessionRoutes::Finish(fetch_methods::FetchResponse& response, bool has_all) {
-  std::vector<int> order(has_all ? routes_.size() : 0);
-  for (int i = 0; i < response.message.partitions_size(); ++i) {
-    const v1::FetchPartitionResult& result = response.message.partitions(i);
-    if (result.has_error()) failed_.insert(KeyOf(result));
-    if (has_all) order[routes_.at(KeyOf(result)).place] = i;
-  }
-  if (!has_all) return;
+void SessionRoutes::Finish(fetch_methods::FetchResponse& response, int32_t max_bytes) {
   fetch_methods::FetchResponse unsorted = TakeItems(response);
-  for (const int index : order) MoveItem(unsorted, index, response);
+  // Each route with the index of its result in `unsorted`.
+  std::vector<std::pair<Route*, int>> order;
+  for (int i = 0; i < unsorted.message.partitions_size(); ++i) {
+    const v1::FetchPartitionResult& result = unsorted.message.partitions(i);
+    if (result.has_error()) failed_.insert(KeyOf(result));
+    order.emplace_back(&routes_.at(KeyOf(result)), i);
+  }
+  std::ranges::sort(order, {}, [](const auto& entry) { return entry.first->place; });
+  for (const auto& [route, index] : order) MoveItem(unsorted, index, response);
+  const auto route_at = [&](int index) { return order[static_cast<size_t>(index)].first; };
+  size_t turn = 0;
+  DropExcess(
+      response, max_bytes, turn, [&](int index) { return route_at(index)->asked.offset(); },
+      [&](int index) { return route_at(index)->asked.max_bytes(); });
+  for (int i = 0; i < response.message.partitions_size(); ++i) {
+    const bool has_records = !response.payloads[static_cast<size_t>(i)].empty() ||
+                             !response.message.partitions(i).records().empty();
+    if (has_records) route_at(i)->place = next_place_++;
+  }
 }
 
 }  // namespace conclave::broker

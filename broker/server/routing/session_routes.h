@@ -25,14 +25,10 @@ class SessionRoutes {
   // had none before. Returns INVALID_REQUEST if the session gets too large.
   absl::StatusOr<Parts> Split(v1::FetchSessionRequest request, const ShardFinder& finder);
 
-  // Records which partitions have an error in a joined response. `has_all` means that the response
-  // has all partitions; this function then sorts them into the order of the request.
-  void Finish(fetch_methods::FetchResponse& response, bool has_all);
-
-  // Returns the offset that the client has asked for.
-  int64_t OffsetOf(const v1::FetchPartitionResult& result) const {
-    return routes_.at(KeyOf(result)).asked.offset();
-  }
+  // Sorts a joined response, removes the records that exceed its limits, and notes which partitions
+  // have an error. The order begins as that of the first request. A partition that gets records
+  // moves to the end, so that the partitions take turns (KIP-227).
+  void Finish(fetch_methods::FetchResponse& response, int32_t max_bytes);
 
  private:
   // The topic's name, its id, and the partition.
@@ -40,7 +36,7 @@ class SessionRoutes {
   struct Route {
     v1::FetchPartition asked = {};
     int shard = 0;
-    // The position of the partition in the session.
+    // Partitions with lower numbers are served first.
     size_t place = 0;
   };
 
@@ -52,6 +48,7 @@ class SessionRoutes {
   void Add(const Route& route, Parts& parts);
 
   std::map<Key, Route> routes_;
+  size_t next_place_ = 0;
   std::set<Key> failed_;
   // The number of partitions of each shard.
   std::map<int, size_t> counts_;

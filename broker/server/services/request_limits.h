@@ -24,6 +24,9 @@ inline constexpr int32_t kMostFetchBytes = 32 << 20;
 // The size of a fetch response if the request has no `max_bytes`.
 inline constexpr int32_t kDefaultFetchBytes = 4 << 20;
 
+// The size of one partition's records in a fetch response if the partition has no `max_bytes`.
+inline constexpr int32_t kDefaultPartitionBytes = 1 << 20;
+
 // Returns the limit in bytes for a field `max_bytes` of a fetch request.
 inline size_t FetchLimit(int32_t asked, int32_t by_default) {
   return static_cast<size_t>(asked <= 0 ? by_default : std::min(asked, kMostFetchBytes));
