@@ -183,7 +183,7 @@ void BrokerNode::AddMethods(MethodTable& table) {
 
 absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
     const v1::GetMetadataRequest& request, const RequestContext& caller) {
-  if (image().position().index == LogIndex()) {
+  if (!has_caught_up_) {
     return MakeError(v1::NOT_READY, "this broker has not received the metadata yet; " +
                                         (fenced_reason_.empty() ? "try again" : fenced_reason_));
   }
@@ -386,8 +386,7 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
     return Fail(supported);
   shards_.StoreMetadata(metadata_.voters());
   addresses_.Update(image());
-  gate_->policy().Publish(image().security());
-  if (image().position().index != LogIndex()) gate_->policy().SetOutdated(absl::OkStatus());
+  if (has_caught_up_) gate_->policy().Publish(image().security());
   shards_.OnMetadata(delta);
   RenewLease();
   UpdateBrokerEpoch();
@@ -413,6 +412,10 @@ void BrokerNode::UpdateBrokerEpoch() {
   const Broker* self = image().FindBroker(config_.broker_id);
   if (self == nullptr || self->epoch != *epoch) return;
   image_has_registration_ = true;
+  if (!std::exchange(has_caught_up_, true)) {
+    gate_->policy().Publish(image().security());
+    gate_->policy().SetOutdated(absl::OkStatus());
+  }
   shards_.SetBrokerEpoch(*epoch);
   // This heartbeat contains the new metadata index, so the controller can unfence the broker.
   session_->SendHeartbeat();

@@ -155,6 +155,9 @@ class BrokerNode {
   std::unique_ptr<ControllerSession> session_;
   // True if the image contains the current registration of this broker.
   bool image_has_registration_ = false;
+  // True once the image has reached the first registration of this process. Until then it may be an
+  // old state of the cluster, with other users, ACLs and topics, so clients must not see it.
+  bool has_caught_up_ = false;
   bool follows_metadata_ = false;
   MetadataConfirmations confirmations_;
   Duration session_timeout_;

@@ -92,7 +92,9 @@ std::optional<LoginResult> StartScram(const std::string& message, Exchange& exch
     return authenticator.Refuse(user.status(), security::MechanismName(mechanism),
                                 exchange.context());
   sasl.user = *user;
-  reply = sasl.scram->Challenge(authenticator.ScramCredentialOf(*user, mechanism));
+  const auto credential = authenticator.ScramCredentialOf(*user, mechanism);
+  if (!credential.ok()) return credential.status();
+  reply = sasl.scram->Challenge(*credential);
   return std::nullopt;
 }
 

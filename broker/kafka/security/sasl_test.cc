@@ -66,6 +66,15 @@ TEST_F(SaslTest, ARequestInTheMiddleOfScramClosesTheConnection) {
   EXPECT_FALSE(IsServed() || client_.is_logged_in);
 }
 
+TEST_F(SaslTest, AStartingBrokerSendsNoChallengeThatTheRightPasswordWouldFail) {
+  gate_->policy().Publish({});
+  gate_->policy().SetOutdated(MakeError(v1::NOT_READY, "starting"));
+  ASSERT_EQ(Handshake("SCRAM-SHA-256"), ErrorCode::kNone);
+  Send(client_, 2, SaslAuthenticateRequest{"n,,n=ada,r=nonce"});
+  EXPECT_TRUE(client_.responses.empty());
+  EXPECT_TRUE(client_.is_closed);
+}
+
 TEST_F(SaslTest, AWrongPasswordEndsTheConnection) {
   EXPECT_EQ(LogIn("ada", "wrong").error_code, ErrorCode::kSaslAuthenticationFailed);
   EXPECT_TRUE(client_.is_closed && !client_.is_logged_in);

@@ -124,6 +124,12 @@ void Authenticator::FromPassword(const std::string& user, const std::string& pas
                    });
 }
 
+absl::StatusOr<v1::ScramCredential> Authenticator::ScramCredentialOf(
+    const std::string& user, v1::ScramMechanism mechanism) const {
+  RETURN_IF_ERROR(shared_.policy.outdated());
+  return passwords_.CredentialFor(user, mechanism);
+}
+
 absl::StatusOr<Duration> Authenticator::BeginScram(const std::string& user,
                                                    const ScramExchange& exchange,
                                                    const RequestContext& client) {

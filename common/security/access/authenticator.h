@@ -44,10 +44,11 @@ class Authenticator {
 
   // The three steps of SCRAM. When the client's proof has arrived, call BeginScram(), and wait for
   // the time that it returns. FromScram() then sets `reply` to the server's final message.
-  v1::ScramCredential ScramCredentialOf(const std::string& user,
-                                        v1::ScramMechanism mechanism) const {
-    return passwords_.CredentialFor(user, mechanism);
-  }
+  //
+  // The first step fails while the node's metadata is outdated. Otherwise a real user would get the
+  // challenge for an unknown one, and its password would count as wrong once the metadata is there.
+  absl::StatusOr<v1::ScramCredential> ScramCredentialOf(const std::string& user,
+                                                        v1::ScramMechanism mechanism) const;
   absl::StatusOr<Duration> BeginScram(const std::string& user, const ScramExchange& exchange,
                                       const RequestContext& client);
   absl::StatusOr<Login> FromScram(const std::string& user, const ScramExchange& exchange,

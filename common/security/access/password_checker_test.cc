@@ -15,7 +15,7 @@ TEST_F(PasswordCheckerTest, AnUnknownUserLooksLikeAWrongPassword) {
   EXPECT_EQ(Admit(WithPassword("ada:wrong")).status(),
             Admit(WithPassword("nobody:secret")).status());
   const auto salt_of = [&](const char* user) {
-    return gate_->authenticator().ScramCredentialOf(user, v1::SCRAM_MECHANISM_SHA_256).salt();
+    return gate_->authenticator().ScramCredentialOf(user, v1::SCRAM_MECHANISM_SHA_256)->salt();
   };
   EXPECT_EQ(salt_of("nobody"), salt_of("nobody"));
   EXPECT_NE(salt_of("nobody"), salt_of("somebody"));
@@ -60,7 +60,7 @@ TEST_F(PasswordCheckerTest, UnknownUsersHaveTheIterationsOfAllKnownOnes) {
   for (int i = 0; i < 100; ++i)
     seen.insert(gate_->authenticator()
                     .ScramCredentialOf(std::to_string(i), v1::SCRAM_MECHANISM_SHA_256)
-                    .iterations());
+                    ->iterations());
   EXPECT_EQ(seen, (std::set{usual, 5000}));
 }
 

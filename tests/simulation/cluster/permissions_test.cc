@@ -132,6 +132,23 @@ TEST_P(UserAccess, AQuotaSlowsAStreamUntilItIsRemoved) {
   EXPECT_FALSE(reader.closed);
 }
 
+TEST_P(UserAccess, AStartingBrokerNeverAppliesTheAclsOfAnEarlierTime) {
+  for (int round = 0; round < 6; ++round) {
+    plane().Crash(kFirstBroker);
+    // The broker may get its first metadata from a controller that has missed the change.
+    for (int other = 0; other < kFirstBroker; ++other)
+      plane().wire().CutBothWays(ControlPlane::NameOf(round % 3), ControlPlane::NameOf(other));
+    SetAcl("third", round % 2 == 0);
+    plane().Start(kFirstBroker);
+    const security::PolicyStore& policy = plane().BrokerAt(kFirstBroker).gate()->policy();
+    ASSERT_TRUE(cluster_.RunUntil(
+        kTimeout * 2, [&] { return policy.outdated().ok() || policy.Get().acls->size() > 0; }));
+    EXPECT_EQ(policy.Get().acls->size(), round % 2 == 0 ? 2u : 1u);
+    plane().wire().HealAll();
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return plane().WhyNotWhole().empty(); }));
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, UserAccess, testing::Range(1, 4));
 
 }  // namespace
