@@ -111,6 +111,7 @@ class TransactionsKillTest(unittest.TestCase):
             job.start()
         else:
             os.kill(node["pid"], signal.SIGKILL)
+            wait_until(lambda: not self.cluster.node(node["name"])["pid"], "the node has ended")
             self.cluster.restart(node["name"])
             self.cluster.wait_until_active()
         return had_work

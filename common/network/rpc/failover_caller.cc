@@ -10,6 +10,8 @@
 namespace conclave {
 namespace {
 
+constexpr Duration kLongestRetryPause = Duration::Milliseconds(500);
+
 // Returns true if an attempt got no answer: a timeout or a broken connection.
 bool IsNoResponse(const absl::Status& status) {
   const v1::ErrorCode code = ErrorCodeOf(status);
@@ -78,7 +80,7 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
     const CallOptions options{
         .deadline = std::min(deadline_, now + shared_->options.attempt_timeout),
         .caller = history ? WithBrokerHistory(caller_, history()) : caller_};
-    ++attempts_;
+    is_late_retry_ = ++attempts_ > 1 && now + kLongestRetryPause >= deadline_;
     const std::string endpoint = shared_->chooser->current();
     shared_->transport.Call(endpoint, method_, request_, options, shared_->executor,
                             [self = shared_from_this(), endpoint](absl::StatusOr<Buffer> response) {
@@ -92,6 +94,9 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
     const bool elsewhere = IsRetriableElsewhere(status);
     if (elsewhere) shared_->chooser->Failed(endpoint, status);
     if (!IsNoResponse(status)) answer_ = status;
+    // A broker that forwards the request uses nearly all the time, and then says why it has failed.
+    // A retry in the remaining moment must not hide that reason.
+    if (!is_late_retry_) reason_ = status;
     const bool had_no_effect = HasNoEffect(ErrorCodeOf(status)) || WasNotSent(status);
     const bool may_repeat = repeatable_ == Repeatable::kYes || had_no_effect;
     const MonotonicTime retry_at = shared_->executor.clock().Now() + pause_;
@@ -101,10 +106,13 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
       if (in_doubt_ && elsewhere && HasNoEffect(ErrorCodeOf(status))) {
         return done_(InDoubt(status, attempts_));
       }
-      return done_(FinalError(status, answer_, attempts_, shared_->chooser->endpoints()));
+      const absl::Status last = IsNoResponse(status) && IsNoResponse(reason_)
+                                    ? MakeError(ErrorCodeOf(status), std::string(reason_.message()))
+                                    : status;
+      return done_(FinalError(last, answer_, attempts_, shared_->chooser->endpoints()));
     }
     if (!had_no_effect) in_doubt_ = true;
-    pause_ = std::min(pause_ * 2, Duration::Milliseconds(500));
+    pause_ = std::min(pause_ * 2, kLongestRetryPause);
     shared_->executor.PostAt(retry_at, [self = shared_from_this()] { self->Attempt(); });
   }
 
@@ -118,6 +126,9 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
   int attempts_ = 0;
   // The last error that a node has sent. Timeouts and broken connections do not change it.
   absl::Status answer_;
+  // The error of the last attempt that was not a retry just before the deadline.
+  absl::Status reason_;
+  bool is_late_retry_ = false;
   // True if an attempt has failed without showing whether the request was executed.
   bool in_doubt_ = false;
   Duration pause_ = Duration::Milliseconds(20);

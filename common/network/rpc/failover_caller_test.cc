@@ -35,7 +35,7 @@ class FailoverCallerTest : public ::testing::Test {
                                                       Responder<v1::DeleteTopicsResponse> respond) {
           const v1::ErrorCode code = answers[std::min(attempts_++, answers.size() - 1)];
           if (code == v1::NONE) return respond(v1::DeleteTopicsResponse());
-          respond(MakeError(code, message));
+          respond(MakeError(code, scheduler_.now() < too_late_ ? message : "no time is left"));
         });
     auto server = server_->Listen("server:0", table.ServerMethods());
     EXPECT_TRUE(server.ok()) << server.status();
@@ -59,6 +59,7 @@ class FailoverCallerTest : public ::testing::Test {
   std::unique_ptr<Transport> client_ = network_.Join("client");
   std::unique_ptr<Transport> server_ = network_.Join("server");
   size_t attempts_ = 0;
+  MonotonicTime too_late_ = MonotonicTime::Never();
 };
 
 TEST_F(FailoverCallerTest, RetriesTemporaryErrorsAtOtherEndpoints) {
@@ -84,6 +85,12 @@ TEST_F(FailoverCallerTest, AnUnknownOutcomeStaysUnknownAfterALaterRefusal) {
   EXPECT_NE(doubt.message().find("may have been done"), std::string::npos) << doubt;
   EXPECT_EQ(ErrorCodeOf(Call({v1::CONTROLLER_CHANGED, v1::INVALID_TOPIC}, Repeatable::kYes)),
             v1::INVALID_TOPIC);
+}
+
+TEST_F(FailoverCallerTest, ARetryJustBeforeTheDeadlineDoesNotHideTheReason) {
+  too_late_ = scheduler_.now() + Duration::Milliseconds(2500);
+  const absl::Status failed = Call({v1::REQUEST_TIMED_OUT}, Repeatable::kYes, "the real reason");
+  EXPECT_NE(failed.message().find("the real reason"), std::string::npos) << failed;
 }
 
 TEST_F(FailoverCallerTest, AServerThatClosesEveryConnectionMayServeAnotherProtocol) {
