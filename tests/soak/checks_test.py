@@ -100,8 +100,9 @@ class TimedChecksTest(unittest.TestCase):
             self.time = 10
         for op, begin, error, fails in (("send", 9, "timed out", False), ("send", 11, "timed out", True),
                                         ("send", 9, "OutOfOrderSequenceException", True),
+                                        ("poll", 9, "the user name or the password is wrong", True),
                                         ("commit_offsets", 11, "REBALANCE_IN_PROGRESS", False)):
-            ErrorJudge(self.journal).judge("client", op, begin, error)
+            ErrorJudge(self.journal).judge("client", op, begin, error, user_added=-1)
             self.assertEqual(self.take_failures(), ["unexplained error"] * fails, error)
 
     def test_steady_growth_is_a_leak_but_peaks_and_a_full_cache_are_not(self):

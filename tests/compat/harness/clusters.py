@@ -104,7 +104,8 @@ class ConclaveCluster(_Cluster):
 
 class KafkaCluster(_Cluster):
     """A single broker is its own controller. Several brokers share one separate controller, so that
-    the death of a broker is not also the death of a controller."""
+    the death of a broker is not also the death of a controller. In the text of a setting, {node}
+    stands for the id of each node."""
 
     _CONTROLLER = 100
 
@@ -134,7 +135,8 @@ class KafkaCluster(_Cluster):
                 "transaction.state.log.num.partitions": 4,
                 "transaction.state.log.min.isr": min(brokers, 2),
                 "log.cleaner.dedupe.buffer.size": 8 << 20,
-                **{key: json.dumps(value) for key, value in settings.items()}})
+                **{key: value.format(node=node) if isinstance(value, str) else json.dumps(value)
+                   for key, value in settings.items()}})
             self._programs.output(java(*MAINS["storage"], "format", "-t", CLUSTER_ID, "-c", config,
                                        "--feature", feature))
         for node in listeners:

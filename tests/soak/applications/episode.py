@@ -17,6 +17,7 @@ class Episode:
         self.random = random.Random(f"{soak.seed}/{name}")
         self.applications, self.topics = [], []
         self.has_failed = False
+        self._user_added = None
         self._numbers = itertools.count(1)
         self._password = self.random.randbytes(12).hex()
 
@@ -30,6 +31,7 @@ class Episode:
         self.soak.repeat("user", "add", self.name, stdin=self._password, done_if="exists")
         for arguments in (acls, more_acls):
             self.soak.repeat("acl", "add", *arguments)
+        self._user_added = self.soak.journal.now()
         try:
             workload.run(self)
         finally:
@@ -63,7 +65,7 @@ class Episode:
         """Returns a new client. Draws its rack and its compression from the random `source`."""
         options = {"rack": source.choice(["", *RACKS]), "compression": source.choice(["none", "gzip"]), **options}
         self.soak.journal.note(f"{name} opens with {options}.")
-        cluster, client = self.soak.cluster, Client(self.soak, library, name)
+        cluster, client = self.soak.cluster, Client(self.soak, library, name, self._user_added)
         try:
             client.call("open", name=name, bootstrap=cluster.bootstrap(library.kafka), ca=str(cluster.ca_file),
                         user=self.name, password=self._password, **{**_UNUSED_OPTIONS, **options})

@@ -19,11 +19,11 @@ class ClientError(Exception):
 class Client:
     """Reports each error, and each call that does not return. One thread uses a client."""
 
-    def __init__(self, soak, library, name):
+    def __init__(self, soak, library, name, user_added):
         self.library, self.name = library, name
         # A client that another one has replaced on purpose must get errors.
         self.is_fenced = False
-        self._soak = soak
+        self._soak, self._user_added = soak, user_added
         self._socket = soak.drivers[library.name].connect()
         self._lines = self._socket.makefile("rb")
 
@@ -38,7 +38,7 @@ class Client:
                 response = {"error": "fatal: the driver has ended the connection"}
         if "error" in response:
             if not self.is_fenced:
-                self._soak.errors.judge(self.name, op, begin, response["error"])
+                self._soak.errors.judge(self.name, op, begin, response["error"], self._user_added)
             raise ClientError(response["error"], response.get("records", ()))
         return response
 

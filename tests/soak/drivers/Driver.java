@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.serialization.*;
 
 public class Driver implements AutoCloseable {
@@ -97,6 +98,9 @@ public class Driver implements AutoCloseable {
         case "commit" -> commit(request);
         default -> throw new IllegalArgumentException("unknown request " + request);
       }
+    } catch (AuthenticationException error) {
+      // poll() can throw this after it has moved its position, so a consumer must not continue.
+      response.put("error", "fatal: " + error);
     } catch (Exception error) {
       response.put("error", error + (error.getCause() == null ? "" : "; " + error.getCause()));
     }

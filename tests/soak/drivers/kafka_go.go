@@ -75,7 +75,7 @@ func (c *client) handle(in request, out *response) error {
 		for _, it := range in.Offsets {
 			messages = append(messages, kafka.Message{Topic: c.reader.Config().Topic, Partition: int(it.Partition), Offset: it.Offset - 1})
 		}
-		wait, cancel := context.WithTimeout(context.Background(), time.Minute)
+		wait, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 		defer cancel()
 		return c.reader.CommitMessages(wait, messages...)
 	}

@@ -29,7 +29,8 @@ class Client {
     const { group, rack, input } = this.options;
     // The workload replaces a consumer that has crashed. KafkaJS would restart it even after disconnect().
     const retry = { retries: 5, restartOnFailure: async () => false };
-    this.consumer = kafka.consumer({ groupId: group, rackId: rack, maxWaitTimeInMs: 500, retry });
+    // It stays with a follower that cannot serve it for metadataMaxAge; see the judge client-faults.
+    this.consumer = kafka.consumer({ groupId: group, rackId: rack, maxWaitTimeInMs: 500, metadataMaxAge: 20000, retry });
     this.consumer.on(this.consumer.events.CRASH, ({ payload }) => (this.crash = payload.error));
     await this.consumer.connect();
     await this.consumer.subscribe({ topic: input, fromBeginning: true });
@@ -41,7 +42,11 @@ class Client {
 
   async send({ records }) {
     const compression = this.options.compression === "gzip" ? CompressionTypes.GZIP : CompressionTypes.None;
-    await this.producer.send({ topic: this.options.output, messages: records, compression });
+    // A call for several partitions can drop records; see the judge client-faults in tests/compat.
+    for (const partition of new Set(records.map((it) => it.partition))) {
+      const messages = records.filter((it) => it.partition === partition);
+      await this.producer.send({ topic: this.options.output, messages, compression });
+    }
   }
 
   async poll() {

@@ -1,0 +1,103 @@
+"""Shows that the faults of clients which the soak avoids also occur with Kafka. These tests always
+use Kafka. If one fails, the client was repaired, and the soak should no longer avoid its fault."""
+
+import itertools
+import subprocess
+import sys
+from pathlib import Path
+
+import install
+import topics
+from programs import java
+from session import expect_equal
+from waiting import wait_until
+
+_HERE = Path(__file__).parent
+_RACKS = {"broker.rack": "rack-{node}",
+          "replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector"}
+
+
+def _move(cluster, topic, partition, broker):
+    topics.call(cluster, 1, "alter_partition_reassignments", 0, topics=[
+        {"name": topic, "partitions": [{"partition_index": partition, "replicas": [broker]}]}])
+    wait_until(lambda: all(topics.partitions(cluster, topic, it)[partition]["replica_nodes"] == [broker]
+                           for it in cluster.brokers), f"broker {broker} has {topic}-{partition}")
+    topics.end_offset(cluster, topic, partition)
+
+
+def kafkajs_drops_records_after_a_leader_change(session, cluster):
+    """A retry leaves out each broker that has answered, even if it now leads more partitions."""
+    topic = topics.create(cluster, "dropped", 2, replicas=[1])
+    log = session.directory / "send.log"
+    with session.programs.running(["node", _HERE / "send.js", cluster.bootstrap, topic], log, bufsize=0,
+                                  stdin=subprocess.PIPE, env={"NODE_PATH": str(install.kafkajs())}) as producer:
+        for value, leader in (("first", 2), ("second", 1)):
+            _move(cluster, topic, 1, leader)
+            producer.stdin.write(f"{value}\n".encode())
+            wait_until(lambda: f"sent {value}" in log.read_text(), f"KafkaJS reports success; see {log}")
+    expect_equal([list(topics.read(cluster, topic, it).values()) for it in (0, 1)],
+                 [[b"first", b"second"], [b"first"]], "the records of both partitions")
+
+
+def kafkajs_stays_with_a_removed_follower(session, cluster):
+    """It returns to the leader only after metadataMaxAge, which is five minutes by default."""
+    topic = topics.create(cluster, "followed", replicas=[1, 2], settings={"retention.ms": "-1"})
+    topics.write(cluster, topic, 0, [b"first"], 0)
+    log = session.directory / "read.log"
+    with session.programs.running(["node", _HERE / "read.js", cluster.bootstrap, topic], log,
+                                  env={"NODE_PATH": str(install.kafkajs())}):
+        wait_until(lambda: "read first" in log.read_text(), f"KafkaJS reads; see {log}")
+        _move(cluster, topic, 0, 1)
+        topics.write(cluster, topic, 0, [b"second"], 0)
+        goal = log.read_text().count("joined") + 50
+        wait_until(lambda: log.read_text().count("joined") > goal, f"KafkaJS joins again and again; see {log}")
+    assert "read second" not in log.read_text(), "KafkaJS has returned to the leader"
+
+
+def kafka_go_cannot_share_a_group(session, cluster):
+    """Its subscription lacks a field of its version, so a leader from another library cannot read it."""
+    topic = topics.create(cluster, "shared")
+    log = session.directory / "shared.log"
+    consumer = java("org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", cluster.bootstrap,
+                    "--topic", topic, "--group", topic, log_level="info")
+    with session.programs.running(consumer, log):
+        wait_until(lambda: "Successfully synced group" in log.read_text(), f"Java leads the group; see {log}")
+        with session.programs.running([install.kafka_go_program(_HERE / "join.go"), cluster.bootstrap, topic], log):
+            wait_until(lambda: "Malformed consumer protocol subscription" in log.read_text(), f"Java fails; see {log}")
+
+
+def librdkafka_hangs_after_the_loss_of_a_coordinator(session, cluster):
+    """send_offsets_to_transaction() ignores its timeout, and waits until any connection changes its
+    state (issues 5456 and 5511 of librdkafka). A producer that closes idle connections continues."""
+    def running(log, max_idle):
+        return session.programs.running(
+            [sys.executable, _HERE / "send_offsets.py", cluster.brokers[1], topic, next(ids), max_idle], log,
+            bufsize=0, stdin=subprocess.PIPE, env={"PYTHONPATH": str(install.protocol_packages())})
+
+    def ask(producer, log, line, answer):
+        producer.stdin.write(f"{line}\n".encode())
+        wait_until(lambda: f"{answer} {line}" in log.read_text(), f"'{answer} {line}' in {log}")
+
+    names = (f"hanging-{number}" for number in itertools.count())
+    topic = topics.create(cluster, next(it for it in names if topics.coordinator(cluster, it) != 1))
+    ids = (it for it in names if topics.coordinator(cluster, it, 1) == 1)
+    victim = topics.coordinator(cluster, topic)
+    default_log, closing_log = session.directory / "default.log", session.directory / "closing.log"
+    with running(default_log, 0) as default, running(closing_log, 20000) as closing:
+        ask(default, default_log, "first", "committed")
+        ask(closing, closing_log, "first", "committed")
+        cluster.kill(victim)
+        wait_until(lambda: len(topics.call(cluster, 1, "metadata", 12)["brokers"]) == 2, "the broker is fenced")
+        ask(default, default_log, "second", "sending")
+        ask(closing, closing_log, "second", "committed")
+        assert default.poll() is None and "committed second" not in default_log.read_text(), "the call has returned"
+    cluster.restart(victim)
+
+
+def judge(session):
+    tests = session.admitted([
+        kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
+        kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator])
+    if tests:
+        with session.cluster(system="kafka", settings=_RACKS) as cluster:
+            session.run(tests, session, cluster)

@@ -1,0 +1,19 @@
+"""Commits an offset in a transaction for each line of its input. The arguments are the bootstrap
+address, the topic, the transactional id, and the value of connections.max.idle.ms."""
+
+import sys
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+
+bootstrap, topic, transactional_id, max_idle = sys.argv[1:]
+consumer = Consumer({"group.id": topic})
+producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": transactional_id,
+                     "connections.max.idle.ms": max_idle})
+producer.init_transactions(120)
+for offset, line in enumerate(sys.stdin):
+    producer.list_topics(timeout=30)
+    producer.begin_transaction()
+    print("sending", line, flush=True)
+    producer.send_offsets_to_transaction([TopicPartition(topic, 0, offset)], consumer.consumer_group_metadata(), 10)
+    producer.commit_transaction(30)
+    print("committed", line, flush=True)
