@@ -1,5 +1,5 @@
 // The fault cases of the Raft quorum that the core alone decides. R1 to R20 are the cases in
-// docs/testing.md.
+// docs/simulation.md.
 #include <gtest/gtest.h>
 
 #include "raft/core/test_cluster.h"

@@ -1,4 +1,4 @@
-// The state of the Raft log after a crash: the fault cases R1, R12 and R21 of docs/testing.md.
+// The state of the Raft log after a crash: the fault cases R1, R12 and R21 of docs/simulation.md.
 #include <gtest/gtest.h>
 
 #include <algorithm>

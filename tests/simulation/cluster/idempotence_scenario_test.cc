@@ -1,5 +1,5 @@
 // Retries of idempotent producers (KIP-98). A stored batch must be recognized wherever the log is,
-// and must be stored only once. docs/testing.md lists the numbered cases.
+// and must be stored only once. docs/simulation.md lists the numbered cases.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// How faults of the quorum and wrong clocks affect records, in simulated clusters. docs/testing.md
-// lists the numbered cases.
+// How faults of the quorum and wrong clocks affect records, in simulated clusters.
+// docs/simulation.md lists the numbered cases.
 #include <gtest/gtest.h>
 
 #include <functional>

@@ -1,4 +1,4 @@
-// Consumers in simulated clusters. docs/testing.md lists the numbered cases.
+// Consumers in simulated clusters. docs/simulation.md lists the numbered cases.
 #include <gtest/gtest.h>
 
 #include <functional>

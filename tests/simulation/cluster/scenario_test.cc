@@ -1,4 +1,4 @@
-// Known faults of distributed logs, one by one, in simulated clusters. docs/testing.md lists the
+// Known faults of distributed logs, one by one, in simulated clusters. docs/simulation.md lists the
 // numbered cases. After each fault, all invariants must hold and the cluster must recover.
 #include "tests/simulation/cluster/scenario.h"
 

@@ -1,5 +1,5 @@
-// Single faults of the quorum, as clients see them. docs/testing.md lists the numbered cases. The
-// tests of raft/core check the same rules without a cluster.
+// Single faults of the quorum, as clients see them. docs/simulation.md lists the numbered cases.
+// The tests of raft/core check the same rules without a cluster.
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 

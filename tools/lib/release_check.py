@@ -1,0 +1,140 @@
+"""Runs everything that a release must pass, and prints one table. It needs root, a clone without
+changes, and the programs in tests/compat/README.md. It takes several hours. After an interruption or
+a failure, run it again: it continues with the parts that have not passed for this commit."""
+
+import argparse
+import fcntl
+import json
+import os
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+# Each command may use the directory $OUTPUT, which does not exist yet.
+PARTS = {
+    "tests": "tools/test",
+    "root-tests": "tests/root/run",
+    "style": "tools/lib/checks style",
+    "includes": "tools/lib/checks includes",
+    "address-sanitizer": "tools/lib/checks address",
+    "thread-sanitizer": "tools/lib/checks threads",
+    "fuzzer": "tests/compat/fuzz",
+    "simulation": "tools/simulate --seconds 1800",
+    "soak": 'tools/soak --minutes 30 --dir "$OUTPUT"',
+    "judges": "tests/compat/run",
+    "packages": "tests/package/run",
+    "upgrade": 'release=$(tools/lib/build-release) && tests/upgrade/run "$release"/*.tar.gz',
+}
+_LIMIT = "4h"
+
+
+def current_commit(root):
+    """Returns the commit of the clone, or None if its files differ from that commit."""
+    def git(*arguments):
+        return subprocess.check_output(["git", *arguments], cwd=root, text=True).strip()
+
+    return None if git("status", "--porcelain") else git("rev-parse", "--short=12", "HEAD")
+
+
+def _last_line(log):
+    return log.read_text(errors="replace").strip().rpartition("\n")[2][:100]
+
+
+class ReleaseCheck:
+    """Keeps the log and the result of each attempt in a directory for the commit, below `state`."""
+
+    def __init__(self, parts, root, state):
+        self._parts, self._root, self._commit = parts, root, current_commit(root)
+        self.directory = state / self._commit
+        self.directory.mkdir(parents=True, exist_ok=True)
+
+    def has_passed(self, part):
+        return [it["result"] for it in self._attempts(part)][-1:] == ["passed"]
+
+    def run(self, part):
+        attempts = [*self._attempts(part), {"result": "INTERRUPTED", "seconds": 0, "summary": ""}]
+        self._store(part, attempts)
+        output = self.directory / f"{part}.{len(attempts)}"
+        log, begin = Path(f"{output}.log"), time.monotonic()
+        print(f"== {part}; its output is in {log}", flush=True)
+        passed = self._execute(self._parts[part], output, log) == 0
+        summary = _last_line(log)
+        if current_commit(self._root) != self._commit:
+            passed, summary = False, "The files of the clone have changed during the check."
+        attempts[-1] = {"result": "passed" if passed else "FAILED", "seconds": time.monotonic() - begin,
+                        "summary": summary}
+        self._store(part, attempts)
+        print(self._row(part), flush=True)
+
+    def table(self):
+        """A part that has not run counts as failed."""
+        passed = sum(map(self.has_passed, self._parts))
+        return "\n".join([f"The logs for the commit {self._commit} are in {self.directory}.",
+                          f"{'PART':18} {'RESULT':11} MINUTES  LAST LINE", *map(self._row, self._parts),
+                          f"{passed} passed, {len(self._parts) - passed} failed"])
+
+    def _execute(self, command, output, log):
+        # `timeout` passes each signal on to all processes of the part.
+        with open(log, "wb") as file, subprocess.Popen(
+                ["timeout", "--verbose", "--kill-after=120", _LIMIT, "bash", "-c", command], cwd=self._root,
+                env={**os.environ, "OUTPUT": str(output)}, stdin=subprocess.DEVNULL, stdout=file,
+                stderr=file) as process:
+            try:
+                while True:
+                    try:
+                        return process.wait(60)
+                    except subprocess.TimeoutExpired:
+                        print(f"   {_last_line(log)}", flush=True)
+            finally:
+                process.terminate()
+                process.wait()
+
+    def _row(self, part):
+        *earlier, last = self._attempts(part) or [{"result": "NOT RUN", "seconds": 0, "summary": ""}]
+        # A part that passes only sometimes has found a fault, so the table does not forget failures.
+        failures = sum(it["result"] == "FAILED" for it in earlier)
+        remark = f" (failed attempts before: {failures})" if failures else ""
+        return f"{part:18} {last['result']:11} {last['seconds'] / 60:7.1f}  {last['summary']}{remark}".rstrip()
+
+    def _attempts(self, part):
+        file = self.directory / f"{part}.json"
+        return json.loads(file.read_text()) if file.exists() else []
+
+    def _store(self, part, attempts):
+        (self.directory / "new").write_text(json.dumps(attempts))
+        (self.directory / "new").replace(self.directory / f"{part}.json")
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="tools/release-check", description=__doc__)
+    parser.add_argument("parts", nargs="*", metavar="PART", help=f"run only these parts now: {', '.join(PARTS)}")
+    parser.add_argument("--status", action="store_true", help="print the table, and run nothing")
+    options = parser.parse_args()
+    for part in set(options.parts) - set(PARTS):
+        parser.error(f"there is no part '{part}'; choose from {', '.join(PARTS)}")
+    if os.geteuid() != 0:
+        parser.error("several parts create namespaces and mount file systems; run it as root")
+    if current_commit(ROOT) is None:
+        parser.error("the results belong to a commit; commit or remove the changes that 'git status' shows")
+    check = ReleaseCheck(PARTS, ROOT, Path.home() / ".cache/conclave-release-check")
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    with open(check.directory / "lock", "w", encoding="ascii") as lock:
+        try:
+            for part in [] if options.status else options.parts or PARTS:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                if not check.has_passed(part):
+                    check.run(part)
+        except BlockingIOError:
+            sys.exit("tools/release-check is already running for this commit; --status shows how far it is")
+        except KeyboardInterrupt:
+            print("A signal has stopped the check. Run it again to continue.")
+    print(f"\n{check.table()}")
+    sys.exit(0 if all(map(check.has_passed, PARTS)) else 1)
+
+
+if __name__ == "__main__":
+    main()
