@@ -9,6 +9,7 @@ import unittest
 ROOT = os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORKSPACE"])
 sys.path.insert(0, os.path.join(ROOT, "tests/integration"))
 import test_main  # noqa: E402
+from checks.completeness import check_completeness  # noqa: E402
 from checks.errors import ErrorJudge  # noqa: E402
 from checks.growth import Growth  # noqa: E402
 from checks.health import HealthProbe  # noqa: E402
@@ -72,6 +73,12 @@ class LedgerTest(unittest.TestCase):
     def test_a_record_has_its_acknowledged_offset(self):
         self.assertEqual(violations("abc", offset=0), ["wrong offset"])
 
+    def test_retention_explains_no_hole(self):
+        ledger = Ledger(None)
+        for name in "abcd":
+            ledger.add_write(Write("producer", 0, name, outcome=Outcome.ACKNOWLEDGED), name)
+        self.assertEqual([it.name for it in ledger.writes_before(log("-b-d"))], ["a"])
+
 
 class TimedChecksTest(unittest.TestCase):
     def setUp(self):
@@ -104,6 +111,12 @@ class TimedChecksTest(unittest.TestCase):
                                         ("commit_offsets", 11, "REBALANCE_IN_PROGRESS", False)):
             ErrorJudge(self.journal).judge("client", op, begin, error, user_added=-1)
             self.assertEqual(self.take_failures(), ["unexplained error"] * fails, error)
+
+    def test_a_workload_that_has_not_run_is_a_failure(self):
+        self.journal.count("times that a new client has confirmed 'healthy'")
+        self.journal.count("episodes of the workload 'groups'")
+        check_completeness(self.journal, 120, ["groups", "retention"], ["kill"])
+        self.assertEqual(self.take_failures(), ["incomplete"])
 
     def test_steady_growth_is_a_leak_but_peaks_and_a_full_cache_are_not(self):
         for memory, fails in ((lambda time: time / 60, True), (lambda time: min(time, 600), False),

@@ -16,15 +16,13 @@ class Fault:
         self.soak, self.cluster, self.kind, self.is_final = soak, soak.cluster, kind, is_final
         self.random = random.Random(f"{soak.seed}/{round_number}/{kind}")
         self.has_run = False
-        self._spared, self._taken = spared, []
+        self._spared, self._releases = spared, contextlib.ExitStack()
 
     def run(self, module):
         time.sleep(self.random.uniform(0, 10))
-        with contextlib.suppress(NoFreeNode):
+        with self._releases, contextlib.suppress(NoFreeNode):
             module.inject(self)
             self.has_run = True
-        for node in self._taken:
-            node.owner.release()
 
     def take_up_to(self, count, role=None, is_suitable=lambda node: True):
         """Returns at least one node. No other fault takes it until this one has ended."""
@@ -37,8 +35,8 @@ class Fault:
                 nodes.append(node)
         if not nodes:
             raise NoFreeNode()
-        self._taken += nodes
         for node in nodes:
+            self._releases.callback(node.owner.release)
             node.await_listener()
         return sorted(nodes, key=str)
 

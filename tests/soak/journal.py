@@ -42,7 +42,7 @@ class Journal:
         with self._lock:
             print(f"{datetime.datetime.now():%H:%M:%S.%f}"[:-3], line, file=self._file, flush=True)
             if show and not self._closed:
-                print(line, flush=True)
+                show_line(line)
 
     def fail(self, kind, text):
         with self._lock:
@@ -69,6 +69,12 @@ class Journal:
     def close(self):
         """Ignores later failures, because the soak now kills the nodes under their clients."""
         self._closed = True
+
+
+def show_line(text):
+    # Ctrl+C also ends the reader of a pipe. The soak must still write its report.
+    with contextlib.suppress(BrokenPipeError):
+        print(text, flush=True)
 
 
 def format_time(seconds):

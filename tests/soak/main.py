@@ -17,7 +17,7 @@ ROOT = HERE.parent.parent
 sys.path += [str(ROOT / "tests/compat/harness"), str(ROOT / "tests/bench/harness")]
 
 from clients.libraries import LIBRARIES, QUICK_LIBRARIES  # noqa: E402
-from journal import Journal  # noqa: E402
+from journal import Journal, show_line  # noqa: E402
 from machines.system import STOP_SIGNALS, CommandFailed, enter_namespaces  # noqa: E402
 from processes import ProgramFailed  # noqa: E402
 from report import write_report  # noqa: E402
@@ -49,7 +49,7 @@ def program_directory(text):
 def parse_options():
     parser = argparse.ArgumentParser(prog="tools/soak", description=__doc__)
     parser.add_argument("--minutes", type=int, required=True, metavar="N",
-                        help="how long faults are injected; the last checks take about two more minutes")
+                        help="how long faults are injected; the soak ends a few minutes later")
     parser.add_argument("--seed", type=int, default=random.randrange(1, 10**6), metavar="S",
                         help="chooses the faults and the clients, but not their timing (default: random)")
     parser.add_argument("--quick", action="store_true",
@@ -69,6 +69,10 @@ def parse_options():
         parser.error("--minutes must be at least 1")
     if options.upgrade_from and "upgrade" not in options.faults:
         parser.error("--upgrade-from needs the fault 'upgrade' in --faults")
+    if not options.upgrade_from and (options.quick or options.programs):
+        options.faults.pop("upgrade", None)
+    if not options.faults:
+        parser.error("with --quick or --programs, the fault 'upgrade' needs --upgrade-from")
     if options.dir and options.dir.exists():
         parser.error(f"{options.dir} exists already; name a new directory")
     if os.geteuid() != 0:
@@ -81,7 +85,7 @@ def install(options):
     targets = TOOLS + ([] if options.programs else PROGRAMS)
     subprocess.run(["bash", "-c", '. tools/lib/common.sh; install_packages dnsmasq-base e2fsprogs iproute2 iptables; '
                     'run_bazel build "$@"', "build", *(f"//{it}" for it in targets)], cwd=ROOT, check=True)
-    if "upgrade" in options.faults and not (options.upgrade_from or options.quick or options.programs):
+    if "upgrade" in options.faults and not options.upgrade_from:
         options.upgrade_from = Path(subprocess.check_output([ROOT / "tools/lib/build-release"], text=True).strip())
     options.dir = options.dir or Path(tempfile.mkdtemp(prefix="conclave-soak."))
     directory = options.dir / "programs"
@@ -94,7 +98,7 @@ def install(options):
 
 def ignore_stop_signals():
     for number in STOP_SIGNALS:
-        signal.signal(number, signal.SIG_IGN)
+        signal.signal(number, lambda *_: None)
 
 
 def interrupt(*_):
@@ -113,21 +117,19 @@ def run(options, commands):
         soak.run()
     except KeyboardInterrupt:
         journal.fail("interrupted", "A signal has stopped the soak before its end.")
-    finally:
-        ignore_stop_signals()
-        journal.close()
-        for node in soak.cluster.nodes():
-            for disk in node.disks:
-                disk.thaw(for_good=True)
+    ignore_stop_signals()
+    journal.close()
     verdict = write_report(options.dir / "report.html", soak, ["tools/soak", *sys.argv[1:]])
     if journal.failures:
-        print(f"The soak saves the state of the cluster, and keeps all logs and disks in {options.dir}.", flush=True)
+        last_lines = (options.dir / "journal.txt").read_text(encoding="utf-8").splitlines()[-20:]
+        show_line("\n  ".join(["The journal ends with these lines:", *(line[:300] for line in last_lines)]))
+        show_line(f"The soak saves the state of the cluster, and keeps all logs and disks in {options.dir}.")
         soak.save_evidence()
     else:
         shutil.rmtree(options.dir / "programs")
         for image in options.dir.glob("*/*.image"):
             image.unlink()
-    print(f"The report is {options.dir / 'report.html'}.\n{verdict}", flush=True)
+    show_line(f"The report is {options.dir / 'report.html'}.\n{verdict}")
     return 1 if journal.failures else 0
 
 
@@ -135,7 +137,7 @@ def main():
     options = parse_options()
     try:
         commands = install(options)
-        enter_namespaces()
+        enter_namespaces(options.dir)
         # The end of this process ends all nodes and clients, so nobody needs to wait for their threads.
         os._exit(run(options, commands))
     except (CommandFailed, ProgramFailed, subprocess.CalledProcessError, OSError) as failure:

@@ -6,7 +6,7 @@ import random
 import shutil
 import time
 
-from checks.growth import MINIMUM_LIFETIME_S
+from checks.completeness import FULL_SOAK_S
 from checks.progress import Stalled
 from fault import Fault
 
@@ -31,8 +31,12 @@ class Rounds:
         if cluster.programs != self._soak.programs:
             self._run_round(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
         # Only a process that lives for long can show a leak.
-        spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds > MINIMUM_LIFETIME_S else []
-        while self._journal.now() < self._soak.seconds - 30:
+        spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds >= FULL_SOAK_S else []
+        # A slow machine must not leave out the faults of a short soak.
+        fewest_rounds = min(4, self._soak.seconds // 30)
+        for done in itertools.count():
+            if done >= fewest_rounds and self._journal.now() > self._soak.seconds - 30:
+                break
             self._run_round(self._draw(self._random.randint(2, 4)), spared)
         self._run_round(self._modules.keys() & {"power_loss"}, [], is_final=True)
 
@@ -48,6 +52,9 @@ class Rounds:
     def _run_round(self, kinds, spared, is_final=False):
         number = next(self._numbers)
         with self._journal.period(self._journal.rounds, "round", f"Round {number} begins."):
+            if spared and number % 2:
+                # Otherwise the spared controller would stay the active one, and no fault would hit that role.
+                self._soak.repeat("quorum", "transfer-leader", self._random.choice([1, 2]), done_if="already")
             faults = [Fault(self._soak, kind, number, spared, is_final) for kind in kinds]
             for thread in [self._soak.spawn(it.run, self._modules[it.kind]) for it in faults]:
                 thread.join()
@@ -81,11 +88,17 @@ class Rounds:
         if problems != self._problems:
             self._problems = problems
             self._journal.note(f"Health reports {problems}.")
-        # These are records that a follower has truncated. The ledgers show whether one was acknowledged.
-        for folder in self._soak.directory.glob("broker-*/disk*/set-aside/*"):
-            shutil.move(folder, folder.parents[2] / f"set-aside.{self._journal.now():.0f}.{folder.name}")
-            self._journal.count("logs with records that were set aside")
+        self._remove_records_set_aside()
         return not problems
+
+    def _remove_records_set_aside(self):
+        """After a power loss, these can be unacknowledged records. The ledgers show whether they are."""
+        for folder in list(self._soak.directory.glob("broker-*/disk*/set-aside/*")):
+            kept = shutil.move(folder, folder.parents[2] / f"set-aside.{self._journal.now():.0f}.{folder.name}")
+            self._journal.count("logs with records that were set aside")
+            if not any(it.kind == "power_loss" and it.end > self._journal.rounds[-1].begin
+                       for it in self._journal.faults):
+                self._journal.fail("lost record", f"A broker has set records aside without a power loss: {kept}")
 
     def _rest(self):
         """No fault explains an error during this time."""

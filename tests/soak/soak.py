@@ -7,6 +7,7 @@ import threading
 import traceback
 
 from applications.episode import Episode
+from checks.completeness import check_completeness
 from checks.errors import ErrorJudge
 from checks.growth import Growth
 from checks.health import HealthProbe
@@ -46,6 +47,8 @@ class Soak:
                 if usage := node.usage():
                     self.growth.add(node.name, *usage)
         self.growth.check()
+        if not self.journal.failures:
+            check_completeness(self.journal, self.seconds, self._options.workloads, self._options.faults)
 
     def save_evidence(self):
         for episode in self._unfinished_episodes.copy():
@@ -82,10 +85,12 @@ class Soak:
         def attempt():
             begin = self.journal.now()
             try:
-                return [self.cluster.command(*arguments, stdin=stdin)]
+                return [self.cluster.command(*arguments, stdin=stdin, timeout=30)]
             except CommandFailed as failure:
+                if done_if and done_if in str(failure):
+                    return [""]
                 self.errors.judge("The operator", command, begin, str(failure))
-                return [""] if done_if and done_if in str(failure) else None
+                return None
 
         return self.progress.until(attempt, f"'conclave {command}' succeeds", interval=1)[0]
 
@@ -107,7 +112,7 @@ class Soak:
         random.Random(self.seed).shuffle(others)
         episodes = enumerate(itertools.cycle(others), 1)
         threads = [self.spawn(self._probe_health), *(self.spawn(self._run_episode, it, 0) for it in lasting),
-                   *(self.spawn(self._run_episodes, episodes) for _ in range(_EPISODES_AT_ONCE))]
+                   *(self.spawn(self._run_episodes, episodes, len(others)) for _ in range(_EPISODES_AT_ONCE))]
         Rounds(self, self._options.faults).run()
         self.journal.note("The workloads finish, and check their records.", show=True)
         self.ending.set()
@@ -119,9 +124,9 @@ class Soak:
         while not self.ending.wait(3):
             probe.check()
 
-    def _run_episodes(self, episodes):
+    def _run_episodes(self, episodes, at_least):
         for number, workload in episodes:
-            if self.ending.is_set():
+            if self.ending.is_set() and number > at_least:
                 return
             self.spawn(self._run_episode, workload, number).join()
 

@@ -1,6 +1,7 @@
 """Runs everything that a release must pass, and prints one table. It needs root, a clone without
 changes, and the programs in tests/compat/README.md. It takes several hours. After an interruption or
-a failure, run it again: it continues with the parts that have not passed for this commit."""
+a failure, run it again: it continues with the parts that have not passed for this commit. The exit
+code is 0 only if all parts have passed, also if you name only some."""
 
 import argparse
 import fcntl

@@ -6,6 +6,7 @@ import json
 from applications.member import Member
 from applications.producer import Ticker
 from checks.ledger import Ledger, Record
+from checks.progress import Stalled
 
 
 class Topic:
@@ -40,10 +41,14 @@ class Topic:
         until(lambda: self._ticker.last_writes and self._ticker.last_writes[0].time > begin,
               f"all partitions of {self.name} store a record")
         writes = self._ticker.last_writes
-        for group in self.groups:
-            for write in writes:
-                until(lambda: self.ledger.position(group, write.partition) > write.offset,
-                      f"{group} reads offset {write.offset} of {self.name}-{write.partition}")
+        for group in list(self.groups):
+            try:
+                for write in writes:
+                    until(lambda: self.ledger.position(group, write.partition) > write.offset,
+                          f"{group} reads offset {write.offset} of {self.name}-{write.partition}")
+            except Stalled:  # With --keep-going, the records must still be checked.
+                self.episode.has_failed = True
+                self.groups.remove(group)
 
     def finish(self):
         """Stops the producers, lets the groups catch up, stops them, and returns all records."""

@@ -50,7 +50,7 @@ class Transactor(Producer):
 
     def _fence(self):
         with contextlib.closing(self.client) as old:
-            self.client, old.is_fenced = None, True
+            self.client, old.must_fail = None, True
             self.open_client()
             self.commit(self.begin([self.draw(self)]))
             with contextlib.suppress(ClientError):

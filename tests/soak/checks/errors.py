@@ -4,7 +4,7 @@ import re
 
 # These errors say that data or state is wrong. No fault of the soak may cause them.
 _NEVER = re.compile(r"out.?of.?order.?sequence|corrupt|unknown.?server|invalid.?record|too.?large|"
-                    r"invalid.?request|data loss|log.?truncation", re.I)
+                    r"invalid.?request|data loss|log.?truncation|driver has ended|NullPointerException", re.I)
 # Most applications end at these errors. They are right only from a broker that has missed a new user.
 _DENIAL = re.compile(r"password is wrong|authentication_failed|authoriz", re.I)
 # Members come and go all the time, so a commit or a join can meet a rebalance without any fault.

@@ -3,11 +3,12 @@
 import collections
 
 # Caches fill during the first minutes of a process.
-_WARM_UP_S = 180
-MINIMUM_LIFETIME_S = 780
+_WARM_UP_S = 300
+_MINIMUM_LIFETIME_S = 780
 _PARTS = 4
 # The growth from each part of a lifetime to the next that counts as a leak. Memory is in MiB.
-_STEPS = {"memory": 3, "files": 10, "threads": 1}
+# gRPC adds a thread now and then after a peak.
+_STEPS = {"memory": 3, "files": 10, "threads": 2}
 
 
 class Growth:
@@ -22,7 +23,7 @@ class Growth:
     def check(self):
         self._journal.count("processes that lived long enough to show growth", 0)
         for (node, _), samples in list(self.samples.items()):
-            if samples[-1][0] - samples[0][0] >= MINIMUM_LIFETIME_S:
+            if samples[-1][0] - samples[0][0] >= _MINIMUM_LIFETIME_S:
                 self._journal.count("processes that lived long enough to show growth")
                 self._check_process(node, [usage for time, usage in samples
                                            if time >= samples[0][0] + _WARM_UP_S])

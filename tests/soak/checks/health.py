@@ -13,7 +13,7 @@ class HealthProbe:
     def __init__(self, soak):
         self._cluster, self._journal = soak.cluster, soak.journal
         self._failing_since = None
-        soak.repeat("topic", "create", _TOPIC, "--partitions", _PARTITIONS)
+        soak.repeat("topic", "create", _TOPIC, "--partitions", _PARTITIONS, done_if="TOPIC_ALREADY_EXISTS")
 
     def check(self):
         begin = self._journal.now()

@@ -3,6 +3,7 @@
 import collections
 import dataclasses
 import enum
+import math
 import threading
 from typing import Optional
 
@@ -69,6 +70,19 @@ class Ledger:
         """Returns the number of records that somebody has read, but that are not in `final`."""
         return len(self._log.keys() - {it[:2] for it in final})
 
+    def writes_before(self, final):
+        """Returns the writes that may have been before the first record of their partition in `final`."""
+        starts = {it.partition: it.offset for it in reversed(final)}
+        stored = {name_of(it.key, it.value) for it in final}
+        before, begun = set(), set()
+        for write in self.writes.values():
+            if write.name in stored and write.outcome is Outcome.ACKNOWLEDGED:
+                begun.add((write.producer, write.partition))
+            if (write.producer, write.partition) not in begun and (
+                    write.offset is None or write.offset < starts.get(write.partition, math.inf)):
+                before.add(write)
+        return before
+
     def check(self, final, may_be_deleted=lambda write: False):
         """`final` is the whole topic after all producers have ended."""
         self.add_reads("the final read", None, final)
@@ -101,7 +115,8 @@ class Ledger:
             self._report("lost record", f"{read}, where {self._log[place].name} was before.")
         # A group may read records again. Replicas delete records at different times.
         position = self._positions[group, record.partition]
-        if record.offset < position and place not in self._read_by_group[group] and self._keeps_all:
+        is_new = place not in self._read_by_group[group]
+        if record.offset < position and (group is None or (is_new and self._keeps_all)):
             self._report("reordered record", f"{read}, after its group had got offset {position - 1}.")
         self._read_by_group[group].add(place)
         self._positions[group, record.partition] = max(position, record.offset + 1)

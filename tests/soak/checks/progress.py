@@ -3,6 +3,7 @@
 import contextlib
 import dataclasses
 import time
+from typing import Callable
 
 from journal import format_time
 
@@ -18,6 +19,7 @@ class Stalled(Exception):
 class _Wait:
     what: str
     begin: float
+    on_overdue: Callable
     is_overdue: bool = False
 
 
@@ -42,9 +44,9 @@ class Progress:
             self._hindrances.remove(token)
 
     @contextlib.contextmanager
-    def expect(self, what):
+    def expect(self, what, on_overdue=lambda: None):
         """Expects the block to end. `what` continues the words "The soak waits until"."""
-        self._waits.add(wait := _Wait(what, self._journal.now()))
+        self._waits.add(wait := _Wait(what, self._journal.now(), on_overdue))
         try:
             yield wait
         finally:
@@ -70,4 +72,5 @@ class Progress:
                 self._journal.fail("no progress", f"Since {format_time(wait.begin)}, the soak waits until "
                                                   f"{wait.what}. There was no fault for {LIMIT_S} s.")
                 wait.is_overdue = True
+                wait.on_overdue()
                 self._waits.discard(wait)

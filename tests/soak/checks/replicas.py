@@ -5,10 +5,8 @@ import hashlib
 
 def _digest(broker, log):
     """Replicas start their segments at different offsets, but they store the same bytes."""
-    digest = hashlib.sha256()
-    for file in sorted(broker.directory.glob(f"disk*/{log}/*.log")):
-        digest.update(file.read_bytes())
-    return digest.hexdigest()[:8]
+    stored = b"".join(file.read_bytes() for file in sorted(broker.directory.glob(f"disk*/{log}/*.log")))
+    return hashlib.sha256(stored).hexdigest()[:8] if stored else f"{broker} has no records"
 
 
 def await_equal_replicas(soak, topic):

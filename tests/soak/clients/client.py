@@ -21,8 +21,8 @@ class Client:
 
     def __init__(self, soak, library, name, user_added):
         self.library, self.name = library, name
-        # A client that another one has replaced on purpose must get errors.
-        self.is_fenced = False
+        # True if the soak itself causes the next error, for example by fencing this client.
+        self.must_fail = False
         self._soak, self._user_added = soak, user_added
         self._socket = soak.drivers[library.name].connect()
         self._lines = self._socket.makefile("rb")
@@ -30,17 +30,22 @@ class Client:
     def call(self, op, **arguments):
         """Returns the response of the driver, or raises ClientError."""
         begin = self._soak.journal.now()
-        with self._soak.progress.expect(f"{self.name} returns from '{op}'"):
+        with self._soak.progress.expect(f"{self.name} returns from '{op}'", on_overdue=self._give_up):
             try:
                 self._socket.sendall(json.dumps({"op": op, **arguments}).encode() + b"\n")
                 response = json.loads(self._lines.readline())
             except (OSError, ValueError):
                 response = {"error": "fatal: the driver has ended the connection"}
         if "error" in response:
-            if not self.is_fenced:
+            if not self.must_fail:
                 self._soak.errors.judge(self.name, op, begin, response["error"], self._user_added)
             raise ClientError(response["error"], response.get("records", ()))
         return response
+
+    def _give_up(self):
+        self.must_fail = True
+        with contextlib.suppress(OSError):
+            self._socket.shutdown(socket.SHUT_RDWR)
 
     def close(self):
         """Waits only briefly for the library, like a program that is being stopped."""

@@ -1,4 +1,4 @@
-"""Restarts nodes at other IP addresses, as Kubernetes does. Each gets the old address of another one."""
+"""Restarts nodes at other IP addresses, as Kubernetes does. Old addresses go to other nodes."""
 
 
 def inject(fault):

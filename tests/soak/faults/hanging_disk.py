@@ -4,7 +4,5 @@
 def inject(fault):
     node = fault.take()
     disk = fault.random.choice(node.disks)
-    with fault.active(f"{disk.path.name} of {node} hangs."):
-        disk.freeze()
+    with fault.active(f"{disk.path.name} of {node} hangs."), disk.frozen():
         fault.hold()
-        disk.thaw()

@@ -5,7 +5,6 @@ import fcntl
 import os
 import shutil
 import struct
-import threading
 import time
 
 from machines.system import CommandFailed, run
@@ -19,8 +18,6 @@ class Disk:
 
     def __init__(self, path):
         self.path, self._image = path, path.with_suffix(".image")
-        self._lock = threading.Lock()
-        self._frozen, self._may_freeze = False, True
         path.mkdir()
         self._create()
 
@@ -43,19 +40,12 @@ class Disk:
         self._unmount()
         self._image.unlink()
 
-    def freeze(self):
-        """Makes all writes wait. Nobody can kill a process that waits here."""
-        with self._lock:
-            if self._may_freeze:
-                run("fsfreeze", "--freeze", self.path)
-                self._frozen = True
-
-    def thaw(self, for_good=False):
-        with self._lock:
-            self._may_freeze &= not for_good
-            if self._frozen:
-                run("fsfreeze", "--unfreeze", self.path)
-                self._frozen = False
+    @contextlib.contextmanager
+    def frozen(self):
+        """Makes all writes wait."""
+        run("fsfreeze", "--freeze", self.path)
+        yield
+        run("fsfreeze", "--unfreeze", self.path)
 
     @contextlib.contextmanager
     def filled(self, free_bytes):

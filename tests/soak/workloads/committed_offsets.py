@@ -4,17 +4,19 @@ whose offset was committed."""
 from applications.member import Member, poll
 from applications.producer import Producer
 from applications.topic import Topic
+from clients.client import ClientError
 
 
 class Successor(Member):
     def __init__(self, *arguments, **options):
         super().__init__(*arguments, **options)
         self._committed, self._inherited = {}, {}
-        self._has_failed_commit = False
+        # The lowest offset of each partition in a failed commit, which can still arrive.
+        self._in_doubt = {}
 
     def open_client(self):
-        # A commit that has failed can still arrive, and replace a later one.
-        self._inherited = {} if self._has_failed_commit else dict(self._committed)
+        self._inherited = {partition: min(offset, self._in_doubt.get(partition, offset))
+                           for partition, offset in self._committed.items()}
         super().open_client()
 
     def step(self):
@@ -24,10 +26,16 @@ class Successor(Member):
                 self.topic.fail("lost offset", f"{self.client.name} began at offset {record.offset} of partition "
                                                f"{record.partition}, although {committed} was committed.")
         if offsets:
-            had_failed, self._has_failed_commit = self._has_failed_commit, True
+            self._commit(offsets)
+
+    def _commit(self, offsets):
+        sent = {it["partition"]: it["offset"] for it in offsets}
+        try:
             self.client.call("commit_offsets", offsets=offsets)
-            self._has_failed_commit = had_failed
-            self._committed.update((it["partition"], it["offset"]) for it in offsets)
+        except ClientError:
+            self._in_doubt = {**sent, **self._in_doubt}
+            raise
+        self._committed.update(sent)
 
 
 def run(episode):

@@ -27,19 +27,22 @@ class _Keys:
 
 
 def _check_latest_values(topic, final):
-    """The last acknowledged record of a key wins, or a record with an unknown outcome."""
-    acknowledged, unknown = {}, {}
+    """The last acknowledged record of a key wins, or a later one with an unknown outcome."""
+    acknowledged, allowed = {}, {}
     for write in topic.ledger.writes.values():
         value = None if write.is_tombstone else write.name
         if write.outcome is Outcome.ACKNOWLEDGED:
-            acknowledged[write.key] = value
-        elif write.outcome is Outcome.UNKNOWN:
-            unknown.setdefault(write.key, []).append(value)
-    latest = {record.key: record.value and name_of(record.key, record.value) for record in final}
-    for key, value in acknowledged.items():
-        if latest.get(key) not in (value, *unknown.get(key, ())):
-            topic.fail("lost record", f"the key {key} has {latest.get(key) or 'no value'} instead of "
-                                      f"{value or 'no value'}.")
+            acknowledged[write.key], allowed[write.key] = write, [value]
+        elif write.outcome is Outcome.UNKNOWN and write.key in allowed:
+            allowed[write.key].append(value)
+    latest = {record.key: record for record in final}
+    for key, write in acknowledged.items():
+        record = latest.get(key)
+        value = record and record.value and name_of(key, record.value)
+        # A record whose producer has given up can arrive late. The ledger checks the order of all others.
+        is_later = record and write.offset is not None and record.offset > write.offset
+        if value not in allowed[key] and not is_later:
+            topic.fail("lost record", f"the key {key} has {value or 'no value'} instead of {write.name}.")
             return
 
 

@@ -16,8 +16,12 @@ def run(episode):
     topic.start_group(episode.libraries(skips_aborted_records=True))
     episode.work(40)
     topic.start_group(episode.libraries(skips_aborted_records=True))
-    final = topic.finish()
-    expired = journal.now() - _RETENTION_S
+    # The topic must stand still for the final read.
+    episode.soak.repeat("topic", "alter", topic.name, "--set", "retention.ms=-1")
+    topic.await_groups()
     had_wrong_clock = any(it.kind == "clock_jump" and it.end > begin for it in journal.faults)
-    topic.ledger.check(final, may_be_deleted=lambda write: write.time < expired or had_wrong_clock)
+    expired = journal.now() - (0 if had_wrong_clock else _RETENTION_S)
+    final = topic.finish()
+    deleted = topic.ledger.writes_before(final)
+    topic.ledger.check(final, may_be_deleted=lambda write: write in deleted and write.time < expired)
     journal.count("records that retention has removed", topic.ledger.count_removed(final))
