@@ -29,6 +29,8 @@ class Rounds:
         cluster = self._soak.cluster
         self._rest()
         if cluster.programs != self._soak.programs:
+            # As after the installation of a package, a node that is killed returns with the new version.
+            cluster.programs = self._soak.programs
             self._run_round(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
         # Only a process that lives for long can show a leak.
         spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds >= FULL_SOAK_S else []

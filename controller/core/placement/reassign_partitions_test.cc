@@ -119,7 +119,7 @@ TEST_F(ReassignPartitionsTest,
   ASSERT_EQ(fewer.removing_size(), 1);
   EXPECT_EQ(fewer.removing(0), 2);
   EXPECT_EQ(Holders(topic), (Brokers{1, 3}));
-  EXPECT_EQ(Show(topic), "1/0 [1 3]");
+  EXPECT_EQ(Show(topic), "1/1 [1 3]") << "a new epoch makes consumers leave the removed replica";
   Reassign(Choose(1));
   EXPECT_EQ(Holders(topic), Brokers{1});
 }

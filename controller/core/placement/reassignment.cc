@@ -58,10 +58,11 @@ void MaybeFinishReassignment(const Partition& before,
       is_eligible(preferred)) {
     leader = preferred;
   }
-  if (leader != after.leader) {
-    after.leader = leader;
-    after.leader_epoch = before.leader_epoch + 1;
+  // franz-go leaves a follower from which it reads only when the leader epoch changes.
+  if (leader != after.leader || staying.size() < after.replicas.size()) {
+    after.leader_epoch = std::max(after.leader_epoch, before.leader_epoch + 1);
   }
+  after.leader = leader;
   after.replicas = std::move(staying);
   after.adding.clear();
   after.removing.clear();

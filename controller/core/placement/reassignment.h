@@ -22,8 +22,8 @@ namespace conclave::controller {
 Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target);
 
 // Completes the reassignment of `after` if all replicas of the target are in sync and one of them
-// can lead. `before` is the partition in the image. If the leader changes, the leader epoch becomes
-// one greater than in `before`.
+// can lead. `before` is the partition in the image. If the leader changes or a replica is removed,
+// the leader epoch becomes greater than in `before`, as in Kafka.
 void MaybeFinishReassignment(const Partition& before,
                              const std::function<bool(BrokerId)>& is_eligible, Partition& after);
 

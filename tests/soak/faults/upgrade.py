@@ -7,11 +7,9 @@ WEIGHT = 0
 def inject(fault):
     cluster, soak = fault.cluster, fault.soak
     with fault.planned("The operator upgrades all nodes."):
-        cluster.programs = soak.programs
         for node in cluster.nodes():
             soak.repeat("broker" if node.role == "broker" else "quorum", "safe-to-stop", node.id, "--wait")
             with fault.borrow(node):
                 node.stop()
-                node.programs = soak.programs
                 node.start()
         soak.repeat("cluster", "upgrade")

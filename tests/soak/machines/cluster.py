@@ -30,7 +30,7 @@ _BROKER_SETTINGS = {
 
 
 class Cluster:
-    """Starts with three controllers and four brokers. New nodes and the commands of the operator
+    """Starts with three controllers and four brokers. New processes and the commands of the operator
     use the directory `programs`."""
 
     def __init__(self, directory, programs, clock_library, journal):

@@ -25,12 +25,11 @@ class Node:
         self.address = f"{self.host.name}:{7400 if role == 'broker' else 7300}"
         self.disks = [Disk(self.directory / f"disk{number}")
                       for number in ((1, 2) if role == "broker" else (1,))]
-        self.programs = cluster.programs
         self.settings = {}
         self.owner = threading.Lock()
         # The exit codes with which the current process may end. A negative one is a signal.
         self.expected_exits = set()
-        self._journal, self._clock_library = cluster.journal, cluster.clock_library
+        self._cluster, self._journal = cluster, cluster.journal
         self._process = self._watcher = None
         self._has_started = threading.Event()
         (self.directory / "clock").write_bytes(bytes(8))
@@ -49,9 +48,9 @@ class Node:
             self._process = subprocess.Popen(
                 [*self.host.prefix, "sh", "-c",
                  'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec env "$@"',
-                 self.directory / "boot_id", f"LD_PRELOAD={self._clock_library}",
+                 self.directory / "boot_id", f"LD_PRELOAD={self._cluster.clock_library}",
                  f"CLOCK_SHIFT_FILE={self.directory / 'clock'}",
-                 self.programs / f"conclave-{self.role}", "--config", config],
+                 self._cluster.programs / f"conclave-{self.role}", "--config", config],
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, start_new_session=True)
         self._watcher = threading.Thread(target=self._watch, daemon=True)
         self._watcher.start()

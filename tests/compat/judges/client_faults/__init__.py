@@ -54,6 +54,20 @@ def kafkajs_stays_with_a_removed_follower(session, cluster):
     assert "read second" not in log.read_text(), "KafkaJS has returned to the leader"
 
 
+def franz_go_stays_with_a_dead_follower(session, cluster):
+    """It returns to the leader in the next leader epoch, or else after 30 minutes."""
+    topic = topics.create(cluster, "orphaned", replicas=[1, 2, 3], settings={"retention.ms": "-1"})
+    topics.write(cluster, topic, 0, [b"first"], 0)
+    log = session.directory / "franz-go.log"
+    with session.programs.running([install.franz_go_program(_HERE / "read.go"), cluster.bootstrap, topic], log):
+        wait_until(lambda: "read first" in log.read_text(), f"franz-go reads; see {log}")
+        cluster.kill(2)
+        topics.write(cluster, topic, 0, [b"second"], 0)
+        wait_until(lambda: log.read_text().count("unknown broker") > 3, f"franz-go misses its broker; see {log}")
+    cluster.restart(2)
+    assert "read second" not in log.read_text(), "franz-go has returned to the leader"
+
+
 def kafka_go_cannot_share_a_group(session, cluster):
     """Its subscription lacks a field of its version, so a leader from another library cannot read it."""
     topic = topics.create(cluster, "shared")
@@ -97,7 +111,8 @@ def librdkafka_hangs_after_the_loss_of_a_coordinator(session, cluster):
 def judge(session):
     tests = session.admitted([
         kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
-        kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator])
+        kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
+        franz_go_stays_with_a_dead_follower])
     if tests:
         with session.cluster(system="kafka", settings=_RACKS) as cluster:
             session.run(tests, session, cluster)
