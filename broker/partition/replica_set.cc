@@ -17,13 +17,16 @@ namespace {
 
 constexpr uint64_t kLogsAreOpen = 1;
 
+// Returns only the brokers of the partition, because each leader keeps its own copy.
 std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image,
                                                                      const Partition* partition) {
   std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers;
-  for (const auto& [id, broker] : image.brokers()) {
+  if (partition == nullptr) return brokers;
+  for (const PartitionReplica& replica : partition->replicas) {
+    const BrokerId id = replica.broker;
+    const Broker& broker = *image.FindBroker(id);
     for (const BrokerId member : {id, FutureIdOf(id)}) {
-      const BrokerDirectory* directory =
-          partition == nullptr ? nullptr : broker.FindDirectory(partition->DirectoryOn(member));
+      const BrokerDirectory* directory = broker.FindDirectory(partition->DirectoryOn(member));
       if (member != id && directory == nullptr) continue;
       const bool is_online = directory != nullptr && !directory->offline;
       brokers[member] = {broker.epoch, broker.IsEligible() && is_online,
