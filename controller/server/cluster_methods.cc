@@ -1,10 +1,13 @@
 #include "controller/server/cluster_methods.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
 #include "controller/balance/balance_status.h"
@@ -119,6 +122,60 @@ auto QuorumStep(raft::RaftNode& raft, Duration heartbeat_interval, Step step) {
   };
 }
 
+// Returns the running observer that `request` makes a voter, or nullopt.
+std::optional<v1::QuorumMember> FindNewVoter(const LeaderRole& leader,
+                                             const v1::ChangeVotersRequest& request) {
+  const v1::DescribeQuorumResponse quorum = leader.DescribeQuorum();
+  for (const v1::QuorumMember& observer : quorum.observers()) {
+    if (observer.node_id() == request.add().node_id() &&
+        observer.directory_id() == request.add().directory_id() &&
+        observer.state() != v1::QUORUM_MEMBER_STATE_UNREACHABLE)
+      return observer;
+  }
+  return std::nullopt;
+}
+
+// Returns the answer to `request` if the version of the new voter is too old or unknown. Such a
+// controller copies an uncommitted upgrade like any other entry, and ends when it is committed.
+std::optional<absl::StatusOr<v1::ChangeVotersResponse>> CheckNewVoter(
+    LeaderRole& leader, const v1::ChangeVotersRequest& request, const ControllerAnswers& answers) {
+  if (!leader.core().active()) return leader.NotController();
+  const std::optional<v1::QuorumMember> added = FindNewVoter(leader, request);
+  if (!added) return std::nullopt;
+  const std::string name = absl::StrCat("controller ", added->node_id());
+  const auto answer = answers.find(added->endpoint());
+  if (answer == answers.end() || !answer->second.ok() ||
+      answer->second->node_id() != added->node_id()) {
+    v1::ChangeVotersResponse response;
+    response.set_waiting_for("the new " + name + " does not answer the active controller");
+    return response;
+  }
+  const absl::Status supported = Release::FromProto(answer->second->version().release())
+                                     .CheckSupports(leader.core().speculative().required_level(),
+                                                    name + " cannot become a voter: the cluster");
+  if (supported.ok()) return std::nullopt;
+  return supported;
+}
+
+// Returns the handler of ChangeVoters. It first asks the new voter for its version.
+auto VoterChangeHandler(raft::RaftNode& raft, Duration heartbeat_interval) {
+  return [&raft, heartbeat_interval](LeaderRole& leader, auto request, auto respond) {
+    const auto change = [&leader, &raft, heartbeat_interval, request,
+                         respond](const ControllerAnswers& answers) {
+      const auto step = [&leader, answers](raft::RaftNode& node, const auto& asked,
+                                           MonotonicTime arrival) {
+        const auto obstacle = CheckNewVoter(leader, asked, answers);
+        return obstacle ? *obstacle : ChangeVoters(node, asked, arrival);
+      };
+      QuorumStep(raft, heartbeat_interval, step)(leader, request, respond);
+    };
+    v1::DescribeQuorumResponse surveyed = leader.DescribeQuorum();
+    surveyed.clear_voters();
+    if (const auto added = FindNewVoter(leader, request)) *surveyed.add_voters() = *added;
+    AskControllers(surveyed, {}, leader.transport(), leader.executor(), change);
+  };
+}
+
 void AddHealthMethods(MethodRegistrar& methods, Duration silence) {
   using enum MethodRegistrar::Callers;
   methods.Add(
@@ -151,7 +208,7 @@ void AddClusterMethods(MethodTable& table, LeaderRole& leader, raft::RaftNode& r
   AddHealthMethods(methods, VoterSilence(heartbeat_interval));
   methods.Add(admin_methods::kUpgradeCluster, kSameHistory, &UpgradeCluster);
   methods.Add(admin_methods::kChangeVoters, kSameHistory,
-              QuorumStep(raft, heartbeat_interval, &ChangeVoters));
+              VoterChangeHandler(raft, heartbeat_interval));
   methods.Add(admin_methods::kTransferLeader, kSameHistory,
               QuorumStep(raft, heartbeat_interval, &TransferLeader));
   methods.Add(admin_methods::kDescribeQuorum, kSameQuorum,
