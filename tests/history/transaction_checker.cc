@@ -118,6 +118,7 @@ void TransactionChecker::CheckFinal(const std::vector<std::string>& values,
     if (stored.extract(copy).empty())
       Violate("(f): the copy has record " + copy + " more often than its input");
   }
+  for (const std::string& value : deleted_before_copy_) stored.erase(value);
   if (!stored.empty()) Violate("(f): the copy lacks record " + *stored.begin());
 }
 

@@ -19,7 +19,7 @@ namespace conclave::history {
 //   (c) It has all records and the offset of any other transaction, or none of them.
 //   (d) After an instance has been initialized, older instances commit nothing more.
 //   (e) A stable read of an offset shows every commit that was acknowledged before it began.
-//   (f) A copy has each input exactly once.
+//   (f) A copy has each input exactly once. It may lack an input that it has found deleted.
 //   (g) When the cluster is at rest, no transaction is open. The caller checks this rule.
 //   (h) The last stable offset that a leader reports never falls.
 //   (i) Replicas at rest agree on their transactions. The caller checks this rule.
@@ -58,6 +58,8 @@ class TransactionChecker {
   int64_t LowestStableOffset(int partition) { return stable_offsets_[partition]; }
   void ReadStableOffset(int partition, int64_t lowest, int64_t offset);
 
+  // Call this if the copying job has skipped a record that was deleted.
+  void DeletedBeforeCopy(const std::string& value) { deleted_before_copy_.insert(value); }
   // Takes all committed records, the offset of each transactional id, and the copy of the records.
   void CheckFinal(const std::vector<std::string>& values,
                   const std::map<std::string, int64_t>& offsets,
@@ -92,6 +94,7 @@ class TransactionChecker {
   std::vector<Transaction> transactions_;
   std::map<std::string, int64_t> acknowledged_offsets_;
   std::map<int, int64_t> stable_offsets_;
+  std::set<std::string> deleted_before_copy_;
   std::string violation_;
 };
 

@@ -36,6 +36,15 @@ TEST_F(TransactionCheckerTest, AcceptsACompleteCommit) {
   EXPECT_EQ(checker_.violation(), "");
 }
 
+TEST_F(TransactionCheckerTest, ACopyHasADeletedRecordAtMostOnce) {
+  Commit();
+  checker_.DeletedBeforeCopy(a_);
+  checker_.CheckFinal({a_, b_}, {{"id", number_}}, {b_});
+  EXPECT_EQ(checker_.violation(), "");
+  checker_.CheckFinal({a_, b_}, {{"id", number_}}, {a_, a_, b_});
+  EXPECT_THAT(checker_.violation(), HasSubstr("rule (f)"));
+}
+
 TEST_F(TransactionCheckerTest, AcceptsAnUnknownOutcomeWithoutRecords) {
   checker_.BeginCommit(number_);
   checker_.CheckFinal({}, {{"id", -1}}, {});

@@ -200,6 +200,15 @@ void BalanceWorkload::CheckGoals(const v1::GetBalanceResponse& status) {
           v1::MOVE_REASON_RACKS);
 }
 
+void BalanceWorkload::ReviveLostBrokers() {
+  if (plane_.Active() < 0) return;
+  for (const int broker : leaving_) {
+    if (plane_.IsRetired(broker) &&
+        plane_.ImageOf(plane_.Active()).FindBroker(BrokerId(broker)) != nullptr)
+      plane_.Revive(broker);
+  }
+}
+
 void BalanceWorkload::Settle() {
   if (!AwaitRest()) return;
   bool has_revived = false;

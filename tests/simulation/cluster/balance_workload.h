@@ -24,6 +24,8 @@ class BalanceWorkload : public FaultSchedule {
   BalanceWorkload(Cluster& cluster, const Random& random, Coverage& coverage, std::string topic);
 
   void End() { Finish(); }
+  // Starts the lost brokers that are still registered.
+  void ReviveLostBrokers();
 
   // Call this after all faults have ended. Runs the cluster, and checks that the balancer comes to
   // rest and has either met each goal or says why it cannot. A lost broker returns only if the

@@ -411,6 +411,13 @@ void Cluster::Acknowledged(const std::string& topic, int partition, Offset offse
   if (!broken.empty()) Break(topic + "-" + std::to_string(partition) + ": " + broken);
 }
 
+void Cluster::CheckDeletedBelow(const PartitionId& id, Offset offset) {
+  const Offset deleted = invariants_.DeletedBelow(id);
+  if (offset <= deleted) return;
+  Break("a client has skipped to offset " + ToString(offset) + " of " + ToString(id) +
+        ", but no log has started after " + ToString(deleted));
+}
+
 std::optional<Offset> Cluster::EndOf(const std::string& topic, int partition) {
   const int leader = LeaderOf(topic, partition);
   if (leader < 0) return std::nullopt;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -116,6 +117,12 @@ class Cluster {
   // Returns true if the record has been below the high watermark of any replica.
   bool IsCommitted(const PartitionId& id, Offset offset) const {
     return invariants_.IsCommitted(id, offset);
+  }
+  // Call this if a client skips the records below `offset`. Reports a violation unless a replica
+  // has deleted them.
+  void CheckDeletedBelow(const PartitionId& id, Offset offset);
+  void SetBatchObserver(DataInvariants::BatchObserver observer) {
+    invariants_.SetBatchObserver(std::move(observer));
   }
   // Returns the leader's high watermark, or nullopt if there is no leader.
   std::optional<Offset> EndOf(const std::string& topic, int partition);

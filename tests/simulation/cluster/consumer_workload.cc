@@ -24,10 +24,11 @@ ConsumerWorkload::ConsumerWorkload(Cluster& cluster, const Random& random, Recor
       next_(static_cast<size_t>(partitions)) {
   client::ConsumerOptions options;
   options.bootstrap = cluster.plane().BrokerEndpoints();
-  options.reset = client::ResetPolicy::kNone;
+  options.reset = client::ResetPolicy::kEarliest;
   if (cluster.plane().options().racks > 0) options.rack = ControlPlane::RackName(0);
   options.on_event = [this](const client::ConsumerEvent& event) {
     if (event.kind == client::ConsumerEvent::Kind::kTrouble) return;
+    if (event.kind == client::ConsumerEvent::Kind::kSkipped) return Skip(event);
     cluster_.Break("the consumer reported a reset, a gap or a malformed batch: " +
                    Describe(event.status));
   };
@@ -60,6 +61,17 @@ void ConsumerWorkload::Poll() {
                     for (const client::PartitionRecords& records : *result) Take(records, invoke);
                     cluster_.executor().Post([this] { Poll(); });
                   });
+}
+
+void ConsumerWorkload::Skip(const client::ConsumerEvent& event) {
+  int64_t& next = next_[static_cast<size_t>(event.partition.partition.value())];
+  if (event.from != Offset(next)) {
+    return cluster_.Break("the consumer is at offset " + std::to_string(next) +
+                          ", but reports: " + Describe(event.status));
+  }
+  recorder_.SkippedTo(kProcess, {topic_id_, event.partition.partition}, event.to);
+  next = event.to.value();
+  ++skips_;
 }
 
 void ConsumerWorkload::Take(const client::PartitionRecords& records, history::Time invoke) {

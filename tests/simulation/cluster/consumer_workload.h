@@ -17,7 +17,8 @@ namespace conclave::cluster_sim {
 // A consumer of the client library that reads a topic from its start.
 //
 // Checks that the offsets of each partition have no gaps or repetitions, that all records are
-// committed, and that the position is never reset. If brokers have racks, it reads from its own.
+// committed, and that the position is never reset. It may skip only records that a replica has
+// deleted. If brokers have racks, it reads from its own.
 class ConsumerWorkload {
  public:
   // `recorder` must outlive this object.
@@ -31,9 +32,11 @@ class ConsumerWorkload {
   // Returns the offset of the next record of a partition.
   Offset PositionOf(int partition) const { return Offset(next_[static_cast<size_t>(partition)]); }
   uint64_t polled() const { return polled_; }
+  uint64_t skips() const { return skips_; }
 
  private:
   void Poll();
+  void Skip(const client::ConsumerEvent& event);
   void Take(const client::PartitionRecords& records, history::Time invoke);
 
   Cluster& cluster_;
@@ -45,6 +48,7 @@ class ConsumerWorkload {
   // The next offset of each partition.
   std::vector<int64_t> next_;
   uint64_t polled_ = 0;
+  uint64_t skips_ = 0;
 };
 
 }  // namespace conclave::cluster_sim

@@ -121,6 +121,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
   }
   if (start < seen.log_start) return "the log start fell to " + ToString(start);
   seen.log_start = start;
+  if (start > DeletedBelow(replica.id())) deleted_below_[replica.id()] = start;
   const Offset high_watermark = replica.high_watermark();
   if (high_watermark == seen.high_watermark) return "";
   if (high_watermark < seen.high_watermark) {
@@ -190,6 +191,7 @@ std::string DataInvariants::VerifyBatch(const PartitionId& id, const BatchHeader
     history[header.base_offset] = {header.crc, header.leader_epoch, header.next_offset(),
                                    header.is_transactional()};
     ++counters_.batches_committed;
+    if (batch_observer_) batch_observer_(id, header, batch);
     if (compacted == compacted_.end()) return "";
     return compacted->second.Add(batch, plane_.scheduler().now());
   }
@@ -232,6 +234,11 @@ bool DataInvariants::IsCommitted(const PartitionId& id, Offset offset) const {
   if (history == history_.end()) return false;
   const auto next = history->second.upper_bound(offset);
   return next != history->second.begin() && std::prev(next)->second.next > offset;
+}
+
+Offset DataInvariants::DeletedBelow(const PartitionId& id) const {
+  const auto found = deleted_below_.find(id);
+  return found == deleted_below_.end() ? Offset(0) : found->second;
 }
 
 std::string DataInvariants::Acknowledged(const PartitionId& id, const std::string& topic,

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -43,6 +44,12 @@ class DataInvariants {
   std::string Acknowledged(const PartitionId& id, const std::string& topic, Offset offset,
                            size_t synced_copies);
   bool IsCommitted(const PartitionId& id, Offset offset) const;
+  // Returns the greatest log start offset that any replica has had.
+  Offset DeletedBelow(const PartitionId& id) const;
+
+  // `observer` gets each batch once, when it is committed, in the order of the partition's offsets.
+  using BatchObserver = std::function<void(const PartitionId&, const BatchHeader&, const Buffer&)>;
+  void SetBatchObserver(BatchObserver observer) { batch_observer_ = std::move(observer); }
 
   // Call this after damaging the replica's log. The log will be replaced, so a record that was just
   // acknowledged may have one copy less.
@@ -123,6 +130,8 @@ class DataInvariants {
   Leaders leaders_;
   std::map<PartitionId, std::map<Offset, Committed>> history_;
   std::map<PartitionId, CompactedHistory> compacted_;
+  std::map<PartitionId, Offset> deleted_below_;
+  BatchObserver batch_observer_;
   // The index is the node.
   std::vector<std::map<PartitionId, Seen>> seen_;
   // The replicas that have changed since the last check.

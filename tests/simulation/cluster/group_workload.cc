@@ -22,6 +22,7 @@ GroupWorkload::GroupWorkload(Cluster& cluster, const Random& random, Recorder& r
       random_(random),
       commits_itself_(random.Fork("user commits").Chance(0.5)),
       topic_(std::move(topic)),
+      topic_id_(cluster.IdOf(topic_, 0).topic),
       partitions_(partitions),
       coverage_(coverage),
       polled_(static_cast<size_t>(partitions)),
@@ -58,13 +59,8 @@ void GroupWorkload::StartMember(Member& member) {
   client::GroupConsumerOptions options;
   options.consumer.bootstrap = cluster_.plane().BrokerEndpoints();
   options.consumer.reset = client::ResetPolicy::kEarliest;
-  options.consumer.on_event = [this](const client::ConsumerEvent& event) {
-    // Starting at the beginning, because no offset was committed yet, does not count as a reset.
-    const bool began =
-        event.kind == client::ConsumerEvent::Kind::kReset && event.from == Offset(-1);
-    if (began || event.kind == client::ConsumerEvent::Kind::kTrouble) return;
-    cluster_.Break("a member reported a reset, a gap or a malformed batch: " +
-                   Describe(event.status));
+  options.consumer.on_event = [this, &member](const client::ConsumerEvent& event) {
+    OnEvent(member, event);
   };
   options.group = kMembersGroup;
   options.auto_commit = !commits_itself_;
@@ -99,6 +95,27 @@ void GroupWorkload::OnEvent(Member& member, const client::GroupEvent& event) {
   }
   coverage_.Count(assigned ? "partitions assigned" : "partitions revoked");
   RecordAssignment(member);
+}
+
+void GroupWorkload::OnEvent(Member& member, const client::ConsumerEvent& event) {
+  using Kind = client::ConsumerEvent::Kind;
+  if (event.kind == Kind::kTrouble) return;
+  // Starting at the beginning, because no offset was committed yet, does not count as a reset.
+  const bool began = event.kind == Kind::kReset && event.from == Offset(-1);
+  if (!began && event.kind != Kind::kSkipped) {
+    return cluster_.Break("a member reported a reset, a gap or a malformed batch: " +
+                          Describe(event.status));
+  }
+  if (event.to == Offset(0)) return;
+  coverage_.Count("skips of members");
+  const int partition = event.partition.partition.value();
+  const int64_t to = event.to.value();
+  recorder_.SkippedTo(member.process, {topic_id_, event.partition.partition}, event.to);
+  std::vector<bool>& polled = polled_[static_cast<size_t>(partition)];
+  polled.resize(std::max(polled.size(), static_cast<size_t>(to)));
+  std::fill(polled.begin() + (began ? 0 : event.from.value()), polled.begin() + to, true);
+  member.shares[static_cast<size_t>(partition)].received = to;
+  MayCommit(member, partition, to);
 }
 
 void GroupWorkload::TakenUp(Member& member, int partition) {

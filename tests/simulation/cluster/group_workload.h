@@ -19,8 +19,9 @@ namespace conclave::cluster_sim {
 // Members of a consumer group that use the client library and read a topic from its start.
 // Depending on the seed, they commit automatically or after each poll.
 //
-// Checks that a committed offset never falls, and that members have received all records below it.
-// At the end, all records must be received and committed, and each partition must have an owner.
+// Checks that a committed offset never falls, and that members have received all records below it,
+// except those that were deleted first. At the end, all records must be received and committed, and
+// each partition must have an owner.
 class GroupWorkload {
  public:
   // `recorder` and `coverage` must outlive this object.
@@ -76,6 +77,7 @@ class GroupWorkload {
 
   void StartMember(Member& member);
   void OnEvent(Member& member, const client::GroupEvent& event);
+  void OnEvent(Member& member, const client::ConsumerEvent& event);
   void TakenUp(Member& member, int partition);
   void RecordAssignment(Member& member);
   void Poll(Member& member);
@@ -99,10 +101,12 @@ class GroupWorkload {
   // True if members commit after each poll, false if they commit automatically.
   const bool commits_itself_;
   const std::string topic_;
+  const TopicId topic_id_;
   const int partitions_;
   Coverage& coverage_;
   std::vector<std::unique_ptr<Member>> members_;
-  // For each partition and offset, whether any member has received the record.
+  // For each partition and offset, whether any member has received the record, or has found it
+  // deleted.
   std::vector<std::vector<bool>> polled_;
   // The greatest committed offset of each partition that was read, or -1.
   std::vector<int64_t> committed_;

@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/nemesis.h"
 
+#include <algorithm>
 #include <limits>
 #include <utility>
 
@@ -127,7 +128,9 @@ void Nemesis::Crash(int node, Duration down_for) {
 }
 
 bool Nemesis::MayLosePower(int node) {
-  return !acknowledges_unsynced_ || node < ControlPlane::kControllers || cluster_.IsWhole(topic_);
+  return !acknowledges_unsynced_ || node < ControlPlane::kControllers ||
+         std::ranges::all_of(topics_,
+                             [this](const auto& topic) { return cluster_.IsWhole(topic); });
 }
 
 void Nemesis::EndProcess(int node) {

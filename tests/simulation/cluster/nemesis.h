@@ -33,6 +33,8 @@ class Nemesis : public FaultSchedule {
   void DamageJournals();
   // Adds an outage after which brokers start their coordinators again in the same leader epoch.
   void EndLeases();
+  // Names another topic that acknowledges unsynced records if the first one does.
+  void AddTopic(const std::string& topic) { topics_.push_back(topic); }
 
  private:
   int AnyController();
@@ -95,6 +97,7 @@ class Nemesis : public FaultSchedule {
   control_sim::ControlPlane& plane_;
   Coverage& coverage_;
   const std::string topic_;
+  std::vector<std::string> topics_{topic_};
   const std::vector<std::string> clients_;
   GroupWorkload* const group_;
   const bool acknowledges_unsynced_;

@@ -33,6 +33,14 @@ void Recorder::Polled(std::string_view process, const client::PartitionRecords& 
   Add(std::move(poll));
 }
 
+void Recorder::SkippedTo(std::string_view process, const PartitionId& id, Offset log_start) {
+  cluster_.CheckDeletedBelow(id, log_start);
+  auto start = Completed<history::LogStart>(process, Now());
+  start.key = history_.KeyOf(id.topic.ToString(), id.index.value());
+  start.offset = log_start.value();
+  Add(std::move(start));
+}
+
 void Recorder::ReadCommitted(std::string_view process, std::string_view group,
                              history::KeyIndex key, int64_t offset, history::Time invoke) {
   auto read = Completed<history::CommittedRead>(process, invoke);

@@ -32,6 +32,8 @@ class Recorder : public history::Recording {
 
   void Polled(std::string_view process, const client::PartitionRecords& records,
               history::Time invoke, std::string_view group = "");
+  // Records that a consumer continues at the log start offset, and checks that offset.
+  void SkippedTo(std::string_view process, const PartitionId& id, Offset log_start);
   // `offset` is -1 if no offset was committed.
   void ReadCommitted(std::string_view process, std::string_view group, history::KeyIndex key,
                      int64_t offset, history::Time invoke);

@@ -81,14 +81,18 @@ class Run : private control_sim::ControlPlane::Observer {
       Nemesis nemesis(cluster_, random_.Fork("nemesis"), result_.coverage, kTopic, clients_,
                       group_.get(), swarm_.acknowledges_unsynced);
       if (swarm_.damages_journals) nemesis.DamageJournals();
-      if (swarm_.has_transactions) nemesis.EndLeases();
+      if (swarm_.has_transactions) {
+        nemesis.EndLeases();
+        nemesis.AddTopic(TransactionContext::kTopic);
+      }
       nemesis.Begin();
       DirectoryFaults directories(cluster_, random_.Fork("directories"), result_.coverage,
                                   swarm_.loses_disks);
       if (swarm_.cluster.directories > 1) directories.Begin();
       control_sim::QuorumWorkload quorum(cluster_.plane(), random_.Fork("quorum"));
       if (swarm_.changes_quorum) quorum.Start();
-      control_sim::UpgradeWorkload upgrade(cluster_.plane(), random_.Fork("upgrade"));
+      control_sim::UpgradeWorkload upgrade(cluster_.plane(), random_.Fork("upgrade"),
+                                           swarm_.new_release);
       if (swarm_.upgrades) upgrade.Start();
       BalanceWorkload balance(cluster_, random_.Fork("balancer"), result_.coverage, kTopic);
       if (swarm_.balances) balance.Begin();
@@ -102,7 +106,7 @@ class Run : private control_sim::ControlPlane::Observer {
       if (changelog_moves_) changelog_moves_->Stop();
       if (transaction_moves_) transaction_moves_->Stop();
       if (swarm_.changes_quorum) Finish(quorum);
-      if (swarm_.upgrades && cluster_.violation().empty()) Finish(upgrade);
+      if (swarm_.upgrades && cluster_.violation().empty()) Finish(upgrade, balance);
       if (swarm_.balances) balance.Settle();
       if (cluster_.violation().empty()) Recover();
     }
@@ -129,12 +133,9 @@ class Run : private control_sim::ControlPlane::Observer {
   void OnActive(int controller, Term term) override { recorder_.ObserveActive(controller, term); }
 
   std::string CreateTransactionTopics() {
-    std::map<std::string, std::string> settings = swarm_.changelog_settings;
-    settings.erase("retention.bytes");
-    settings["cleanup.policy"] = swarm_.changelog_settings.empty() ? "delete" : "compact";
-    settings["segment.bytes"] = "1024";
-    const std::string created = cluster_.CreateTopic(TransactionContext::kTopic,
-                                                     TransactionContext::kPartitions, 3, settings);
+    const std::string created =
+        cluster_.CreateTopic(TransactionContext::kTopic, TransactionContext::kPartitions, 3,
+                             swarm_.TransactionSettings());
     return !created.empty() ? created
                             : cluster_.CreateTopic(TransactionContext::kCopies,
                                                    TransactionContext::kPartitions, 3);
@@ -143,6 +144,11 @@ class Run : private control_sim::ControlPlane::Observer {
   void StartTransactions() {
     transactions_.emplace(cluster_, random_.Fork("transactions"), result_.coverage);
     for (const std::string& name : transactions_->Names()) clients_.push_back(name);
+    if (swarm_.between_removals) {
+      transaction_removals_.emplace(cluster_, random_.Fork("transaction removals"),
+                                    TransactionContext::kTopic, TransactionContext::kPartitions);
+      transaction_removals_->Start(*swarm_.between_removals);
+    }
     if (!swarm_.between_moves) return;
     transaction_moves_.emplace(cluster_, random_.Fork("transaction moves"),
                                TransactionContext::kTopic, TransactionContext::kPartitions, 2);
@@ -167,10 +173,8 @@ class Run : private control_sim::ControlPlane::Observer {
       clients_.push_back(producers_.back()->name());
     }
     clients_.push_back("client");
-    if (!swarm_.retention) {
-      consumer_.emplace(cluster_, random_.Fork("consumer"), recorder_, kTopic, swarm_.partitions);
-      consumer_->Start();
-    }
+    consumer_.emplace(cluster_, random_.Fork("consumer"), recorder_, kTopic, swarm_.partitions);
+    consumer_->Start();
     if (swarm_.offsets) {
       offsets_.emplace(cluster_, random_.Fork("offsets"), recorder_, kTopic);
       offsets_->Start();
@@ -317,17 +321,18 @@ class Run : private control_sim::ControlPlane::Observer {
   }
 
   // Acts as the operator for whom such a partition waits. These topics hold no records.
-  void ElectAnOnlyReplicaWithADamagedJournal() {
+  void ElectAnOnlyReplicaThatLostItsLog() {
     const int active = cluster_.plane().Active();
     if (active < 0) return;
     const MetadataImage& image = cluster_.plane().ImageOf(active);
     for (const PartitionId& id : image.PartitionsLedBy(kNoBroker)) {
       const Partition& partition = *image.FindPartition(id);
       const std::string topic = image.FindTopic(id.topic)->name;
-      if (partition.replicas.size() > 1 || !topic.starts_with("topic-") ||
-          partition.note.find("its journal is damaged") == std::string::npos) {
-        continue;
-      }
+      const bool has_lost_log =
+          partition.note.find("its journal is damaged") != std::string::npos ||
+          (swarm_.loses_disks &&
+           partition.note.find("returned without directory") != std::string::npos);
+      if (partition.replicas.size() > 1 || !topic.starts_with("topic-") || !has_lost_log) continue;
       // If the election fails, the next call repeats it.
       cluster_.ElectUncleanly(topic, id.index.value());
       return;
@@ -343,7 +348,7 @@ class Run : private control_sim::ControlPlane::Observer {
         cluster_.Break("not every topic is whole within " + SecondsText(kWholeWithin) + ": " +
                        cluster_.WhyNotEverythingIsWhole());
       }
-      ElectAnOnlyReplicaWithADamagedJournal();
+      ElectAnOnlyReplicaThatLostItsLog();
       cluster_.RunFor(Duration::Milliseconds(100));
     }
     if (!cluster_.violation().empty()) return false;
@@ -373,7 +378,7 @@ class Run : private control_sim::ControlPlane::Observer {
     for (int i = 0; i < swarm_.partitions; ++i) ends.push_back(cluster_.CommittedEndOf(kTopic, i));
     return await("the consumer got no records",
                  [&] {
-                   for (int i = 0; consumer_ && i < swarm_.partitions; ++i) {
+                   for (int i = 0; i < swarm_.partitions; ++i) {
                      if (consumer_->PositionOf(i) < ends[static_cast<size_t>(i)]) return false;
                    }
                    return true;
@@ -420,6 +425,7 @@ class Run : private control_sim::ControlPlane::Observer {
     for (const auto& producer : producers_) producer->Stop();
     if (offsets_) offsets_->Stop();
     if (removals_) removals_->Stop();
+    if (transaction_removals_) transaction_removals_->Stop();
     if (changelog_) changelog_->Stop();
     if (changelog_removals_) changelog_removals_->Stop();
     cluster_.plane().admin().Stop();
@@ -430,7 +436,7 @@ class Run : private control_sim::ControlPlane::Observer {
         AwaitNowAndThen(kWholeWithin, "the last records are not committed",
                         [&] { return IsAllCommitted(); }) &&
         AwaitNowAndThen(kReadWithin, "the consumer has not read everything",
-                        [&] { return !consumer_ || consumer_->IsAtEnd(); }) &&
+                        [&] { return consumer_->IsAtEnd(); }) &&
         AwaitNowAndThen(
             kReadWithin, "the group has not read and committed everything, and nothing more",
             [&] { return group_ == nullptr || group_->IsAtEnd(); },
@@ -450,10 +456,15 @@ class Run : private control_sim::ControlPlane::Observer {
     result_.coverage.Count("snapshots damaged", quorum.counters().damages);
   }
 
-  void Finish(control_sim::UpgradeWorkload& upgrade) {
+  void Finish(control_sim::UpgradeWorkload& upgrade, BalanceWorkload& balance) {
     if (upgrade.is_raised()) result_.coverage.Count("levels raised during faults");
     upgrade.Finish();
-    Await(kWholeWithin, "the feature level is not raised", [&] { return upgrade.is_raised(); });
+    AwaitNowAndThen(kWholeWithin, "the feature level is not raised", [&] {
+      // A registered broker that is down prevents the upgrade, as it should.
+      if (!upgrade.is_raised()) balance.ReviveLostBrokers();
+      return upgrade.is_raised();
+    });
+    result_.coverage.Count("old nodes refused", upgrade.counters().outsiders);
     result_.coverage.Count("nodes upgraded", upgrade.counters().upgraded);
     result_.coverage.Count("nodes taken back", upgrade.counters().taken_back);
     result_.coverage.Count("upgrades refused", upgrade.counters().refused);
@@ -491,7 +502,10 @@ class Run : private control_sim::ControlPlane::Observer {
       coverage.Count("sends unknown", producer->counters().unknown);
       coverage.Count("retries answered as duplicates", producer->counters().duplicates);
     }
-    if (consumer_) coverage.Count("polled", consumer_->polled());
+    if (consumer_) {
+      coverage.Count("polled", consumer_->polled());
+      coverage.Count("skips of the consumer", consumer_->skips());
+    }
     if (offsets_) {
       coverage.Count("offsets committed", offsets_->counters().committed);
       coverage.Count("offsets read", offsets_->counters().read);
@@ -545,6 +559,7 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<KafkaWorkload> kafka_;
   std::optional<TransactionWorkload> transactions_;
   std::optional<ReassignmentWorkload> transaction_moves_;
+  std::optional<RemovalWorkload> transaction_removals_;
   std::vector<std::string> clients_;
 };
 

@@ -61,10 +61,22 @@ void DrawShards(Random random, Swarm& swarm) {
   swarm.cluster.max_shards = 3;
   swarm.cluster.directories = static_cast<int>(random.Between(1, 3));
   swarm.checks_order = random.Chance(0.3);
-  // Disks are lost only if two other copies of every record exist.
-  swarm.loses_disks = random.Chance(0.7) && swarm.replicas == 3 && !swarm.acknowledges_unsynced &&
-                      !swarm.damages_journals && !swarm.admin && !swarm.between_moves &&
+  // With a minimum of one replica, the lost disk may have the only copy of a record.
+  swarm.loses_disks = random.Chance(0.7) && swarm.cluster.directories > 1 &&
                       !swarm.topic_settings.contains("min.insync.replicas");
+}
+
+void DrawUpgrade(Random random, Swarm& swarm) {
+  using control_sim::UpgradeWorkload;
+  swarm.upgrades = random.Chance(0.15);
+  swarm.new_release = UpgradeWorkload::ReleaseWith(kTestLevel);
+  if (!swarm.upgrades) {
+    if (random.Chance(0.1)) swarm.cluster.release = swarm.new_release;
+  } else if (random.Chance(0.5)) {
+    swarm.new_release = ThisRelease();
+    swarm.cluster.release = UpgradeWorkload::ReleaseWith(static_cast<FeatureLevel>(
+        random.Between(swarm.new_release.lowest_level, swarm.new_release.highest_level - 1)));
+  }
 }
 
 void DrawTransactions(Random random, Swarm& swarm) {
@@ -77,8 +89,6 @@ void DrawTransactions(Random random, Swarm& swarm) {
 void DrawBalance(Random random, Swarm& swarm) {
   swarm.balances = random.Chance(0.2);
   if (!swarm.balances) return;
-  // A lost broker prevents an upgrade, as it should.
-  swarm.upgrades = false;
   swarm.cluster.brokers = static_cast<int>(random.Between(4, 6));
   swarm.cluster.spare_brokers = static_cast<int>(random.Between(0, swarm.cluster.brokers - 3));
   if (random.Chance(0.7)) swarm.cluster.racks = static_cast<int>(random.Between(2, 3));
@@ -111,14 +121,12 @@ Swarm Swarm::Draw(Random random) {
   }
   swarm.producers = random.Chance(0.7) ? 1 : 2;
   swarm.between_sends = Millis(random.Chance(0.4) ? 10 : 100);
-  if (random.Chance(0.5) && !swarm.retention)
-    swarm.group_members = static_cast<int>(random.Between(1, 3));
+  if (random.Chance(0.5)) swarm.group_members = static_cast<int>(random.Between(1, 3));
   swarm.admin = random.Chance(0.3);
   swarm.between_admin_requests = Millis(random.Between(100, 1'000));
   // Uses its own random numbers, so that the other choices of existing seeds stay the same.
   Random flush = random.Fork("flush");
-  if (swarm.replicas == 3 && !swarm.topic_settings.contains("min.insync.replicas") &&
-      flush.Chance(0.2)) {
+  if (!swarm.topic_settings.contains("min.insync.replicas") && flush.Chance(0.2)) {
     swarm.acknowledges_unsynced = true;
     swarm.topic_settings["flush.policy"] = "replicated";
     swarm.topic_settings["flush.ms"] = flush.Chance(0.5) ? "3600000" : "500";
@@ -146,12 +154,9 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.retained_entries = quorum.Below(10);
   DrawPowerLoss(random.Fork("power loss"), swarm);
   DrawShards(random.Fork("shards"), swarm);
-  Random upgrade = random.Fork("upgrade");
-  swarm.upgrades = upgrade.Chance(0.15);
-  if (!swarm.upgrades && upgrade.Chance(0.1))
-    swarm.cluster.release = control_sim::UpgradeWorkload::NewRelease();
+  DrawUpgrade(random.Fork("upgrade"), swarm);
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
-  swarm.cluster.has_kafka_listeners = !swarm.retention && random.Fork("kafka").Chance(0.35);
+  swarm.cluster.has_kafka_listeners = random.Fork("kafka").Chance(0.35);
   DrawTransactions(random.Fork("transactions"), swarm);
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
@@ -163,19 +168,47 @@ std::map<std::string, bool> Swarm::Features() const {
       {"balancer", balances},
       {"compaction", !changelog_settings.empty()},
       {"damaged_journals", damages_journals},
+      {"deleted_records", between_removals.has_value()},
       {"directories", cluster.directories > 1},
       {"fsync", !acknowledges_unsynced},
+      {"group", group_members > 0},
       {"journal", cluster.journal_file_bytes > 0},
       {"kafka", cluster.has_kafka_listeners},
       {"lasting_fault", has_lasting_fault},
+      {"leader_balance", cluster.leader_balance_interval > Duration()},
       {"little_key_memory", cluster.compaction.key_bytes <= 1'024},
       {"lost_disks", loses_disks},
+      {"minimum_of_one", topic_settings.contains("min.insync.replicas")},
+      {"moves", between_moves.has_value()},
+      {"no_journal", cluster.journal_file_bytes == 0},
       {"one_shard", cluster.max_shards == 1},
       {"order", checks_order},
-      {"racks", cluster.racks > 0 && !retention},
+      {"quorum_changes", changes_quorum},
+      {"racks", cluster.racks > 0},
+      {"real_levels", upgrades && new_release == ThisRelease()},
+      {"retention", retention},
+      {"shards", cluster.max_shards > 1},
+      {"topic_changes", admin},
       {"transactions", has_transactions},
+      {"two_replicas", replicas == 2},
+      {"unsynced", acknowledges_unsynced},
       {"upgrade", upgrades},
   };
+}
+
+std::map<std::string, std::string> Swarm::TransactionSettings() const {
+  std::map<std::string, std::string> settings = changelog_settings;
+  settings.erase("retention.bytes");
+  settings["cleanup.policy"] = changelog_settings.empty() ? "delete" : "compact";
+  settings["segment.bytes"] = "1024";
+  if (retention) {
+    settings["retention.bytes"] = "1024";
+    if (!changelog_settings.empty()) settings["cleanup.policy"] = "compact,delete";
+  }
+  if (acknowledges_unsynced) {
+    for (const char* key : {"flush.policy", "flush.ms"}) settings[key] = topic_settings.at(key);
+  }
+  return settings;
 }
 
 bool Swarm::Has(const std::vector<std::string>& features) const {

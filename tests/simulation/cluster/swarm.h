@@ -26,8 +26,7 @@ struct Swarm {
   bool offsets = true;
   // The number of group members, in addition to the consumer that reads everything.
   int group_members = 0;
-  // Whether retention deletes old segments. Consumers that fall behind would miss records then, so
-  // there are none.
+  // Whether retention deletes old segments. It also applies to the topic of the transactions.
   bool retention = false;
   // The mean time between deletions of records by offset. Only with retention.
   std::optional<Duration> between_removals;
@@ -52,6 +51,8 @@ struct Swarm {
   bool changes_quorum = false;
   // Whether an operator upgrades the nodes; see UpgradeWorkload.
   bool upgrades = false;
+  // The program that replaces `cluster.release` in an upgrade.
+  Release new_release;
   // Whether the balancer runs while brokers are added, lost and decommissioned; see
   // BalanceWorkload.
   bool balances = false;
@@ -66,8 +67,11 @@ struct Swarm {
   Duration faults_for;
 
   static Swarm Draw(Random random);
-  // Says for the name of each feature whether this simulation has it.
+  // Returns for the name of each feature whether this simulation has it. swarm_test.cc requires
+  // that each pair of features meets.
   std::map<std::string, bool> Features() const;
+  // Returns the settings of the topic to which transactions write.
+  std::map<std::string, std::string> TransactionSettings() const;
   // All names must be among those of Features().
   bool Has(const std::vector<std::string>& features) const;
 

@@ -5,39 +5,39 @@
 
 namespace conclave::control_sim {
 
-Release UpgradeWorkload::NewRelease() {
-  const Release old = ThisRelease();
-  return {old.version + "+test", old.lowest_level, kTestLevel};
+Release UpgradeWorkload::ReleaseWith(FeatureLevel highest_level) {
+  const Release real = ThisRelease();
+  return {real.version + "+" + std::to_string(highest_level), real.lowest_level, highest_level};
 }
 
 void UpgradeWorkload::Start() {
-  for (int node = 0; node < ControlPlane::kControllers; ++node) {
-    voters_.insert(plane_.DirectoryIdOf(node));
-  }
   plane_.LetFailIf(
-      [this](int node, const absl::Status& why) { return UpgradeUnknownObserver(node, why); });
+      [this](int node, const absl::Status& why) { return UpgradeOutsider(node, why); });
   Schedule();
 }
 
-void UpgradeWorkload::RememberVoters() {
-  const int active = plane_.Active();
-  if (active < 0) return;
-  voters_.clear();
-  for (int node = 0; node < ControlPlane::kControllers; ++node) {
-    const DirectoryId directory = plane_.DirectoryIdOf(node);
-    if (plane_.RaftOf(active).log().voters().Contains({NodeId(node), directory})) {
-      voters_.insert(directory);
-    }
+bool UpgradeWorkload::IsMember(int node) const {
+  for (int controller = 0; controller < ControlPlane::kControllers; ++controller) {
+    if (!plane_.IsUp(controller)) continue;
+    const MetadataImage& image = plane_.ImageOf(controller);
+    if (image.required_level() < new_.highest_level) continue;
+    if (image.FindBroker(BrokerId(node)) != nullptr ||
+        plane_.RaftOf(controller)
+            .log()
+            .voters()
+            .Contains({NodeId(node), plane_.DirectoryIdOf(node)}))
+      return true;
   }
+  return false;
 }
 
-bool UpgradeWorkload::UpgradeUnknownObserver(int node, const absl::Status& why_ended) {
-  if (node >= ControlPlane::kControllers || ErrorCodeOf(why_ended) != v1::UNSUPPORTED_VERSION ||
-      voters_.contains(plane_.DirectoryIdOf(node))) {
+bool UpgradeWorkload::UpgradeOutsider(int node, const absl::Status& why_ended) {
+  if (ErrorCodeOf(why_ended) != v1::UNSUPPORTED_VERSION || plane_.InstalledOn(node) != old_ ||
+      IsMember(node))
     return false;
-  }
+  ++counters_.outsiders;
   may_go_back_ = false;
-  plane_.Install(node, NewRelease());
+  plane_.Install(node, new_);
   plane_.scheduler().After(Duration::Seconds(1), [this, node] {
     if (!plane_.IsUp(node)) plane_.Start(node);
   });
@@ -56,7 +56,7 @@ void UpgradeWorkload::Act() {
   if (is_finishing_ || random_.Chance(0.35)) return Raise();
   const auto first = static_cast<int>(random_.Below(static_cast<uint64_t>(plane_.nodes())));
   const bool goes_back = may_go_back_ && !is_asking_ && random_.Chance(0.2);
-  const Release release = goes_back ? ThisRelease() : NewRelease();
+  const Release release = goes_back ? old_ : new_;
   for (int i = 0; i < plane_.nodes(); ++i) {
     const int node = (first + i) % plane_.nodes();
     if (plane_.InstalledOn(node) != release) return Replace(node, release);
@@ -66,13 +66,13 @@ void UpgradeWorkload::Act() {
 void UpgradeWorkload::Finish() {
   is_finishing_ = true;
   for (int node = 0; node < plane_.nodes(); ++node) {
-    if (plane_.InstalledOn(node) != NewRelease()) Replace(node, NewRelease());
+    if (plane_.InstalledOn(node) != new_) Replace(node, new_);
   }
 }
 
 void UpgradeWorkload::Replace(int node, const Release& release) {
   plane_.WriteTrace("install " + release.version + " on " + ControlPlane::NameOf(node));
-  ++(release == NewRelease() ? counters_.upgraded : counters_.taken_back);
+  ++(release == new_ ? counters_.upgraded : counters_.taken_back);
   plane_.Install(node, release);
   if (!plane_.IsUp(node)) return;
   plane_.Kill(node);
@@ -81,9 +81,8 @@ void UpgradeWorkload::Replace(int node, const Release& release) {
 
 void UpgradeWorkload::Raise() {
   if (std::exchange(is_asking_, true)) return;
-  if (may_go_back_) RememberVoters();
   v1::UpgradeClusterRequest request;
-  request.set_feature_level(kTestLevel);
+  request.set_feature_level(new_.highest_level);
   plane_.admin_client().UpgradeCluster(
       request, [this, sent = plane_.scheduler().now()](
                    const absl::StatusOr<v1::UpgradeClusterResponse>& response) {
@@ -92,11 +91,11 @@ void UpgradeWorkload::Raise() {
         // arrive.
         const bool is_certain =
             response.ok() && plane_.scheduler().now() - sent < Duration::Seconds(3);
-        if (!is_certain || response->required_level() == kTestLevel) may_go_back_ = false;
+        if (!is_certain || response->required_level() == new_.highest_level) may_go_back_ = false;
         if (!response.ok()) return;
         plane_.WriteTrace("the feature level is " + std::to_string(response->feature_level()));
-        if (response->required_level() < kTestLevel) ++counters_.refused;
-        is_raised_ = response->feature_level() == kTestLevel;
+        if (response->required_level() < new_.highest_level) ++counters_.refused;
+        is_raised_ = response->feature_level() == new_.highest_level;
         if (is_raised_) CheckOldProgramIsRefused();
       });
 }
@@ -110,7 +109,7 @@ void UpgradeWorkload::CheckOldProgramIsRefused() {
         if (replica.leader() == nullptr && replica.follower() == nullptr) return;
         const SimDisk& disk =
             plane_.DisksOf(node)[static_cast<size_t>(plane_.DiskWith(node, replica))];
-        if (ReadStoredLevel(*disk.fs, disk.path, ThisRelease()).ok())
+        if (ReadStoredLevel(*disk.fs, disk.path, old_).ok())
           plane_.Break("the old program can start on " + disk.path + " of " +
                        ControlPlane::NameOf(node));
       });

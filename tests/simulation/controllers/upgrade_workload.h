@@ -2,7 +2,7 @@
 #define CONCLAVE_TESTS_SIMULATION_CONTROLLERS_UPGRADE_WORKLOAD_H_
 
 #include <cstdint>
-#include <set>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "common/base/random/random.h"
@@ -12,21 +12,28 @@
 namespace conclave::control_sim {
 
 // An operator who upgrades the cluster while other faults happen. It restarts nodes with the new
-// program, takes some back, and tries to raise the feature level at any time. No broker and no
-// voter may refuse to start or end because of this. Once the level is raised, all directories must
-// refuse the old program. `plane` must outlive this object, and must not run afterwards.
+// program, takes some back, and tries to raise the feature level at any time. No registered broker
+// and no voter may refuse to start or end because of this. Once the level is raised, all
+// directories must refuse the old program. `plane` must outlive this object, and must not run
+// afterwards.
 class UpgradeWorkload {
  public:
   struct Counters {
     uint64_t upgraded = 0;
     uint64_t taken_back = 0;
     uint64_t refused = 0;
+    // Nodes that have ended because they tried to join with the old program.
+    uint64_t outsiders = 0;
   };
 
-  // Returns a program that supports the level that exists only in tests.
-  static Release NewRelease();
+  // Returns a program that supports the levels up to this one.
+  static Release ReleaseWith(FeatureLevel highest_level);
 
-  UpgradeWorkload(ControlPlane& plane, const Random& random) : plane_(plane), random_(random) {}
+  UpgradeWorkload(ControlPlane& plane, const Random& random, Release new_release)
+      : plane_(plane),
+        random_(random),
+        old_(plane.options().release),
+        new_(std::move(new_release)) {}
 
   void Start();
   // Upgrades all remaining nodes now, and then raises the level.
@@ -40,16 +47,18 @@ class UpgradeWorkload {
   void Replace(int node, const Release& release);
   void Raise();
   void CheckOldProgramIsRefused();
-  void RememberVoters();
-  // The active controller cannot name an observer that has not contacted it yet. If such an
-  // observer ends because its program is too old, installs the new one and returns true.
-  bool UpgradeUnknownObserver(int node, const absl::Status& why_ended);
+  // Returns true if a controller that requires the new level has the node as a voter, or as a
+  // registered broker.
+  bool IsMember(int node) const;
+  // The active controller cannot ask a node that has not joined yet for its version. If such a node
+  // ends because its program is too old, installs the new one and returns true.
+  bool UpgradeOutsider(int node, const absl::Status& why_ended);
 
   ControlPlane& plane_;
   Random random_;
+  const Release old_;
+  const Release new_;
   Counters counters_;
-  // The directories of the voters at the last request before the first step.
-  std::set<DirectoryId> voters_;
   bool is_asking_ = false;
   // False once a request may have taken the first step.
   bool may_go_back_ = true;

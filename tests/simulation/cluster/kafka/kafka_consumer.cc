@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/kafka/kafka_consumer.h"
 
 #include "absl/strings/str_cat.h"
+#include "common/data/kafka/messages/list_offsets.h"
 #include "common/data/record/batch_check.h"
 #include "common/data/record/batch_reader.h"
 
@@ -20,6 +21,7 @@ KafkaConsumer::KafkaConsumer(KafkaClient& client, Recorder& recorder, Coverage& 
     : client_(client),
       recorder_(recorder),
       coverage_(coverage),
+      topic_id_(client.topic_id()),
       next_(static_cast<size_t>(partitions)),
       running_(Run()) {}
 
@@ -90,6 +92,12 @@ Future<bool> KafkaConsumer::FetchFrom(std::string leader, Positions wanted) {
   bool has_worked = true;
   for (const auto& topic : response->responses) {
     for (const auto& result : topic.partitions) {
+      if (result.error_code == kafka::ErrorCode::kOffsetOutOfRange &&
+          wanted.contains(result.partition_index)) {
+        auto skipping = SkipDeleted(leader, result.partition_index);
+        co_await skipping;
+        continue;
+      }
       client_.ExpectOneOf("Fetch", result.error_code, RetriableFetchErrors());
       has_worked = has_worked && result.error_code == kafka::ErrorCode::kNone;
       if (!wanted.contains(result.partition_index)) {
@@ -103,6 +111,27 @@ Future<bool> KafkaConsumer::FetchFrom(std::string leader, Positions wanted) {
   co_return has_worked;
 }
 
+Future<bool> KafkaConsumer::SkipDeleted(std::string leader, int32_t partition) {
+  constexpr int64_t kEarliest = -2;
+  const PartitionId id{topic_id_, PartitionIndex(partition)};
+  int64_t& next = next_[static_cast<size_t>(partition)];
+  client_.cluster().CheckDeletedBelow(id, Offset(next + 1));
+  kafka::ListOffsetsRequest request;
+  request.replica_id = -1;
+  request.topics.emplace_back().name = client_.topic();
+  request.topics[0].partitions.emplace_back().partition_index = partition;
+  request.topics[0].partitions[0].timestamp = kEarliest;
+  auto listing = client_.SocketTo(leader).Call(7, request, KafkaClient::kTimeout);
+  const auto response = co_await listing;
+  if (!response) co_return false;
+  const auto& result = response->topics.at(0).partitions.at(0);
+  if (result.error_code != kafka::ErrorCode::kNone || result.offset <= next) co_return false;
+  coverage_.Count("skips of Kafka consumers");
+  recorder_.SkippedTo(client_.host().name(), id, Offset(result.offset));
+  next = skipped_to_[partition] = result.offset;
+  co_return true;
+}
+
 void KafkaConsumer::Take(const kafka::FetchResponse::Partition& result, history::Time invoke) {
   int64_t& next = next_[static_cast<size_t>(result.partition_index)];
   auto poll = recorder_.Completed<history::Poll>(client_.host().name(), invoke);
@@ -111,12 +140,15 @@ void KafkaConsumer::Take(const kafka::FetchResponse::Partition& result, history:
   for (const PlacedBatch& batch : batches) {
     auto reader = BatchReader::Open(
         result.records.Sub(batch.position, static_cast<size_t>(batch.header.size_bytes())));
-    for (RecordView record; reader->Next(record).value(); ++next) {
+    for (RecordView record; reader->Next(record).value();) {
+      const bool starts_within_batch =
+          next == skipped_to_[result.partition_index] && Offset(next) <= batch.header.last_offset();
+      if (starts_within_batch && record.offset < Offset(next)) continue;
       if (record.offset != Offset(next)) {
         return client_.cluster().Break(absl::StrCat("a fetch session has returned offset ",
                                                     record.offset.value(), " instead of ", next));
       }
-      poll.records.push_back({next, std::string(record.value.value_or("null"))});
+      poll.records.push_back({next++, std::string(record.value.value_or("null"))});
     }
   }
   coverage_.Count("Kafka records fetched", poll.records.size());

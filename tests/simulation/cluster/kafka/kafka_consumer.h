@@ -17,6 +17,7 @@ namespace conclave::cluster_sim {
 
 // A Kafka consumer that reads all partitions from their beginning, with a fetch session at each
 // leader (KIP-227). Now and then it discards records, or pauses a partition, as applications do.
+// It continues at the log start offset if its next records have been deleted.
 class KafkaConsumer {
  public:
   // The references must outlive this object.
@@ -42,13 +43,17 @@ class KafkaConsumer {
   // Returns false if the metadata may be outdated.
   Future<bool> FetchFrom(std::string leader, Positions wanted);
   kafka::FetchRequest RequestFor(const Session& session, const Positions& wanted);
+  Future<bool> SkipDeleted(std::string leader, int32_t partition);
   void Take(const kafka::FetchResponse::Partition& result, history::Time invoke);
 
   KafkaClient& client_;
   Recorder& recorder_;
   Coverage& coverage_;
+  const TopicId topic_id_;
   // The next offset of each partition.
   std::vector<int64_t> next_;
+  // The offset to which the consumer has last skipped in each partition. It may be within a batch.
+  std::map<int32_t, int64_t> skipped_to_;
   std::map<std::string, Session> sessions_;
   Future<bool> running_;
 };

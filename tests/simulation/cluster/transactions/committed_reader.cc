@@ -5,30 +5,13 @@
 #include "common/base/error/error.h"
 
 namespace conclave::cluster_sim {
-namespace {
-
-client::ConsumerOptions CommittedReaderOptions(Cluster& cluster, Random random) {
-  client::ConsumerOptions options;
-  options.bootstrap = cluster.plane().BrokerEndpoints();
-  options.reset = client::ResetPolicy::kNone;
-  // Small responses end in the middle of transactions.
-  if (random.Chance(0.5)) options.partition_fetch_bytes = 300;
-  options.on_event = [&cluster](const client::ConsumerEvent& event) {
-    if (event.kind != client::ConsumerEvent::Kind::kTrouble)
-      cluster.Break("a reader of committed records reported a reset or a gap: " +
-                    Describe(event.status));
-  };
-  return options;
-}
-
-}  // namespace
 
 CommittedReader::CommittedReader(TransactionContext& context, const Random& random,
                                  std::string topic)
     : context_(context),
       topic_(std::move(topic)),
-      consumer_(CommittedReaderOptions(context.cluster, random.Fork("options")),
-                context.cluster.transport(), context.cluster.executor(), random) {
+      consumer_(DrawOptions(random.Fork("options")), context.cluster.transport(),
+                context.cluster.executor(), random) {
   context_.cluster.executor().Post([this] {
     std::vector<client::Consumer::Assignment> all;
     for (int i = 0; i < TransactionContext::kPartitions; ++i)
@@ -36,6 +19,35 @@ CommittedReader::CommittedReader(TransactionContext& context, const Random& rand
     consumer_.Assign(all);
     Poll();
   });
+}
+
+client::ConsumerOptions CommittedReader::DrawOptions(Random random) {
+  const control_sim::ControlPlane& plane = context_.cluster.plane();
+  client::ConsumerOptions options;
+  options.bootstrap = plane.BrokerEndpoints();
+  options.reset = client::ResetPolicy::kEarliest;
+  // Small responses end in the middle of transactions.
+  if (random.Chance(0.5)) options.partition_fetch_bytes = 300;
+  if (plane.options().racks > 0) options.rack = control_sim::ControlPlane::RackName(0);
+  options.on_event = [this](const client::ConsumerEvent& event) { OnEvent(event); };
+  return options;
+}
+
+void CommittedReader::OnEvent(const client::ConsumerEvent& event) {
+  using Kind = client::ConsumerEvent::Kind;
+  if (event.kind == Kind::kSkipped && topic_ == TransactionContext::kTopic) {
+    context_.coverage.Count("skips of readers of transactions");
+    skips_.push_back(context_.ledger.CheckSkip(event));
+  } else if (event.kind != Kind::kTrouble) {
+    context_.cluster.Break("a reader of committed records reported a reset or a gap: " +
+                           Describe(event.status));
+  }
+}
+
+std::vector<std::string> CommittedReader::Values() const {
+  std::vector<std::string> values = context_.ledger.CommittedIn(skips_);
+  values.insert(values.end(), values_.begin(), values_.end());
+  return values;
 }
 
 void CommittedReader::Poll() {

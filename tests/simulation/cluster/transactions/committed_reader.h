@@ -16,17 +16,21 @@ class CommittedReader {
  public:
   CommittedReader(TransactionContext& context, const Random& random, std::string topic);
 
-  const std::vector<std::string>& values() const { return values_; }
+  // Returns the values that the reader has got, and the committed ones that it has found deleted.
+  std::vector<std::string> Values() const;
   // Returns true if the reader has reached the high watermark of every partition.
   bool IsAtEnd();
 
  private:
+  client::ConsumerOptions DrawOptions(Random random);
+  void OnEvent(const client::ConsumerEvent& event);
   void Poll();
 
   TransactionContext& context_;
   const std::string topic_;
   client::Consumer consumer_;
   std::vector<std::string> values_;
+  std::vector<TransactionLedger::Skip> skips_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -9,10 +9,15 @@
 namespace conclave::cluster_sim {
 namespace {
 
-client::GroupConsumerOptions ReadingOptions(Cluster& cluster) {
+client::GroupConsumerOptions ReadingOptions(TransactionContext& context) {
   client::GroupConsumerOptions options;
-  options.consumer.bootstrap = cluster.plane().BrokerEndpoints();
+  options.consumer.bootstrap = context.cluster.plane().BrokerEndpoints();
   options.consumer.reset = client::ResetPolicy::kEarliest;
+  options.consumer.on_event = [&context](const client::ConsumerEvent& event) {
+    using Kind = client::ConsumerEvent::Kind;
+    if (event.kind == Kind::kSkipped || event.kind == Kind::kReset)
+      context.skips_of_copy_jobs.push_back(context.ledger.CheckSkip(event));
+  };
   options.group = CopyJob::kGroup;
   options.transactional = true;
   return options;
@@ -37,7 +42,7 @@ CopyJob::CopyJob(TransactionContext& context, ClientHost& host, const std::strin
     : context_(context),
       host_(host),
       random_(random),
-      consumer_(ReadingOptions(context.cluster), host.transport(), host.executor(),
+      consumer_(ReadingOptions(context), host.transport(), host.executor(),
                 random_.Fork("consumer")),
       producer_(WritingOptions(context.cluster, transactional_id, random_), host.transport(),
                 host.executor(), random_),

@@ -64,6 +64,15 @@ Future<bool> SendLate(KafkaClient& client, std::string endpoint, int16_t version
   co_return response.has_value();
 }
 
+// Below this level, brokers answer with an error that ends a Kafka producer, as they should.
+bool HasTransactionLevel(const control_sim::ControlPlane& plane) {
+  if (plane.options().release.highest_level >= kTransactionLevel) return true;
+  for (int node = 0; node < plane.nodes(); ++node) {
+    if (plane.IsUp(node) && plane.ImageOf(node).feature_level() < kTransactionLevel) return false;
+  }
+  return plane.Active() >= 0;
+}
+
 }  // namespace
 
 KafkaTransactor::KafkaTransactor(TransactionContext& context, KafkaClient& client, int version)
@@ -140,6 +149,7 @@ void KafkaTransactor::Adopt(int64_t producer_id, int16_t epoch) {
 }
 
 Future<bool> KafkaTransactor::Run() {
+  while (!HasTransactionLevel(context_.cluster.plane())) co_await client_.Pause(500);
   while (true) {
     co_await client_.Pause(500);
     bool is_usable = co_await Initialize();

@@ -11,6 +11,7 @@
 #include "tests/history/transaction_checker.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/coverage.h"
+#include "tests/simulation/cluster/transactions/transaction_ledger.h"
 
 namespace conclave::cluster_sim {
 
@@ -35,6 +36,8 @@ struct TransactionContext {
   Cluster& cluster;
   Coverage& coverage;
   history::TransactionChecker checker = {};
+  TransactionLedger ledger{cluster, kTopic};
+  std::vector<TransactionLedger::Skip> skips_of_copy_jobs = {};
   // True after the faults. The clients then do not disturb each other, and do not crash.
   bool is_calm = false;
 };

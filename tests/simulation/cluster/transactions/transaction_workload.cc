@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "broker/partition/replica/replica.h"
@@ -63,17 +64,35 @@ std::string TransactionWorkload::WhyNotStable(const std::string& topic) {
       return absl::StrCat("(g): ", leader.name(), " has an open transaction at ",
                           leader.last_stable_offset().value());
     for (const PartitionReplica& member : cluster.StateOf(topic, i)->replicas) {
-      const auto& known =
-          cluster.plane().FindReplica(member.broker.value(), id)->log().transactions().contents();
-      // Each replica compacts at its own time.
-      const bool differs = !leader.config().compaction &&
-                           known.aborted != leader.log().transactions().contents().aborted;
-      if (differs || !known.open.empty())
+      const broker::Replica& replica = *cluster.plane().FindReplica(member.broker.value(), id);
+      if (!HasSameAborts(replica, leader) || !replica.log().transactions().contents().open.empty())
         return absl::StrCat("(i): broker ", member.broker.value(),
                             " disagrees about the transactions of ", leader.name());
     }
   }
   return "";
+}
+
+bool TransactionWorkload::HasSameAborts(const broker::Replica& replica,
+                                        const broker::Replica& leader) const {
+  // Each replica compacts at its own time.
+  if (leader.config().compaction) return true;
+  // A replica that was rebuilt from the leader knows only the remaining part of a transaction.
+  if (replica.log().log_start() > Offset(0))
+    return context_.ledger.AgreesWith(replica.id().index, replica.log());
+  return replica.log().transactions().contents().aborted ==
+         leader.log().transactions().contents().aborted;
+}
+
+bool TransactionWorkload::IsCopied() {
+  if (!input_.IsAtEnd()) return false;
+  std::set<std::string> handled;
+  for (const auto& values :
+       {copies_.Values(), context_.ledger.CommittedIn(context_.skips_of_copy_jobs)})
+    handled.insert(values.begin(), values.end());
+  return std::ranges::all_of(input_.Values(), [&handled](const std::string& value) {
+    return handled.contains(value) || history::TransactionChecker::MayBeReplaced(value);
+  });
 }
 
 bool TransactionWorkload::AwaitStable(const std::string& topic, const Await& await) {
@@ -99,13 +118,8 @@ void TransactionWorkload::Finish(const Await& await) {
   // The last requests may still begin a transaction.
   context_.cluster.RunFor(Duration::Seconds(10));
   if (!AwaitStable(TransactionContext::kTopic, await)) return;
-  const auto is_copied = [this] {
-    return input_.IsAtEnd() &&
-           std::ssize(copies_.values()) >=
-               std::ranges::count_if(input_.values(),
-                                     std::not_fn(history::TransactionChecker::MayBeReplaced));
-  };
-  if (!await(kTransactionsWithin, "transactions, rule (f): the copy is not complete", is_copied))
+  if (!await(kTransactionsWithin, "transactions, rule (f): the copy is not complete",
+             [this] { return IsCopied(); }))
     return;
   for (auto& job : copy_jobs_) job.Kill();
   context_.cluster.RunFor(Duration::Seconds(1));
@@ -122,9 +136,11 @@ void TransactionWorkload::CheckFinal(const Await& await) {
   if (!await(kTransactionsWithin, "the committed records cannot be read",
              [this] { return final_input_->IsAtEnd() && final_copies_->IsAtEnd(); }))
     return;
-  context_.checker.CheckFinal(final_input_->values(), observer_->offsets(),
-                              final_copies_->values());
-  context_.coverage.Count("records copied exactly once", final_copies_->values().size());
+  for (const std::string& value : context_.ledger.CommittedIn(context_.skips_of_copy_jobs))
+    context_.checker.DeletedBeforeCopy(value);
+  context_.checker.CheckFinal(final_input_->Values(), observer_->offsets(),
+                              final_copies_->Values());
+  context_.coverage.Count("records copied exactly once", final_copies_->Values().size());
   if (!context_.checker.violation().empty()) context_.cluster.Break(context_.checker.violation());
 }
 

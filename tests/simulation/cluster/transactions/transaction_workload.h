@@ -43,6 +43,8 @@ class TransactionWorkload {
  private:
   // Returns "" if no replica has an open transaction, and all replicas agree.
   std::string WhyNotStable(const std::string& topic);
+  bool HasSameAborts(const broker::Replica& replica, const broker::Replica& leader) const;
+  bool IsCopied();
   bool AwaitStable(const std::string& topic, const Await& await);
   void CheckFinal(const Await& await);
 
