@@ -19,7 +19,7 @@ namespace conclave::history {
 //   (c) It has all records and the offset of any other transaction, or none of them.
 //   (d) After an instance has been initialized, older instances commit nothing more.
 //   (e) A stable read of an offset shows every commit that was acknowledged before it began.
-//   (f) A copy has each input exactly once. It may lack an input that it has found deleted.
+//   (f) A job copies each input exactly once, unless the input was deleted before the job read it.
 //   (g) When the cluster is at rest, no transaction is open. The caller checks this rule.
 //   (h) The last stable offset that a leader reports never falls.
 //   (i) Replicas at rest agree on their transactions. The caller checks this rule.

@@ -36,7 +36,7 @@ class SessionRoutes {
   struct Route {
     v1::FetchPartition asked = {};
     int shard = 0;
-    // Partitions with lower numbers are served first.
+    // The partition's position in the order in which the session serves its partitions.
     size_t place = 0;
   };
 

@@ -45,7 +45,7 @@ class OldObserverScenario : public Scenario {
   }
 };
 
-// The observer has copied the whole log. It will end only when the new level is committed.
+// The old controller has copied the whole log. It exits only when the upgrade is committed.
 TEST_P(OldObserverScenario, DoesNotBecomeAVoterWhileTheLevelIsRaised) {
   const int active = plane().Active();
   plane().HangDisk(active, Duration::Seconds(3));

@@ -17,7 +17,7 @@ namespace conclave::cluster_sim {
 
 // A Kafka consumer that reads all partitions from their beginning, with a fetch session at each
 // leader (KIP-227). Now and then it discards records, or pauses a partition, as applications do.
-// It continues at the log start offset if its next records have been deleted.
+// The consumer continues at the log start offset if its next records have been deleted.
 class KafkaConsumer {
  public:
   // The references must outlive this object.

@@ -16,7 +16,7 @@ class CommittedReader {
  public:
   CommittedReader(TransactionContext& context, const Random& random, std::string topic);
 
-  // Returns the values that the reader has got, and the committed ones that it has found deleted.
+  // Returns the values that were read, and the committed values that were deleted before that.
   std::vector<std::string> Values() const;
   // Returns true if the reader has reached the high watermark of every partition.
   bool IsAtEnd();

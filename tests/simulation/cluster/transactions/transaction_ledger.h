@@ -32,7 +32,7 @@ class TransactionLedger {
   Skip CheckSkip(const client::ConsumerEvent& event);
   // Returns the values at these offsets whose transactions have committed.
   std::vector<std::string> CommittedIn(const std::vector<Skip>& skips) const;
-  // Returns true if `log` counts exactly those of its records as aborted that are aborted.
+  // Returns true if `log` and this ledger agree on which records of the log are aborted.
   bool AgreesWith(PartitionIndex partition, const log::PartitionLog& log) const;
 
  private:
