@@ -15,7 +15,7 @@ class ClusterModelTest : public ::testing::Test, protected TestCluster {
   ClusterModelTest() {
     for (int id = 1; id <= 3; ++id) AddBroker(id);
     AddPartitions(1, {3, 2, 1});
-    Partition& moving = partitions()[0];
+    Partition& moving = partitions().Edit(0);
     moving.isr = {BrokerId(2), moving.leader = BrokerId(1)};
     moving.adding = {BrokerId(3)};
     moving.removing = {BrokerId(1)};
@@ -50,7 +50,7 @@ TEST_F(ClusterModelTest, OnlyTheBalancersOwnMoveToABrokerThatIsAwayIsStuck) {
   EXPECT_TRUE(Plan().stuck.empty());
   Stop(3, /*is_gone=*/false);
   EXPECT_EQ(Plan().stuck.size(), 1u);
-  partitions()[0].move->reason = v1::MOVE_REASON_OPERATOR;
+  partitions().Edit(0).move->reason = v1::MOVE_REASON_OPERATOR;
   EXPECT_TRUE(Plan().stuck.empty());
 }
 

@@ -43,7 +43,7 @@ TEST_F(HardGoalsTest, OnlyAnOperatorGivesUpAReplicaThatMayHaveMoreRecords) {
   AddBrokers({"", "", ""});
   AddPartitions(1, {1, 2});
   Stop(2, /*is_gone=*/true);
-  partitions()[0].not_compared = {BrokerId(2)};
+  partitions().Edit(0).not_compared = {BrokerId(2)};
   EXPECT_TRUE(Plan().moves.empty());
   Decommission(2);
   EXPECT_EQ(Plan().moves.size(), 1u);
@@ -52,7 +52,7 @@ TEST_F(HardGoalsTest, OnlyAnOperatorGivesUpAReplicaThatMayHaveMoreRecords) {
 TEST_F(HardGoalsTest, ReplicasPlacedByHandMoveOnlyForARepairOrADecommission) {
   AddBrokers({"a", "a", "b"});
   AddPartitions(6, {1, 2});
-  for (Partition& partition : partitions()) partition.is_placed_by_hand = true;
+  for (size_t i = 0; i < partitions().size(); ++i) partitions().Edit(i).is_placed_by_hand = true;
   EXPECT_TRUE(Plan().moves.empty());
   EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_RACKS), HasSubstr("by hand"));
   Decommission(2);
@@ -84,7 +84,7 @@ TEST_F(HardGoalsTest, RelievesAFullDiskAndFillsNoOther) {
 TEST_F(HardGoalsTest, ADirectoryIsEmptiedAfterAnotherMoveOfItsPartition) {
   for (int id = 1; id <= 2; ++id) AddBroker(id, "", 2);
   AddPartitions(1, {1, 2});
-  partitions()[0].move = {.future = PartitionReplica{BrokerId(2), Disk(2, 1)}};
+  partitions().Edit(0).move = {.future = PartitionReplica{BrokerId(2), Disk(2, 1)}};
   Decommission(1, Disk(1, 0));
   EXPECT_THAT(WhyBlocked(v1::MOVE_REASON_DECOMMISSION), HasSubstr("other moves"));
 }

@@ -51,7 +51,7 @@ class TestCluster {
     }
   }
 
-  std::vector<Partition>& partitions() {
+  CopyOnWriteVector<Partition>& partitions() {
     return metadata.topics.Edit().begin()->second.Edit().partitions;
   }
 
@@ -61,7 +61,8 @@ class TestCluster {
     metadata.brokers.at(broker).fenced = true;
     absences.away.insert(broker);
     if (is_gone) absences.gone.insert(broker);
-    for (Partition& partition : partitions()) {
+    for (size_t i = 0; i < partitions().size(); ++i) {
+      Partition& partition = partitions().Edit(i);
       std::erase(partition.isr, broker);
       if (partition.leader == broker)
         partition.leader = partition.isr.empty() ? kNoBroker : partition.isr.front();
@@ -107,7 +108,7 @@ class TestCluster {
   BalancePlan Plan() { return PlanBalance(metadata, Loads(), absences, config); }
 
   void Apply(const PlannedMove& move) {
-    Partition& partition = partitions()[static_cast<size_t>(move.id.index.value())];
+    Partition& partition = partitions().Edit(static_cast<size_t>(move.id.index.value()));
     partition.replicas = move.target;
     partition.isr.clear();
     for (const PartitionReplica& replica : move.target) {

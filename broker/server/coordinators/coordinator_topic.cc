@@ -50,7 +50,7 @@ absl::Status CoordinatorTopic::CheckConfirmed(int32_t partition) const {
 v1::NodeHint CoordinatorTopic::HintOf(int32_t partition) const {
   v1::NodeHint hint;
   if (topic() == nullptr || !CheckConfirmed(partition).ok()) return hint;
-  const Partition& state = topic()->partitions.at(static_cast<size_t>(partition));
+  const Partition& state = topic()->partitions[static_cast<size_t>(partition)];
   hint.set_node_id(state.leader.value());
   hint.set_epoch(state.leader_epoch.value());
   if (const Broker* broker = replicas_.image().FindBroker(state.leader))

@@ -104,10 +104,10 @@ Topic MetadataImage::TakeTopic(TopicId id) {
 }
 
 void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
-  std::vector<Partition>& partitions = EditTopic(id.topic).partitions;
+  CopyOnWriteVector<Partition>& partitions = EditTopic(id.topic).partitions;
   const auto index = static_cast<size_t>(id.index.value());
   if (index == partitions.size()) {
-    partitions.emplace_back();
+    partitions.push_back({});
     ++partition_count_;
     Index(id, partition);
   } else if (partition.replicas != partitions[index].replicas ||
@@ -119,11 +119,11 @@ void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
     EraseFrom(partitions_led_by_, partitions[index].leader, id);
     partitions_led_by_[partition.leader].Edit().insert(id);
   }
-  partitions[index] = std::move(partition);
+  partitions.Edit(index) = std::move(partition);
 }
 
 void MetadataImage::RemoveLastPartition(TopicId id) {
-  std::vector<Partition>& partitions = EditTopic(id).partitions;
+  CopyOnWriteVector<Partition>& partitions = EditTopic(id).partitions;
   Unindex({id, PartitionIndex(static_cast<int32_t>(partitions.size()) - 1)}, partitions.back());
   partitions.pop_back();
   --partition_count_;

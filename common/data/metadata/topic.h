@@ -3,9 +3,9 @@
 
 #include <map>
 #include <string>
-#include <vector>
 
 #include "common/base/types/ids.h"
+#include "common/data/metadata/copy_on_write_vector.h"
 #include "common/data/metadata/partition.h"
 
 namespace conclave {
@@ -17,7 +17,7 @@ struct Topic {
   TopicId id;
   std::string name;
   // The partitions in order: the partition with number N is at index N.
-  std::vector<Partition> partitions;
+  CopyOnWriteVector<Partition> partitions;
   ConfigMap configs;
 
   friend bool operator==(const Topic&, const Topic&) = default;

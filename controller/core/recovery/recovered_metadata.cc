@@ -45,7 +45,8 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
   contents.next_producer_id = SkipProducerIds(source.next_producer_id(), random);
   for (auto& [id, broker] : contents.brokers) broker.fenced = true;
   for (auto& [id, topic] : contents.topics.Edit()) {
-    for (Partition& partition : topic.Edit().partitions) {
+    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+      Partition& partition = topic.Edit().partitions.Edit(i);
       if (std::max(partition.leader_epoch.value(), partition.partition_epoch.value()) >
           INT32_MAX - 3 * kRecoveryEpochStep) {
         return MakeError(v1::INVALID_REQUEST, absl::StrCat("the epochs of topic ", topic->name,

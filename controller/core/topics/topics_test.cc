@@ -154,13 +154,14 @@ TEST_F(TopicsTest, AddedPartitionsAreBalancedWithTheExistingOnes) {
   v1::NewTopic topic = WithCounts("t", 2, 2);
   (*topic.mutable_configs())["flush.policy"] = "replicated";
   Send({topic});
-  const std::vector<Partition> before = core.committed().FindTopic("t")->partitions;
+  const auto before = core.committed().FindTopic("t")->partitions;
   EXPECT_EQ(Grow("t", 6, /*validate_only=*/true), v1::NONE);
   EXPECT_EQ(core.committed().FindTopic("t")->partitions, before);
   EXPECT_EQ(Grow("t", 6), v1::NONE);
-  const std::vector<Partition>& after = core.committed().FindTopic("t")->partitions;
+  const auto& after = core.committed().FindTopic("t")->partitions;
   ASSERT_EQ(after.size(), 6u);
-  EXPECT_EQ(std::vector<Partition>(after.begin(), after.begin() + 2), before);
+  EXPECT_EQ(after[0], before[0]);
+  EXPECT_EQ(after[1], before[1]);
   std::map<BrokerId, int> leaders;
   for (const Partition& partition : after) {
     EXPECT_EQ(partition.replicas.size(), 2u);

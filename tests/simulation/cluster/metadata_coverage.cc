@@ -10,14 +10,14 @@ void MetadataCoverage::Observe(const MetadataImage& image) {
   for (const auto& [id, topic] : image.topics()) {
     const auto [known, added] = partitions_.try_emplace(id, topic->partitions);
     if (added) continue;
-    std::vector<Partition>& before = known->second;
+    CopyOnWriteVector<Partition>& before = known->second;
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const Partition& now = topic->partitions[i];
       if (i >= before.size()) {
         before.push_back(now);
       } else if (before[i].partition_epoch != now.partition_epoch) {
         Compare(*topic, before[i], now);
-        before[i] = now;
+        before.Edit(i) = now;
       }
     }
   }

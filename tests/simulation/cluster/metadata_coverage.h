@@ -26,7 +26,7 @@ class MetadataCoverage {
 
   Coverage& coverage_;
   MetadataPosition newest_;
-  std::map<TopicId, std::vector<Partition>> partitions_;
+  std::map<TopicId, CopyOnWriteVector<Partition>> partitions_;
   std::map<BrokerId, Broker> brokers_;
 };
 
