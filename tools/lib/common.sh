@@ -95,7 +95,8 @@ run_bazel() {
   bazel "$verb" $options "$@" 2>&1 |
     sed -u -e 's/\x1b\[[0-9;]*[A-Za-z]//g' -e 's/\r//g' |
     grep --line-buffered -v -e 'linux-sandbox\(-pid1\)\?\.cc' -e '^Loading:' -e '^Analyzing:' \
-      -e '^INFO: From ' -e '^    [A-Z/.].*; [0-9]*s [a-z-]*' -e '^    Testing .*\.\.\.$' >&2
+      -e '^INFO: From ' -e '^    [A-Z/.].*; [0-9]*s [a-z-]*' -e '^    Testing .*\.\.\.$' \
+      -e '^    \[Prepa\] ' >&2
   status=${PIPESTATUS[0]}
   set -e
   return "$status"

@@ -1,9 +1,11 @@
 """Runs everything that a release must pass, and prints one table. It needs root, a clone without
 changes, and the programs in tests/compat/README.md. It takes several hours. After an interruption or
 a failure, run it again: it continues with the parts that have not passed for this commit. The exit
-code is 0 only if all parts have passed, also if you name only some."""
+code is 0 only if all parts have passed, also if you name only some. Clones of the same commit share
+their results, so several clones can run different parts at the same time."""
 
 import argparse
+import contextlib
 import fcntl
 import json
 import os
@@ -44,6 +46,21 @@ def _last_line(log):
     return log.read_text(errors="replace").strip().rpartition("\n")[2][:100]
 
 
+@contextlib.contextmanager
+def _try_lock(path, flags=os.O_CREAT):
+    """Yields whether this process holds the lock of a file or a directory."""
+    descriptor = os.open(path, os.O_RDONLY | flags, 0o644)
+    try:
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            is_locked = True
+        except BlockingIOError:
+            is_locked = False
+        yield is_locked
+    finally:
+        os.close(descriptor)
+
+
 class ReleaseCheck:
     """Keeps the log and the result of each attempt in a directory for the commit, below `state`."""
 
@@ -56,6 +73,12 @@ class ReleaseCheck:
         return [it["result"] for it in self._attempts(part)][-1:] == ["passed"]
 
     def run(self, part):
+        """Does nothing if the part has passed, or if another process runs it."""
+        with _try_lock(self.directory / f"{part}.lock") as is_locked:
+            if is_locked and not self.has_passed(part):
+                self._attempt(part)
+
+    def _attempt(self, part):
         attempts = [*self._attempts(part), {"result": "INTERRUPTED", "seconds": 0, "summary": ""}]
         self._store(part, attempts)
         output = self.directory / f"{part}.{len(attempts)}"
@@ -95,6 +118,9 @@ class ReleaseCheck:
 
     def _row(self, part):
         *earlier, last = self._attempts(part) or [{"result": "NOT RUN", "seconds": 0, "summary": ""}]
+        if last["result"] == "INTERRUPTED":
+            with _try_lock(self.directory / f"{part}.lock") as is_locked:
+                last["result"] = "INTERRUPTED" if is_locked else "RUNNING"
         # A part that passes only sometimes has found a fault, so the table does not forget failures.
         failures = sum(it["result"] == "FAILED" for it in earlier)
         remark = f" (failed attempts before: {failures})" if failures else ""
@@ -105,8 +131,8 @@ class ReleaseCheck:
         return json.loads(file.read_text()) if file.exists() else []
 
     def _store(self, part, attempts):
-        (self.directory / "new").write_text(json.dumps(attempts))
-        (self.directory / "new").replace(self.directory / f"{part}.json")
+        (self.directory / f"{part}.new").write_text(json.dumps(attempts))
+        (self.directory / f"{part}.new").replace(self.directory / f"{part}.json")
 
 
 def main():
@@ -123,14 +149,13 @@ def main():
     check = ReleaseCheck(PARTS, ROOT, Path.home() / ".cache/conclave-release-check")
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, signal.default_int_handler)
-    with open(check.directory / "lock", "w", encoding="ascii") as lock:
+    # Two parts cannot share a clone, because each build replaces the link bazel-bin.
+    with _try_lock(ROOT, os.O_DIRECTORY) as is_locked:
+        if not is_locked and not options.status:
+            sys.exit("tools/release-check is already running in this clone; --status shows how far it is")
         try:
             for part in [] if options.status else options.parts or PARTS:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                if not check.has_passed(part):
-                    check.run(part)
-        except BlockingIOError:
-            sys.exit("tools/release-check is already running for this commit; --status shows how far it is")
+                check.run(part)
         except KeyboardInterrupt:
             print("A signal has stopped the check. Run it again to continue.")
     print(f"\n{check.table()}")

@@ -5,6 +5,7 @@ import signal
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 from pathlib import Path
 
@@ -47,6 +48,18 @@ class ReleaseCheckTest(unittest.TestCase):
         self.check(part="false").run("part")
         self.check(part="true").run("part")
         self.assertRegex(self.check(part="true").table(), "passed .*failed attempts before: 1")
+
+    def test_a_part_runs_only_once(self):
+        os.mkfifo(self.directory / "pipe")
+        first = threading.Thread(target=self.check(part="cat ../pipe").run, args=["part"])
+        first.start()
+        second = self.check(part="false")
+        with open(self.directory / "pipe", "wb"):
+            second.run("part")
+            self.assertRegex(second.table(), "part +RUNNING .*\n0 passed, 1 failed")
+        first.join()
+        second.run("part")
+        self.assertTrue(second.has_passed("part"))
 
     def test_an_interrupted_part_has_not_passed(self):
         signal.signal(signal.SIGUSR1, signal.default_int_handler)
