@@ -105,18 +105,25 @@ class ConclaveCluster(_Cluster):
 class KafkaCluster(_Cluster):
     """A single broker is its own controller. Several brokers share one separate controller, so that
     the death of a broker is not also the death of a controller. In the text of a setting, {node}
-    stands for the id of each node."""
+    stands for the id of each node. With the setting ssl.keystore.location, each broker has a second
+    listener with TLS, whose address is in `tls_brokers`."""
 
     _CONTROLLER = 100
 
     def __init__(self, programs, directory):
         super().__init__(programs, directory)
         self._processes = {}
+        self.tls_brokers = {}
 
     def start(self, brokers, settings):
-        controller, *addresses = itertools.islice(new_addresses(), brokers + 1)
+        unused = new_addresses()
+        controller, *addresses = itertools.islice(unused, brokers + 1)
         self.brokers = dict(enumerate(addresses, 1))
         listeners = {node: {"broker": f"PLAINTEXT://{at}"} for node, at in self.brokers.items()}
+        if "ssl.keystore.location" in settings:
+            self.tls_brokers = dict(zip(self.brokers, unused))
+        for node, address in self.tls_brokers.items():
+            listeners[node]["broker"] += f",SSL://{address}"
         voter = 1 if brokers == 1 else self._CONTROLLER
         listeners.setdefault(voter, {})["controller"] = f"CONTROLLER://{controller}"
         replicas = min(brokers, 3)
@@ -128,7 +135,7 @@ class KafkaCluster(_Cluster):
                 "listeners": ",".join(roles.values()), "log.dirs": self._directory / str(node),
                 "controller.quorum.voters": f"{voter}@{controller}",
                 "controller.listener.names": "CONTROLLER",
-                "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+                "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL",
                 "default.replication.factor": replicas, "min.insync.replicas": min(brokers, 2),
                 "offsets.topic.replication.factor": replicas, "offsets.topic.num.partitions": 4,
                 "transaction.state.log.replication.factor": replicas,

@@ -108,11 +108,52 @@ def librdkafka_hangs_after_the_loss_of_a_coordinator(session, cluster):
     cluster.restart(victim)
 
 
+def _java_with_a_refused_certificate(session, cluster, action):
+    """Returns the command of a client that trusts only broker 1, and the topic that it uses."""
+    topic = topics.create(cluster, f"refused-{action}", 2, replicas=[1], settings={"retention.ms": "-1"})
+    _move(cluster, topic, 1, 2)
+    return java(_HERE / "RefusedCertificate.java", action, ",".join(cluster.tls_brokers.values()), topic,
+                session.directory / "1.crt"), topic
+
+
+def java_skips_records_after_a_refused_certificate(session, cluster):
+    """poll() moves the position, and then throws the error of another broker instead of returning
+    the records."""
+    command, topic = _java_with_a_refused_certificate(session, cluster, "consume")
+    log = session.directory / "skipping.log"
+
+    def has_skipped():
+        topics.write(cluster, topic, 0, [b"record"] * 100, 0)
+        return "result: skipped records" in log.read_text()
+
+    with session.programs.running(command, log):
+        wait_until(has_skipped, f"the consumer skips records; see {log}")
+
+
+def java_stalls_after_a_refused_certificate(session, cluster):
+    """A new producer forgets its request for a producer id (KAFKA-20237)."""
+    command, _ = _java_with_a_refused_certificate(session, cluster, "produce")
+    log = session.directory / "stalling.log"
+    with session.programs.running(command, log):
+        wait_until(lambda: "result: stalled" in log.read_text(), f"a producer stalls; see {log}", timeout=180)
+
+
+def _create_certificates(session):
+    """Gives each broker a self-signed certificate, and returns the settings that use them."""
+    for broker in (1, 2, 3):
+        key, certificate = session.directory / f"{broker}.pem", session.directory / f"{broker}.crt"
+        session.programs.output(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes",
+                                 "-subj", f"/CN=broker-{broker}", "-keyout", key, "-out", certificate])
+        key.write_text(key.read_text() + certificate.read_text())
+    return {"ssl.keystore.type": "PEM", "ssl.keystore.location": str(session.directory / "{node}.pem")}
+
+
 def judge(session):
     tests = session.admitted([
+        java_skips_records_after_a_refused_certificate, java_stalls_after_a_refused_certificate,
         kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
         franz_go_stays_with_a_dead_follower])
     if tests:
-        with session.cluster(system="kafka", settings=_RACKS) as cluster:
+        with session.cluster(system="kafka", settings={**_RACKS, **_create_certificates(session)}) as cluster:
             session.run(tests, session, cluster)

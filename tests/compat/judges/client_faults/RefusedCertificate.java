@@ -1,0 +1,50 @@
+// Uses partition 0 of a topic, while the leader of partition 1 has a certificate that is not trusted.
+// The arguments are "consume" or "produce", the bootstrap addresses, the topic, and the trusted
+// certificate. It prints what went wrong, and ends.
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.*;
+import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.serialization.*;
+
+public class RefusedCertificate {
+  private static String consume(Map<String, Object> settings, String topic) {
+    var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    consumer.assign(List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1)));
+    for (var partition : consumer.assignment()) consumer.seek(partition, 0);
+    for (long received = 0; ; ) {
+      try {
+        received += consumer.poll(Duration.ofMillis(100)).count();
+      } catch (AuthenticationException expected) {
+        if (consumer.position(new TopicPartition(topic, 0)) > received) return "skipped records";
+      }
+    }
+  }
+
+  // A new producer asks a random broker for its id, so only some producers stall.
+  private static String produce(Map<String, Object> settings, String topic) throws Exception {
+    while (true) {
+      var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+      try {
+        producer.send(new ProducerRecord<>(topic, 0, "", "")).get(20, TimeUnit.SECONDS);
+      } catch (TimeoutException stalled) {
+        return "stalled";
+      } catch (ExecutionException error) {
+        if (!(error.getCause() instanceof AuthenticationException)) throw error;
+      }
+      producer.close(Duration.ZERO);
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Map<String, Object> settings = Map.of("bootstrap.servers", arguments[1], "security.protocol", "SSL",
+        "ssl.truststore.type", "PEM", "ssl.truststore.location", arguments[3],
+        "ssl.endpoint.identification.algorithm", "", "max.poll.records", 1);
+    System.out.println("result: " + (arguments[0].equals("consume")
+        ? consume(settings, arguments[2]) : produce(settings, arguments[2])));
+    System.exit(0);
+  }
+}
