@@ -34,8 +34,11 @@ void ReplicaProcessor::ProcessOne(Replica& replica) {
     outputs_.receiver.Offer(replica);
   }
   replica.ProcessPending();
+  const MonotonicTime now = executor_.clock().Now();
+  deadlines_.Add(replica.id(), NextCheck(replica, now));
+  ScheduleCheck(now);
+  // This comes after NextCheck(), because a postponed change may become due between the two calls.
   outputs_.changes.Offer(replica);
-  CheckDeadlinesBy(NextCheck(replica, executor_.clock().Now()));
   if (observer_) observer_(replica);
 }
 
@@ -72,13 +75,13 @@ void ReplicaProcessor::FinishSync(const PartitionId& id, uint64_t incarnation,
 }
 
 MonotonicTime ReplicaProcessor::NextCheck(const Replica& replica, MonotonicTime now) {
-  const MonotonicTime soon = now + kCheckInterval;
-  if (replica.NeedsSync() || replica.IsFileChangePostponed()) return soon;
+  if (replica.NeedsSync() || replica.IsFileChangePostponed()) return now;
   const replication::LeaderReplica* leader = replica.leader();
-  return leader == nullptr ? MonotonicTime::Never() : std::max(soon, leader->NextDeadline());
+  return leader == nullptr ? MonotonicTime::Never() : leader->NextDeadline();
 }
 
-void ReplicaProcessor::CheckDeadlinesBy(MonotonicTime when) {
+void ReplicaProcessor::ScheduleCheck(MonotonicTime now) {
+  const MonotonicTime when = std::max(now + kCheckInterval, deadlines_.Earliest());
   if (when >= next_check_) return;
   if (next_check_ != MonotonicTime::Never()) executor_.Cancel(check_timer_);
   next_check_ = when;
@@ -90,18 +93,19 @@ void ReplicaProcessor::CheckDeadlinesBy(MonotonicTime when) {
 
 void ReplicaProcessor::CheckDeadlines() {
   const MonotonicTime now = executor_.clock().Now();
-  MonotonicTime next = MonotonicTime::Never();
-  partitions_.ForEachReplica([this, now, &next](Replica& replica) {
-    if (replica.IsSyncDue()) pending_.Add(replica);
-    outputs_.changes.Offer(replica);
-    replication::LeaderReplica* leader = replica.leader();
+  for (const PartitionId& id : deadlines_.TakeDue(now)) {
+    Replica* replica = partitions_.FindReplica(id);
+    if (replica == nullptr) continue;
+    if (replica->IsSyncDue()) pending_.Add(*replica);
+    replication::LeaderReplica* leader = replica->leader();
     if (leader != nullptr && leader->NextDeadline() <= now) {
       leader->Tick(now);
-      pending_.Add(replica);
+      pending_.Add(*replica);
     }
-    next = std::min(next, NextCheck(replica, now));
-  });
-  CheckDeadlinesBy(next);
+    deadlines_.Add(id, NextCheck(*replica, now));
+    outputs_.changes.Offer(*replica);
+  }
+  ScheduleCheck(now);
 }
 
 }  // namespace conclave::broker

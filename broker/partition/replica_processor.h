@@ -16,6 +16,7 @@
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica_changes.h"
+#include "broker/partition/replica_deadlines.h"
 #include "broker/partition/streams/replication_receiver.h"
 #include "broker/partition/streams/replication_sender.h"
 #include "common/base/executor/executor.h"
@@ -65,8 +66,8 @@ class ReplicaProcessor {
                   const absl::Status& result);
   // Returns when to look at the replica again, because of postponed work or a leader's deadline.
   static MonotonicTime NextCheck(const Replica& replica, MonotonicTime now);
-  // Arranges that CheckDeadlines() runs at `when` or earlier.
-  void CheckDeadlinesBy(MonotonicTime when);
+  // Arranges that CheckDeadlines() runs at the earliest deadline.
+  void ScheduleCheck(MonotonicTime now);
   void CheckDeadlines();
 
   PartitionStates& partitions_;
@@ -79,6 +80,7 @@ class ReplicaProcessor {
   std::function<void(Replica&)> observer_;
   std::function<void()> on_idle_;
   size_t running_syncs_ = 0;
+  ReplicaDeadlines deadlines_;
   // Never() if no check is scheduled.
   MonotonicTime next_check_ = MonotonicTime::Never();
   TimerId check_timer_;
