@@ -403,8 +403,7 @@ void Cluster::Acknowledged(const std::string& topic, int partition, Offset offse
   const PartitionId id{acknowledged_in_.at(topic), PartitionIndex(partition)};
   size_t synced = 0;
   if (found != nullptr && IsFsyncEverywhere(id)) {
-    const size_t replicas =
-        found->partitions.at(static_cast<size_t>(partition)).ReplicasForMinIsr();
+    const size_t replicas = found->partitions[static_cast<size_t>(partition)].ReplicasForMinIsr();
     synced = EffectiveMinInsyncReplicas(found->configs, replicas);
   }
   const std::string broken = invariants_.Acknowledged(id, topic, offset, synced);

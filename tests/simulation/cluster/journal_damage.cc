@@ -54,7 +54,9 @@ void DamageJournal(SimFileSystem& disk, JournalDamage damage) {
     // On a full disk, the file stays deleted.
     if (damage == JournalDamage::kCut) WriteFileAtomically(disk, path, first_block).IgnoreError();
   }
-  CHECK(disk.SyncDirectory(kDirectory).ok());
+  // A new broker or a new disk has no journal yet.
+  const absl::Status synced = disk.SyncDirectory(kDirectory);
+  CHECK(synced.ok() || absl::IsNotFound(synced)) << synced;
 }
 
 }  // namespace conclave::cluster_sim

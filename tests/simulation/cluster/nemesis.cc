@@ -387,7 +387,7 @@ void Nemesis::FillDisk() {
   coverage_.Count("disks filled");
   plane_.WriteTrace("the disk of " + ControlPlane::NameOf(node) + " is full");
   SimFileSystem& disk = plane_.DiskOf(node, AnyDisk());
-  disk.SetCapacity(disk.used_bytes() + random().Below(2'000));
+  disk.SetCapacity(disk.used_bytes() + random().Below(2'000 + plane_.options().free_bytes_min));
   Later(kLongerThanASession, [this, node, &disk] {
     plane_.WriteTrace("the disk of " + ControlPlane::NameOf(node) + " has free space");
     disk.SetCapacity(kNoLimit);

@@ -1,5 +1,6 @@
 // The program behind tools/simulate. See --help.
 #include <glog/logging.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -60,13 +61,16 @@ int RunOne(const Arguments& arguments) {
 }
 
 // Runs every n-th seed until the time is over. Prints failures to stdout and the totals to `out`.
-void RunShare(const Arguments& arguments, uint64_t first, WallClock::time_point until, FILE* out) {
+// Keeps the current seed in `running_seed`.
+void RunShare(const Arguments& arguments, uint64_t first, WallClock::time_point until, FILE* out,
+              uint64_t& running_seed) {
   Sum sum;
   for (uint64_t i = first; arguments.seeds == 0 || i < arguments.seeds;
        i += static_cast<uint64_t>(arguments.jobs)) {
     if (arguments.seconds > 0 && WallClock::now() >= until) break;
     const uint64_t seed = arguments.seed + i;
     if (!SwarmOf(seed).Has(arguments.features)) continue;
+    running_seed = seed;
     const RunResult result = RunSeed({.seed = seed, .sends_a_second = arguments.sends_a_second});
     sum.Add(result);
     if (result.violation.empty()) continue;
@@ -100,6 +104,14 @@ bool AddShare(FILE* in, Sum& sum) {
   return true;
 }
 
+// Returns one number for each job, in memory that the parent can read after a worker has crashed.
+uint64_t* NewSharedNumbers(int jobs) {
+  void* memory = mmap(nullptr, static_cast<size_t>(jobs) * sizeof(uint64_t), PROT_READ | PROT_WRITE,
+                      MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  PCHECK(memory != MAP_FAILED);
+  return static_cast<uint64_t*>(memory);
+}
+
 // Starts one process per job, because simulations share nothing.
 int RunMany(const Arguments& arguments) {
   FLAGS_minloglevel = google::GLOG_FATAL;
@@ -108,6 +120,7 @@ int RunMany(const Arguments& arguments) {
   const auto until = begun + std::chrono::seconds(arguments.seconds);
   std::vector<FILE*> shares;
   std::vector<pid_t> workers;
+  uint64_t* running_seeds = NewSharedNumbers(arguments.jobs);
   for (int job = 0; job < arguments.jobs; ++job) {
     int ends[2];
     PCHECK(pipe(ends) == 0);
@@ -115,7 +128,8 @@ int RunMany(const Arguments& arguments) {
     PCHECK(worker >= 0);
     if (worker == 0) {
       close(ends[0]);
-      RunShare(arguments, static_cast<uint64_t>(job), until, fdopen(ends[1], "w"));
+      RunShare(arguments, static_cast<uint64_t>(job), until, fdopen(ends[1], "w"),
+               running_seeds[job]);
       std::_Exit(0);
     }
     close(ends[1]);
@@ -131,7 +145,8 @@ int RunMany(const Arguments& arguments) {
     waitpid(workers[static_cast<size_t>(job)], &status, 0);
     if (status != 0) {
       std::cout << "a worker ended with wait status " << status
-                << ": a check of the code failed, or it crashed; what it ran is not counted\n";
+                << ": a check of the code failed, or it crashed; what it ran is not counted\n"
+                << "  replay: " << ReplayCommand(running_seeds[job]) << "\n";
       whole = false;
     }
   }

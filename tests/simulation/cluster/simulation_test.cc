@@ -44,6 +44,7 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"commits of kafka-v2", 20},
     {"late transactional requests", 20},
     {"transactional producer ids replaced", 3},
+    {"committed records fetched by Kafka consumers", 1'000},
     {"records copied exactly once", 200},
     // Faults of processes and disks.
     {"broker crashes", 60},

@@ -159,6 +159,8 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.has_kafka_listeners = random.Fork("kafka").Chance(0.35);
   DrawTransactions(random.Fork("transactions"), swarm);
   DrawBalance(random.Fork("balancer"), swarm);
+  // Real brokers have a reserve. Without one, more writes meet a full disk.
+  if (random.Fork("reserve").Chance(0.4)) swarm.cluster.free_bytes_min = 32 << 10;
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;
 }
@@ -170,6 +172,7 @@ std::map<std::string, bool> Swarm::Features() const {
       {"damaged_journals", damages_journals},
       {"deleted_records", between_removals.has_value()},
       {"directories", cluster.directories > 1},
+      {"disk_reserve", cluster.free_bytes_min > 0},
       {"fsync", !acknowledges_unsynced},
       {"group", group_members > 0},
       {"journal", cluster.journal_file_bytes > 0},

@@ -32,6 +32,10 @@ TransactionWorkload::TransactionWorkload(Cluster& cluster, const Random& random,
         kafka_clients_.emplace_back(cluster, random, ids_.back(), TransactionContext::kTopic),
         version);
   }
+  if (cluster.plane().options().has_kafka_listeners) {
+    kafka_reader_.emplace(context_, kafka_clients_.emplace_back(cluster, random, "kafka-reader",
+                                                                TransactionContext::kTopic));
+  }
   for (const char* name : {"copy-0", "copy-1"})
     copy_jobs_.emplace_back(context_, random, name, name);
   observer_.emplace(context_, random.Fork("observer"), ids_);

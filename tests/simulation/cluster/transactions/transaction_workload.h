@@ -12,6 +12,7 @@
 #include "tests/simulation/cluster/transactions/committed_reader.h"
 #include "tests/simulation/cluster/transactions/copy_job.h"
 #include "tests/simulation/cluster/transactions/crashing_client.h"
+#include "tests/simulation/cluster/transactions/kafka_committed_reader.h"
 #include "tests/simulation/cluster/transactions/kafka_transactor.h"
 #include "tests/simulation/cluster/transactions/native_transactor.h"
 #include "tests/simulation/cluster/transactions/new_transactional_ids.h"
@@ -55,6 +56,7 @@ class TransactionWorkload {
   std::deque<CrashingClient<NativeTransactor>> natives_;
   std::deque<KafkaClient> kafka_clients_;
   std::deque<KafkaTransactor> kafka_transactors_;
+  std::optional<KafkaCommittedReader> kafka_reader_;
   std::deque<CrashingClient<CopyJob>> copy_jobs_;
   CommittedReader input_;
   CommittedReader copies_;
