@@ -91,14 +91,15 @@ void LargeCluster::RestoreRack() {
   FinishStep();
 }
 
-void LargeCluster::RestartBrokers(int count) {
+void LargeCluster::RestartBrokers(int count, const std::function<void(int)>& on_restarted) {
   for (int node = kFirstBroker; node < kFirstBroker + count && violation().empty(); ++node) {
     const std::string name = ControlPlane::NameOf(node);
     SendTo(node % size_.topics);
     plane_.StopBroker(node);
     if (!Await("the stop of " + name, [&] { return !plane_.IsUp(node); })) return;
     plane_.Start(node);
-    Await("the return of " + name, [this] { return IsInSync(); });
+    if (!Await("the return of " + name, [this] { return IsInSync(); })) return;
+    on_restarted(node - kFirstBroker + 1);
   }
   FinishStep();
 }

@@ -35,8 +35,9 @@ class LargeCluster {
   void LoseRack();
   void RestoreRack();
   // Stops and starts the first `count` brokers, each when all replicas are in sync again. One topic
-  // gets records during each restart.
-  void RestartBrokers(int count);
+  // gets records during each restart. `on_restarted` gets the number of finished restarts.
+  void RestartBrokers(
+      int count, const std::function<void(int)>& on_restarted = [](int) {});
 
   // Returns "" if there was no violation.
   const std::string& violation() const { return plane_.violation(); }

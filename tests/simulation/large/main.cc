@@ -35,7 +35,11 @@ int Run(const LargeCluster::Size& size, int restarts) {
   Measure(cluster, "stay idle", [&] { cluster.StayIdle(Duration::Seconds(20)); });
   Measure(cluster, "lose a rack, write", [&] { cluster.LoseRack(); });
   Measure(cluster, "restore the rack", [&] { cluster.RestoreRack(); });
-  Measure(cluster, "rolling restart", [&] { cluster.RestartBrokers(restarts); });
+  Measure(cluster, "rolling restart", [&] {
+    cluster.RestartBrokers(restarts, [restarts](int done) {
+      if (done % 10 == 0) std::fprintf(stderr, "%d of %d brokers have restarted\n", done, restarts);
+    });
+  });
   Measure(cluster, "write", [&] { cluster.Write(); });
   std::puts(cluster.violation().empty() ? "All replicas have all records."
                                         : cluster.violation().c_str());
