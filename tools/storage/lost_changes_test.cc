@@ -29,8 +29,9 @@ class LostChangesTest : public testing::Test {
     MetadataContents contents;
     contents.cluster_id = ClusterId::FromRandom(1, 1);
     contents.brokers[broker.id] = broker;
-    contents.topics.Edit()[id].Edit() = {
-        id, "t", {partition, partition, partition}, {{"retention.ms", "-1"}}};
+    Topic topic{id, "t", {}, {{"retention.ms", "-1"}}};
+    for (int i = 0; i < 3; ++i) topic.partitions.push_back(partition);
+    contents.topics.Edit().emplace(id, topic);
     auto image = MetadataImage::FromProto(contents.ToProto(), {LogIndex(5), Term(1)});
     ASSERT_TRUE(image.ok()) << image.status();
     stored_ = *std::move(image);
