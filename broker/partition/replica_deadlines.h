@@ -15,7 +15,7 @@ namespace conclave::broker {
 // due. Not thread-safe.
 class ReplicaDeadlines {
  public:
-  // Does nothing if `deadline` is Never(), or if the replica has an earlier one.
+  // Sets the deadline of a replica, unless it is Never() or the replica already has an earlier one.
   void Add(const PartitionId& id, MonotonicTime deadline);
   // Removes the deadlines up to `now`, and returns the ids of their replicas in ascending order.
   std::vector<PartitionId> TakeDue(MonotonicTime now);

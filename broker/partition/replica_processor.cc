@@ -37,7 +37,8 @@ void ReplicaProcessor::ProcessOne(Replica& replica) {
   const MonotonicTime now = executor_.clock().Now();
   deadlines_.Add(replica.id(), NextCheck(replica, now));
   ScheduleCheck(now);
-  // This comes after NextCheck(), because a postponed change may become due between the two calls.
+  // Offer() must follow NextCheck(). Otherwise both would miss a postponed file change that becomes
+  // due between them, and the change would never start.
   outputs_.changes.Offer(replica);
   if (observer_) observer_(replica);
 }

@@ -66,7 +66,8 @@ class ReplicaProcessor {
                   const absl::Status& result);
   // Returns when to look at the replica again, because of postponed work or a leader's deadline.
   static MonotonicTime NextCheck(const Replica& replica, MonotonicTime now);
-  // Arranges that CheckDeadlines() runs at the earliest deadline.
+  // Arranges that CheckDeadlines() runs at the earliest deadline, but not sooner than 100 ms
+  // after `now`. An earlier check that is already scheduled stays.
   void ScheduleCheck(MonotonicTime now);
   void CheckDeadlines();
 

@@ -43,7 +43,7 @@ class CopyOnWriteVector {
   const_iterator begin() const { return {this, 0}; }
   const_iterator end() const { return {this, size()}; }
 
-  // The element must exist; otherwise the process ends.
+  // These methods end the process if the requested element does not exist.
   const T& operator[](size_t index) const {
     return *chunks_.at(index / kChunkSize)->at(index % kChunkSize);
   }

@@ -61,7 +61,7 @@ int RunOne(const Arguments& arguments) {
 }
 
 // Runs every n-th seed until the time is over. Prints failures to stdout and the totals to `out`.
-// Keeps the current seed in `running_seed`.
+// Writes each seed to `running_seed` first, so that the parent process can name it after a crash.
 void RunShare(const Arguments& arguments, uint64_t first, WallClock::time_point until, FILE* out,
               uint64_t& running_seed) {
   Sum sum;

@@ -159,7 +159,8 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.has_kafka_listeners = random.Fork("kafka").Chance(0.35);
   DrawTransactions(random.Fork("transactions"), swarm);
   DrawBalance(random.Fork("balancer"), swarm);
-  // Real brokers have a reserve. Without one, more writes meet a full disk.
+  // Real brokers keep some disk space free (log.dir.free.bytes.min). Most seeds switch this off, so
+  // that writes fail on a full disk.
   if (random.Fork("reserve").Chance(0.4)) swarm.cluster.free_bytes_min = 32 << 10;
   swarm.faults_for = Duration::Seconds(random.Between(25, 45));
   return swarm;

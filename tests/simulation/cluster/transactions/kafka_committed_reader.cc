@@ -73,7 +73,7 @@ kafka::FetchRequest KafkaCommittedReader::DrawRequest(int32_t partition) {
   auto& asked = request.topics[0].partitions.emplace_back();
   asked.partition = partition;
   asked.current_leader_epoch = client_.LeaderOf(partition).epoch;
-  // Small responses end in the middle of transactions.
+  // With the small limit, a response often contains only a part of a transaction.
   asked.partition_max_bytes = random.Chance(0.5) ? 300 : 1 << 20;
   const int64_t end = context_.cluster.CommittedEndOf(client_.topic(), partition).value();
   asked.fetch_offset = random.Between(random.Chance(0.5) ? 0 : std::max<int64_t>(0, end - 10), end);
