@@ -105,6 +105,8 @@ void ElectionCounter::Count(const MetadataImage& before, const v1::MetadataBatch
     const Partition* partition = before.FindPartition({*topic, PartitionIndex(record.partition())});
     // The first leader of a new partition is not elected.
     if (partition == nullptr || partition->leader_epoch.value() == record.leader_epoch()) return;
+    // A move raises the leader epoch without an election.
+    if (partition->leader.value() == record.leader() && partition->note == record.note()) return;
     // Only an unclean election leaves a note for operators although there is a leader.
     if (!record.note().empty()) {
       ++unclean_;

@@ -62,6 +62,14 @@ TEST_F(ControllerMetricsTest, CountsElectionsByKind) {
   EXPECT_EQ(elections_.unclean(), 1u);
 }
 
+TEST_F(ControllerMetricsTest, ANewEpochOfTheSameLeaderCountsOnlyWithANewNote) {
+  Elect(1, "");
+  EXPECT_EQ(elections_.clean(), 0u);
+  Elect(1, "possible loss of acknowledged records");
+  Elect(1, "possible loss of acknowledged records");
+  EXPECT_EQ(elections_.unclean(), 1u);
+}
+
 TEST_F(ControllerMetricsTest, OnlyTheActiveControllerReportsPartitions) {
   const std::string active = Text(true);
   EXPECT_NE(active.find("conclave_controller_active 1\n"), std::string::npos);
