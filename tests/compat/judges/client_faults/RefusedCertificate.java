@@ -24,18 +24,33 @@ public class RefusedCertificate {
     }
   }
 
-  // A new producer asks a random broker for its id, so only some producers stall.
-  private static String produce(Map<String, Object> settings, String topic) throws Exception {
+  // Returns the result of one record from a new producer. The producer stays open while it waits.
+  private static Future<RecordMetadata> send(Map<String, Object> common, String topic, boolean isIdempotent)
+      throws Exception {
+    var settings = new HashMap<>(common);
+    settings.put("enable.idempotence", isIdempotent);
     while (true) {
       var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+      var result = producer.send(new ProducerRecord<>(topic, 0, "", ""));
       try {
-        producer.send(new ProducerRecord<>(topic, 0, "", "")).get(20, TimeUnit.SECONDS);
+        result.get(20, TimeUnit.SECONDS);
+        producer.close(Duration.ZERO);
+        return result;
       } catch (TimeoutException stalled) {
-        return "stalled";
+        return result;
       } catch (ExecutionException error) {
         if (!(error.getCause() instanceof AuthenticationException)) throw error;
+        producer.close(Duration.ZERO);
       }
-      producer.close(Duration.ZERO);
+    }
+  }
+
+  // A new producer asks a random broker for its id, so only some producers stall. A producer without
+  // idempotence needs no id. Its success shows that the broker is not the cause of the stall.
+  private static String produce(Map<String, Object> settings, String topic) throws Exception {
+    while (true) {
+      var result = send(settings, topic, true);
+      if (!result.isDone() && send(settings, topic, false).isDone() && !result.isDone()) return "stalled";
     }
   }
 
