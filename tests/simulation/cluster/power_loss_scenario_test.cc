@@ -56,6 +56,14 @@ class PowerLossScenario : public Scenario {
   }
 };
 
+TEST(JournalDamage, LeavesADiskWithoutAJournalUnchanged) {
+  SimFileSystem disk;
+  for (const auto damage :
+       {JournalDamage::kLastGroup, JournalDamage::kCut, JournalDamage::kDeleted})
+    DamageJournal(disk, damage);
+  EXPECT_EQ(disk.used_bytes(), 0u);
+}
+
 TEST_P(PowerLossScenario, ADamagedLastGroupDoesNotOverruleTheOtherReplicas) {
   const int damaged = LosePower();
   DamageJournal(plane().DiskOf(damaged), JournalDamage::kLastGroup);

@@ -14,6 +14,9 @@
 namespace conclave::cluster_sim {
 namespace {
 
+// A slow disk can cause an empty answer. This many in a row show that a consumer cannot go on.
+constexpr int kMaxEmptyAnswers = 20;
+
 // What a consumer gives to its application, and the offset at which it continues.
 struct Delivered {
   std::vector<std::string> values;
@@ -55,9 +58,17 @@ Future<bool> KafkaCommittedReader::Run() {
     co_await client_.Pause(500);
     const auto partition =
         static_cast<int32_t>(client_.random().Below(TransactionContext::kPartitions));
-    auto fetching = Fetch(client_.LeaderOf(partition).endpoint, DrawRequest(partition));
-    const bool has_worked = co_await fetching;
-    if (!has_worked) co_await client_.RefreshMetadata();
+    const kafka::FetchRequest request = DrawRequest(partition);
+    Outcome outcome = Outcome::kEmpty;
+    for (int attempt = 0; attempt < kMaxEmptyAnswers && outcome == Outcome::kEmpty; ++attempt) {
+      auto fetching = Fetch(client_.LeaderOf(partition).endpoint, request);
+      outcome = co_await fetching;
+    }
+    if (outcome == Outcome::kFailed) co_await client_.RefreshMetadata();
+    if (outcome != Outcome::kEmpty) continue;
+    context_.cluster.Break(absl::StrCat("a Kafka consumer of committed records cannot pass offset ",
+                                        request.topics[0].partitions[0].fetch_offset,
+                                        " of partition ", partition));
   }
 }
 
@@ -80,29 +91,39 @@ kafka::FetchRequest KafkaCommittedReader::DrawRequest(int32_t partition) {
   return request;
 }
 
-Future<bool> KafkaCommittedReader::Fetch(std::string endpoint, kafka::FetchRequest request) {
+Future<KafkaCommittedReader::Outcome> KafkaCommittedReader::Fetch(std::string endpoint,
+                                                                  kafka::FetchRequest request) {
   using enum kafka::ErrorCode;
-  if (endpoint.empty()) co_return false;
+  if (endpoint.empty()) co_return Outcome::kFailed;
   auto fetching = client_.SocketTo(endpoint).Call(12, request, KafkaClient::kTimeout);
   const auto response = co_await fetching;
-  if (!response) co_return false;
+  if (!response) co_return Outcome::kFailed;
   const auto& result = response->responses.at(0).partitions.at(0);
   client_.ExpectOneOf(
       "Fetch", result.error_code,
       {kNotLeaderOrFollower, kUnknownTopicOrPartition, kFencedLeaderEpoch, kUnknownLeaderEpoch,
        kKafkaStorageError, kOffsetNotAvailable, kOffsetOutOfRange});
-  if (result.error_code != kNone) co_return false;
-  if (result.preferred_read_replica < 0) {
-    Check(result, Offset(request.topics[0].partitions[0].fetch_offset));
-    co_return true;
-  }
+  const auto& asked = request.topics[0].partitions[0];
+  if (result.error_code == kOffsetOutOfRange) CheckOutOfRange(asked);
+  if (result.error_code != kNone) co_return Outcome::kFailed;
+  if (result.preferred_read_replica < 0) co_return Check(result, Offset(asked.fetch_offset));
   context_.coverage.Count("Kafka consumers sent to a follower");
   const std::string follower = control_sim::ControlPlane::NameOf(result.preferred_read_replica);
   auto redirected = Fetch(control_sim::SimKafkaListener::EndpointOn(follower), request);
   co_return co_await redirected;
 }
 
-void KafkaCommittedReader::Check(const kafka::FetchResponse::Partition& result, Offset from) {
+void KafkaCommittedReader::CheckOutOfRange(const kafka::FetchRequest::Partition& asked) {
+  Cluster& cluster = context_.cluster;
+  const Partition* state = cluster.StateOf(client_.topic(), asked.partition);
+  // A deposed leader may lack the offset. A real consumer would know the newer epoch.
+  if (state == nullptr || state->leader_epoch.value() != asked.current_leader_epoch) return;
+  cluster.CheckDeletedBelow(cluster.IdOf(client_.topic(), asked.partition),
+                            Offset(asked.fetch_offset + 1));
+}
+
+KafkaCommittedReader::Outcome KafkaCommittedReader::Check(
+    const kafka::FetchResponse::Partition& result, Offset from) {
   const Delivered delivered = DropAborted(result, from);
   std::vector<std::string> expected =
       context_.ledger.CommittedIn({{PartitionIndex(result.partition_index), from, delivered.next}});
@@ -111,11 +132,14 @@ void KafkaCommittedReader::Check(const kafka::FetchResponse::Partition& result, 
            std::ranges::count(delivered.values, value) == 0;
   });
   context_.coverage.Count("committed records fetched by Kafka consumers", expected.size());
-  if (delivered.values == expected) return;
-  context_.cluster.Break(absl::StrCat("a Kafka consumer of committed records got [",
-                                      absl::StrJoin(delivered.values, " "), "] instead of [",
-                                      absl::StrJoin(expected, " "), "] from offset ", from.value(),
-                                      " of partition ", result.partition_index));
+  if (delivered.values != expected) {
+    context_.cluster.Break(absl::StrCat("a Kafka consumer of committed records got [",
+                                        absl::StrJoin(delivered.values, " "), "] instead of [",
+                                        absl::StrJoin(expected, " "), "] from offset ",
+                                        from.value(), " of partition ", result.partition_index));
+  }
+  const bool is_stuck = delivered.next <= from && from.value() < result.last_stable_offset;
+  return is_stuck ? Outcome::kEmpty : Outcome::kRead;
 }
 
 }  // namespace conclave::cluster_sim
