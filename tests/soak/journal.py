@@ -64,7 +64,7 @@ class Journal:
             yield
         finally:
             period.end = self.now()
-            self.note(f"This has ended: {text}")
+            self.note(f'The period "{text}" has ended.')
 
     def close(self):
         """Ignores later failures, because the soak now kills the nodes under their clients."""

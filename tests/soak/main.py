@@ -5,6 +5,7 @@ import argparse
 import importlib
 import os
 import random
+import shlex
 import shutil
 import signal
 import subprocess
@@ -119,11 +120,16 @@ def run(options, commands):
         journal.fail("interrupted", "A signal has stopped the soak before its end.")
     ignore_stop_signals()
     journal.close()
-    verdict = write_report(options.dir / "report.html", soak, ["tools/soak", *sys.argv[1:]])
+    command = ["tools/soak", *sys.argv[1:]]
+    if not any(it.startswith("--seed") for it in command):
+        command += ["--seed", str(options.seed)]
+    verdict = write_report(options.dir / "report.html", soak, command)
     if journal.failures:
-        last_lines = (options.dir / "journal.txt").read_text(encoding="utf-8").splitlines()[-20:]
-        show_line("\n  ".join(["The journal ends with these lines:", *(line[:300] for line in last_lines)]))
-        show_line(f"The soak saves the state of the cluster, and keeps all logs and disks in {options.dir}.")
+        lines = (options.dir / "journal.txt").read_text(encoding="utf-8").partition("] FAILED, ")[0].splitlines()
+        show_line("\n  ".join(["Before the first failure, the journal has:", *(it[:300] for it in lines[-21:-1])]))
+        show_line(f"The soak saves the state of the cluster, and keeps all logs and disks in {options.dir}.\n"
+                  "Start with journal.txt and state.txt there; tests/soak/README.md explains all files.\n"
+                  f"The command was: {shlex.join(command)}")
         soak.save_evidence()
     else:
         shutil.rmtree(options.dir / "programs")

@@ -29,7 +29,8 @@ def _chart_data(soak):
     return {
         "minutes": end / 60,
         "faults": [{"x": [it.begin / 60, min(it.end, end) / 60], "y": it.kind.replace("_", " "), "text": it.text}
-                   for it in journal.faults],
+                   for it in journal.faults] + [
+                       {"x": [time / 60] * 2, "y": "FAILURE", "text": kind} for time, kind, _ in journal.failures],
         "waits": _highest(((time, name, seconds * 1000) for time, name, seconds in journal.acknowledgements), step),
         **{resource: _highest(((time, node, usage[resource]) for time, node, usage in usages), step)
            for resource in ("memory", "files", "threads")}}
@@ -44,8 +45,8 @@ def _verdict(soak):
     records = sum(count for what, count in journal.counts.copy().items() if what.startswith("records acknowledged"))
     kinds = collections.Counter(kind for _, kind, _ in journal.failures)
     result = f"FAILED ({', '.join(f'{kind}: {count}' for kind, count in kinds.items())})" if kinds else "Passed"
-    return (f"{result}: seed {soak.seed}, {format_time(journal.now())} minutes, {len(journal.faults)} faults, "
-            f"{records:,} acknowledged records")
+    return (f"{result}: seed {soak.seed}, {journal.now() / 60:.1f} minutes, faults: {len(journal.faults)}, "
+            f"acknowledged records: {records:,}")
 
 
 def write_report(path, soak, command):

@@ -53,7 +53,8 @@ class Rounds:
 
     def _run_round(self, kinds, spared, is_final=False):
         number = next(self._numbers)
-        with self._journal.period(self._journal.rounds, "round", f"Round {number} begins."):
+        text = f"Round {number} begins." if kinds else f"Round {number} has no fault; it only checks the health."
+        with self._journal.period(self._journal.rounds, "round", text):
             if spared and number % 2:
                 # Otherwise the spared controller would stay the active one, and no fault would hit that role.
                 self._soak.repeat("quorum", "transfer-leader", self._random.choice([1, 2]), done_if="already")

@@ -60,7 +60,7 @@ class Soak:
                 try:
                     output = self.cluster.command(*command.split(), timeout=5)
                 except CommandFailed as failure:
-                    output = f"{failure.output}\n{failure}\n"
+                    output = f"{failure.output}\n{str(failure).removesuffix(failure.output[-1500:].strip())}\n"
                 print(f"$ conclave {command}\n{output}", file=file)
 
     def spawn(self, function, *arguments):

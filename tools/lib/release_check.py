@@ -1,8 +1,9 @@
 """Runs everything that a release must pass, and prints one table. It needs root, a clone without
 changes, and the programs in tests/compat/README.md. It takes several hours. After an interruption or
 a failure, run it again: it continues with the parts that have not passed for this commit. The exit
-code is 0 only if all parts have passed, also if you name only some. Clones of the same commit share
-their results, so several clones can run different parts at the same time."""
+code is 0 only if all parts have passed, also if you name only some. The results are in
+~/.cache/conclave-release-check/COMMIT; remove PART.json there to repeat a part. Clones of the same
+commit share them, so several clones can run different parts at the same time."""
 
 import argparse
 import contextlib
@@ -96,7 +97,10 @@ class ReleaseCheck:
     def table(self):
         """A part that has not run counts as failed."""
         passed = sum(map(self.has_passed, self._parts))
+        missing = sum(not self._attempts(part) for part in self._parts)
         return "\n".join([f"The logs for the commit {self._commit} are in {self.directory}.",
+                          *([f"Parts that have not run count as failed: {missing}. "
+                             "tools/release-check without arguments runs them."] if missing else []),
                           f"{'PART':18} {'RESULT':11} MINUTES  LAST LINE", *map(self._row, self._parts),
                           f"{passed} passed, {len(self._parts) - passed} failed"])
 

@@ -32,6 +32,7 @@ class ReleaseCheckTest(unittest.TestCase):
         check = self.check(first="echo fine", second="true")
         check.run("first")
         self.assertRegex(check.table(), r"first +passed .* fine\nsecond +NOT RUN .*\n1 passed, 1 failed$")
+        self.assertIn("have not run count as failed: 1.", check.table())
 
     def test_a_result_holds_only_for_its_commit(self):
         self.check(part="true").run("part")

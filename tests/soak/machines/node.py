@@ -110,5 +110,7 @@ class Node:
         self._has_started.set()
         if code not in self.expected_exits:
             how = f"the signal {signal.Signals(-code).name}" if code < 0 else f"the exit code {code}"
-            last_lines = (self.directory / "log").read_text(errors="replace")[-1500:]
-            self._journal.fail("crash", f"{self} has ended with {how}. Its log ends:\n{last_lines}")
+            if code == -signal.SIGKILL:
+                how += ". If no fault has sent it, look for Linux's OOM killer in dmesg"
+            last_lines = (self.directory / "log").read_text(errors="replace").splitlines()[-10:]
+            self._journal.fail("crash", "\n".join([f"{self} has ended with {how}. {self}/log ends:", *last_lines]))
