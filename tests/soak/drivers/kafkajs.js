@@ -4,6 +4,16 @@ const net = require("net");
 const readline = require("readline");
 const { setTimeout: delay } = require("timers/promises");
 const { CompressionTypes, Kafka, Partitioners } = require("kafkajs");
+const Runner = require("kafkajs/src/consumer/runner");
+
+// A consumer that disconnects while the list of brokers changes fetches in an endless loop, which
+// blocks all clients of this process; see the judge client-faults. This error ends that loop.
+const { fetch } = Runner.prototype;
+Runner.prototype.fetch = async function (nodeId) {
+  if (this.running) return fetch.call(this, nodeId);
+  console.error(`A stopped consumer of ${this.consumerGroup.groupId} has tried to fetch.`);
+  throw new Error("the consumer has stopped");
+};
 
 class Client {
   records = [];

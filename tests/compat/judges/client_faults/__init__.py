@@ -54,6 +54,21 @@ def kafkajs_stays_with_a_removed_follower(session, cluster):
     assert "read second" not in log.read_text(), "KafkaJS has returned to the leader"
 
 
+def kafkajs_blocks_its_process_after_a_disconnect(session, cluster):
+    """If the list of brokers changes, it restarts its fetch loops, even if disconnect() was called
+    meanwhile. These loops never wait, so nothing else runs in the process."""
+    topic = topics.create(cluster, "spinning", replicas=[1])
+    cluster.kill(3)
+    wait_until(lambda: len(topics.call(cluster, 1, "metadata", 12)["brokers"]) == 2, "the broker is fenced")
+    log = session.directory / "spinning.log"
+    with session.programs.running(["node", _HERE / "disconnect.js", cluster.brokers[1], topic], log,
+                                  env={"NODE_PATH": str(install.kafkajs())}):
+        wait_until(lambda: "fetching" in log.read_text(), f"KafkaJS fetches; see {log}")
+        cluster.restart(3)
+        wait_until(lambda: "result: " in log.read_text(), f"KafkaJS disconnects; see {log}")
+    assert "result: blocked" in log.read_text(), "disconnect() has returned"
+
+
 def franz_go_stays_with_a_dead_follower(session, cluster):
     """It returns to the leader in the next leader epoch, or else after 30 minutes."""
     topic = topics.create(cluster, "orphaned", replicas=[1, 2, 3], settings={"retention.ms": "-1"})
@@ -152,6 +167,7 @@ def judge(session):
     tests = session.admitted([
         java_skips_records_after_a_refused_certificate, java_stalls_after_a_refused_certificate,
         kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
+        kafkajs_blocks_its_process_after_a_disconnect,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
         franz_go_stays_with_a_dead_follower])
     if tests:
