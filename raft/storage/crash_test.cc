@@ -324,12 +324,12 @@ TEST_F(CrashTest, R12_TheStateThatIsLoadedAfterAFailedSyncIsDurable) {
 // A failed sync in the background, while RocksDB writes a table, must also stop all writes.
 TEST_F(CrashTest, R12_NothingIsAcknowledgedAfterAFailedFlush) {
   for (bool retriable : {false, true}) {
+    std::atomic<bool> table_begun = false;
     FaultyDisk disk;
     Create(disk);
     auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
     ASSERT_TRUE(storage.ok());
     ASSERT_TRUE((*storage)->Load().ok());
-    std::atomic<bool> table_begun = false;
     disk.OnStep([&](const std::string& step) {
       if (step.find(".sst") == std::string::npos || table_begun.exchange(true)) return;
       disk.FailSync(1, retriable);
@@ -365,6 +365,8 @@ TEST_F(CrashTest, R21_TheLogOpensAfterEachOfTwoHundredKills) {
   }
   std::string expected = ToText(StateBeforeCrashes());
   for (int kill = 0; kill < 200; ++kill) {
+    // RocksDB's background threads use this counter until the storage is closed.
+    std::atomic<int> steps_left = static_cast<int>(1 + random.Below(12));
     FaultyDisk disk(image);
     auto storage = RocksDbLogStorage::Open(kCrashedPath, disk.env());
     ASSERT_TRUE(storage.ok()) << "kill " << kill << ": " << storage.status();
@@ -378,14 +380,10 @@ TEST_F(CrashTest, R21_TheLogOpensAfterEachOfTwoHundredKills) {
         << "kill " << kill << ": " << text;
     history() = History(*state);
     // Kills the process after a random number of writes and syncs.
-    int steps_left = static_cast<int>(1 + random.Below(12));
-    bool killed = false;
     disk.OnStep([&](const std::string&) {
-      if (killed || --steps_left > 0) return;
-      killed = true;
-      image = disk.Contents();
+      if (--steps_left == 0) image = disk.Contents();
     });
-    while (!killed) {
+    while (steps_left > 0) {
       ASSERT_TRUE(AppendDrawn(**storage, random, 300).ok());
     }
   }
