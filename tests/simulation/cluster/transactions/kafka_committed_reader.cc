@@ -14,7 +14,7 @@
 namespace conclave::cluster_sim {
 namespace {
 
-// A slow disk can cause an empty answer. This many in a row show that a consumer cannot go on.
+// The consumer counts as stuck after this many empty answers in a row. A slow disk can cause a few.
 constexpr int kMaxEmptyAnswers = 20;
 
 // What a consumer gives to its application, and the offset at which it continues.
@@ -116,7 +116,7 @@ Future<KafkaCommittedReader::Outcome> KafkaCommittedReader::Fetch(std::string en
 void KafkaCommittedReader::CheckOutOfRange(const kafka::FetchRequest::Partition& asked) {
   Cluster& cluster = context_.cluster;
   const Partition* state = cluster.StateOf(client_.topic(), asked.partition);
-  // A deposed leader may lack the offset. A real consumer would know the newer epoch.
+  // Only the current leader must have the offset, because an earlier leader may have a shorter log.
   if (state == nullptr || state->leader_epoch.value() != asked.current_leader_epoch) return;
   cluster.CheckDeletedBelow(cluster.IdOf(client_.topic(), asked.partition),
                             Offset(asked.fetch_offset + 1));
