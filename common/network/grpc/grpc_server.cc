@@ -102,8 +102,8 @@ class GrpcServer : public Server {
       return MakeError(v1::UNKNOWN_SERVER_ERROR,
                        "the gRPC server did not start; see the process log for the reason");
     }
-    const CallIntake intake{generic_, calls_, poller_->queue(), WithBuiltin(std::move(methods)),
-                            security_};
+    methods_ = WithBuiltin(std::move(methods));
+    const CallIntake intake{generic_, calls_, poller_->queue(), methods_, security_};
     for (int i = 0; i < kAwaitedCalls; ++i) AwaitCall(intake);
     endpoint_ = ToString({listener->host, listening.port});
     acceptor_ = std::make_unique<ConnectionAcceptor>(
@@ -158,6 +158,7 @@ class GrpcServer : public Server {
   const std::shared_ptr<const ListenerSecurity> security_;
   std::shared_ptr<Poller> poller_;
   std::unique_ptr<BuiltinServices> builtin_;
+  std::shared_ptr<const MethodsByName> methods_;
   // Use only asynchronous services here. Synchronous and callback services start threads of their
   // own, which would compete with the poller's threads.
   grpc::AsyncGenericService generic_;

@@ -59,7 +59,9 @@ bool IsCompressed(const grpc::ByteBuffer& message) {
 // The server's end of a stream. It is created before the call arrives.
 class ServerEnd : public StreamEnd {
  public:
-  explicit ServerEnd(CallIntake intake) : StreamEnd(nullptr), intake_(std::move(intake)) {}
+  explicit ServerEnd(CallIntake intake) : StreamEnd(nullptr), intake_(std::move(intake)) {
+    handler_owner_ = intake_.methods;
+  }
 
   void Await() {
     const MutexLock lock(mutex_);
@@ -78,6 +80,8 @@ class ServerEnd : public StreamEnd {
 
   void Start(StreamHandler* handler) {
     handler_ = handler;
+    // The methods must not be destroyed under the lock, because they abandon their streams.
+    const std::shared_ptr<const MethodsByName> methods = intake_.methods.lock();
     const MutexLock lock(mutex_);
     receiving_ = true;
     if (closed_before_start_) {
@@ -196,12 +200,13 @@ class ServerEnd : public StreamEnd {
   void OnArrived(bool ok) {
     const std::shared_ptr<StreamEnd> alive = shared_from_this();
     if (!ok) return OnWaitEnded();
-    // The server and the executors of its methods exist for as long as this call is held.
+    // The server, its methods and their executors exist for as long as this call is held.
     const std::shared_ptr<void> held = held_call_;
     AwaitCall(intake_);
     absl::StatusOr<PeerProof> proof = intake_.security->ProofOf(*call_->context);
-    const auto found = intake_.methods->find(call_->context->method());
-    if (!proof.ok() || found == intake_.methods->end()) return Refuse(proof.status());
+    const std::shared_ptr<const MethodsByName> methods = intake_.methods.lock();
+    const auto found = methods->find(call_->context->method());
+    if (!proof.ok() || found == methods->end()) return Refuse(proof.status());
     proof_ = *std::move(proof);
     const ServerMethod& method = EntryFor(*call_->context, found->second);
     const LendingScope lend(*method.executor);
@@ -318,7 +323,7 @@ void ServerEnd::Accept(const ServerMethod& method) {
   auto stream = std::make_unique<GrpcServerStream>(self);
   // Post without holding the lock: if the executor refuses, the stream is abandoned at once.
   const bool taken = method.executor->TryPost(
-      [methods = intake_.methods, &method, stream = std::move(stream)]() mutable {
+      [methods = intake_.methods.lock(), &method, stream = std::move(stream)]() mutable {
         stream->Accepted();
         method.accept(std::move(stream));
       });

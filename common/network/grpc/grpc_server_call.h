@@ -51,8 +51,9 @@ struct CallIntake {
   grpc::AsyncGenericService& service;
   ServerCalls& calls;
   grpc::ServerCompletionQueue& queue;
-  // Shared, because tasks on the executors may run after the server has been destroyed.
-  std::shared_ptr<const MethodsByName> methods;
+  // The server owns the methods. It shares them with tasks on the executors, which may run after
+  // the server has been destroyed. A stream must not own them, because a method may own streams.
+  std::weak_ptr<const MethodsByName> methods;
   std::shared_ptr<const ListenerSecurity> security;
 };
 

@@ -132,7 +132,8 @@ void StreamEnd::ReleaseIfDone() {
 void StreamEnd::PostClosed(absl::Status status) {
   if (closed_posted_ || abandoned_) return;
   closed_posted_ = true;
-  executor_->Post([self = shared_from_this(), status = std::move(status)]() mutable {
+  executor_->Post([self = shared_from_this(), owner = handler_owner_.lock(),
+                   status = std::move(status)]() mutable {
     StreamHandler* handler = std::exchange(self->handler_, nullptr);
     if (handler != nullptr) {
       handler->OnClosed(std::move(status));

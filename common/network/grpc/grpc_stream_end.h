@@ -122,6 +122,9 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   // them.
   StreamHandler* handler_ = nullptr;
   std::optional<absl::Status> closed_before_start_;
+  // An object that may own the handler, and that another thread may release. The task that calls
+  // OnClosed() keeps it alive. It is set by the constructor, or stays empty.
+  std::weak_ptr<const void> handler_owner_;
 
   mutable Mutex mutex_;
   // gRPC's reference to this object. The call is destroyed by the last thread that handles one of
