@@ -35,12 +35,16 @@ PARTS = {
 _LIMIT = "4h"
 
 
-def current_commit(root):
-    """Returns the commit of the clone, or None if its files differ from that commit."""
-    def git(*arguments):
-        return subprocess.check_output(["git", *arguments], cwd=root, text=True).strip()
+def _git(root, *arguments):
+    return subprocess.check_output(["git", *arguments], cwd=root, text=True).strip()
 
-    return None if git("status", "--porcelain") else git("rev-parse", "--short=12", "HEAD")
+
+def _commit_of(root):
+    return _git(root, "rev-parse", "--short=12", "HEAD")
+
+
+def _has_changes(root):
+    return bool(_git(root, "status", "--porcelain"))
 
 
 def _last_line(log):
@@ -66,7 +70,7 @@ class ReleaseCheck:
     """Keeps the log and the result of each attempt in a directory for the commit, below `state`."""
 
     def __init__(self, parts, root, state):
-        self._parts, self._root, self._commit = parts, root, current_commit(root)
+        self._parts, self._root, self._commit = parts, root, _commit_of(root)
         self.directory = state / self._commit
         self.directory.mkdir(parents=True, exist_ok=True)
 
@@ -87,7 +91,7 @@ class ReleaseCheck:
         print(f"== {part}; its output is in {log}", flush=True)
         passed = self._execute(self._parts[part], output, log) == 0
         summary = _last_line(log)
-        if current_commit(self._root) != self._commit:
+        if _has_changes(self._root) or _commit_of(self._root) != self._commit:
             passed, summary = False, "The files of the clone have changed during the check."
         attempts[-1] = {"result": "passed" if passed else "FAILED", "seconds": time.monotonic() - begin,
                         "summary": summary}
@@ -148,7 +152,7 @@ def main():
         parser.error(f"there is no part '{part}'; choose from {', '.join(PARTS)}")
     if os.geteuid() != 0:
         parser.error("several parts create namespaces and mount file systems; run it as root")
-    if current_commit(ROOT) is None:
+    if _has_changes(ROOT) and not options.status:
         parser.error("the results belong to a commit; commit or remove the changes that 'git status' shows")
     check = ReleaseCheck(PARTS, ROOT, Path.home() / ".cache/conclave-release-check")
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -162,6 +166,7 @@ def main():
                 check.run(part)
         except KeyboardInterrupt:
             print("A signal has stopped the check. Run it again to continue.")
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     print(f"\n{check.table()}")
     sys.exit(0 if all(map(check.has_passed, PARTS)) else 1)
 
