@@ -1,5 +1,5 @@
-"""Shows that the faults of clients which the soak avoids also occur with Kafka. These tests always
-use Kafka. If one fails, the client was repaired, and the soak should no longer avoid its fault."""
+"""Shows that the faults of clients which the soak or another judge avoids also occur with Kafka.
+These tests always use Kafka. If one fails, the client was repaired, and nothing should avoid its fault."""
 
 import itertools
 import subprocess
@@ -123,6 +123,16 @@ def librdkafka_hangs_after_the_loss_of_a_coordinator(session, cluster):
     cluster.restart(victim)
 
 
+def librdkafka_stalls_if_it_resubscribes_during_a_revocation(session, cluster):
+    """With KIP-848, it leaves the group and never joins again."""
+    names = [topics.create(cluster, f"resubscribed-{number}") for number in range(4)]
+    log = session.directory / "resubscribe.log"
+    with session.programs.running([sys.executable, _HERE / "resubscribe.py", cluster.bootstrap, *names], log,
+                                  env={"PYTHONPATH": str(install.protocol_packages())}):
+        wait_until(lambda: "result: " in log.read_text(), f"the consumer reports; see {log}", timeout=120)
+    assert "result: stalled" in log.read_text(), "the consumer has got its new topic"
+
+
 def _java_with_a_refused_certificate(session, cluster, action):
     """Returns the command of a client that trusts only broker 1, and the topic that it uses."""
     topic = topics.create(cluster, f"refused-{action}", 2, replicas=[1], settings={"retention.ms": "-1"})
@@ -169,7 +179,7 @@ def judge(session):
         kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
         kafkajs_blocks_its_process_after_a_disconnect,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
-        franz_go_stays_with_a_dead_follower])
+        librdkafka_stalls_if_it_resubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower])
     if tests:
         with session.cluster(system="kafka", settings={**_RACKS, **_create_certificates(session)}) as cluster:
             session.run(tests, session, cluster)
