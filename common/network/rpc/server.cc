@@ -128,7 +128,7 @@ std::optional<FairBudget> MethodTable::BudgetOf(const MethodRule& rule) const {
 StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,
                                       const std::string& listener, Executor& executor,
                                       AdmittedAcceptor accept) const {
-  // Shared, because a password may still be checked when the server is destroyed.
+  // Shared, because a password check may outlive the server. The executor has stopped by then.
   const auto shared_accept = std::make_shared<AdmittedAcceptor>(std::move(accept));
   return [gate = gate_, rule = std::move(rule), listener, &executor,
           shared_accept](std::unique_ptr<ServerStream> stream) {
