@@ -97,14 +97,20 @@ ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version
   return code;
 }
 
+// Returns -1 with each error of a transactional producer. If the log started after its last record,
+// franz-go would consider the error harmless and continue with a new epoch. It would then commit
+// the rest of a transaction whose first records are aborted.
+int64_t ReportedLogStart(const v1::ProducePartitionResult& result, bool is_transactional) {
+  const v1::ErrorCode error = result.error().code();
+  if (error == v1::NONE) return result.log_start_offset();
+  const bool is_known = result.log_start_offset() > 0 || error == v1::OUT_OF_ORDER_SEQUENCE_NUMBER;
+  return is_known && !is_transactional ? result.log_start_offset() : -1;
+}
+
 void FillProducePartition(const v1::ProducePartitionResult& result, Exchange& exchange,
                           ProduceResponse::Partition& partition) {
   partition.base_offset = result.base_offset();
   if (result.has_log_append_time_ms()) partition.log_append_time_ms = result.log_append_time_ms();
-  if (result.error().code() == v1::NONE || result.log_start_offset() > 0 ||
-      result.error().code() == v1::OUT_OF_ORDER_SEQUENCE_NUMBER) {
-    partition.log_start_offset = result.log_start_offset();
-  }
   if (result.error().code() == v1::NONE) return;
   partition.error_code = exchange.Report(ProduceError(result, exchange.version()));
   partition.error_message = result.error().message();
@@ -133,6 +139,7 @@ ProduceResponse ToProduceResponse(const ProduceRequest& request,
     for (const ProduceRequest::Partition& sent : asked.partition_data) {
       const v1::ProducePartitionResult& result = native.ok() ? native->partitions(next++) : failed;
       ProduceResponse::Partition& partition = topic.partition_responses.emplace_back();
+      partition.log_start_offset = ReportedLogStart(result, request.transactional_id.has_value());
       partition.index = sent.index;
       FillProducePartition(result, exchange, partition);
       AddLeaderHint(result.error(), exchange, partition, response);
