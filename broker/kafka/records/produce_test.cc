@@ -103,6 +103,19 @@ TEST_F(KafkaProduceTest, AGapIsReportedUnlessAPassingRefusalOfThePartitionExplai
   EXPECT_EQ(answer(v1::OUT_OF_ORDER_SEQUENCE_NUMBER, 2), ErrorCode::kOutOfOrderSequenceNumber);
 }
 
+TEST_F(KafkaProduceTest, AnErrorForATransactionalProducerHasNoLogStartOffset) {
+  result_.set_log_start_offset(40);
+  ProduceRequest request = BatchWithSequence(5);
+  request.transactional_id = "payments";
+  EXPECT_EQ(Result(12, request).log_start_offset, 40);
+  for (const v1::ErrorCode error : {v1::INVALID_PRODUCER_EPOCH, v1::INVALID_PRODUCER_ID_MAPPING,
+                                    v1::OUT_OF_ORDER_SEQUENCE_NUMBER}) {
+    result_.mutable_error()->set_code(error);
+    EXPECT_EQ(Result(12, request).log_start_offset, -1) << v1::ErrorCode_Name(error);
+  }
+  EXPECT_EQ(Result(12, BatchWithSequence(5)).log_start_offset, 40);
+}
+
 TEST_F(KafkaProduceTest, NamesTheNewLeaderWithItsAddressForThisListener) {
   metadata_testing::BatchOf batch;
   v1::RegisterBrokerRecord& record =
