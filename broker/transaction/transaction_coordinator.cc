@@ -36,11 +36,13 @@ Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const T
 }
 
 // Returns true if a successful reply without a change would be harmful from a former coordinator.
-// A partition recognizes an outdated verification by its number, but a group cannot.
+// A partition recognizes an outdated verification by its number, but a group cannot. If a producer
+// keeps its epoch, the requests that add to its next transaction or end it look like repeated ones.
 bool NeedsConfirmation(const TransactionCoordinator::Change& change) {
-  const auto* verify = std::get_if<v1::VerifyTransactionRequest>(&change);
-  return std::holds_alternative<v1::AbortTransactionRequest>(change) ||
-         (verify != nullptr && !verify->groups().empty());
+  if (const auto* verify = std::get_if<v1::VerifyTransactionRequest>(&change))
+    return verify->adds() || !verify->groups().empty();
+  if (const auto* end = std::get_if<v1::EndTransactionRequest>(&change)) return end->keeps_epoch();
+  return std::holds_alternative<v1::AbortTransactionRequest>(change);
 }
 
 }  // namespace

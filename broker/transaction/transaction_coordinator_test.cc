@@ -33,7 +33,7 @@ class TransactionCoordinatorTest : public testing::Test {
       coordinator_.Appended(append->ticket, ++end_);
       if (commits_) coordinator_.HighWatermark(end_, now_);
     }
-    if (const auto* check = std::get_if<coordinator::ConfirmLeadership>(&action))
+    if (const auto* check = std::get_if<coordinator::ConfirmLeadership>(&action); check && leads_)
       coordinator_.LeadershipConfirmed(check->round);
     if (const auto* reply = std::get_if<Reply>(&action))
       replies_.push_back(ErrorCodeOf(reply->status));
@@ -82,6 +82,8 @@ class TransactionCoordinatorTest : public testing::Test {
   RequestId last_request_;
   bool commits_ = true;
   bool fails_ = false;
+  // False if the other replicas follow another leader, and the coordinator does not know it yet.
+  bool leads_ = true;
   size_t largest_batch_ = 0;
   Codes replies_;
   std::vector<TransactionMarker> markers_;
@@ -114,6 +116,34 @@ TEST_F(TransactionCoordinatorTest, TheNextTransactionWaitsForTheMarkers) {
   coordinator_.MarkersWritten("id", markers_.at(0).number, now_);
   Drive();
   EXPECT_EQ(replies_, Codes{v1::NONE});
+}
+
+// In Kafka's first protocol, the requests of the next transaction look like repeated ones.
+TEST_F(TransactionCoordinatorTest, AFormerCoordinatorDoesNotAcknowledgeARepeatedEnd) {
+  Init();
+  Add();
+  v1::EndTransactionRequest commit;
+  commit.set_commit(true);
+  commit.set_keeps_epoch(true);
+  Send(commit);
+  Send(commit);
+  EXPECT_EQ(replies_, Codes{v1::NONE});
+  leads_ = false;
+  Send(commit);
+  EXPECT_EQ(replies_, Codes());
+}
+
+TEST_F(TransactionCoordinatorTest, AFormerCoordinatorDoesNotAcknowledgeARepeatedAddition) {
+  Init();
+  v1::VerifyTransactionRequest add;
+  add.add_partitions()->set_topic_id(TopicId::FromRandom(1, 1).ToBytes());
+  add.set_adds(true);
+  Send(add);
+  Send(add);
+  EXPECT_EQ(replies_, Codes{v1::NONE});
+  leads_ = false;
+  Send(add);
+  EXPECT_EQ(replies_, Codes());
 }
 
 TEST_F(TransactionCoordinatorTest, AFailedAbortUsesUpNoEpochAndIsRepeated) {
