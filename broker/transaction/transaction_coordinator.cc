@@ -36,8 +36,8 @@ Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const T
 }
 
 // Returns true if a successful reply without a change would be harmful from a former coordinator.
-// A partition recognizes an outdated verification by its number, but a group cannot. If a producer
-// keeps its epoch, the requests that add to its next transaction or end it look like repeated ones.
+// A partition detects an outdated reply by its transaction number, but a group cannot. In Kafka's
+// first transaction protocol, a request for the next transaction looks like a retry of the last.
 bool NeedsConfirmation(const TransactionCoordinator::Change& change) {
   if (const auto* verify = std::get_if<v1::VerifyTransactionRequest>(&change))
     return verify->adds() || !verify->groups().empty();

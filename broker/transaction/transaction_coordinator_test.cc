@@ -118,7 +118,7 @@ TEST_F(TransactionCoordinatorTest, TheNextTransactionWaitsForTheMarkers) {
   EXPECT_EQ(replies_, Codes{v1::NONE});
 }
 
-// In Kafka's first protocol, the requests of the next transaction look like repeated ones.
+// In Kafka's first transaction protocol, the epoch stays, so a new EndTxn looks like a retry.
 TEST_F(TransactionCoordinatorTest, AFormerCoordinatorDoesNotAcknowledgeARepeatedEnd) {
   Init();
   Add();

@@ -97,9 +97,9 @@ ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version
   return code;
 }
 
-// Returns -1 with each error of a transactional producer. If the log started after its last record,
-// franz-go would consider the error harmless and continue with a new epoch. It would then commit
-// the rest of a transaction whose first records are aborted.
+// Returns the log start offset for the response, or -1 if a transactional producer gets an error.
+// franz-go ignores such an error if the log starts after its last record. It would then take a new
+// epoch, and commit the rest of a transaction whose first records are aborted.
 int64_t ReportedLogStart(const v1::ProducePartitionResult& result, bool is_transactional) {
   const v1::ErrorCode error = result.error().code();
   if (error == v1::NONE) return result.log_start_offset();

@@ -80,7 +80,7 @@ class ServerEnd : public StreamEnd {
 
   void Start(StreamHandler* handler) {
     handler_ = handler;
-    // The methods must not be destroyed under the lock, because they abandon their streams.
+    // Keeps the method table until the lock is released. Its destructor locks the open streams.
     const std::shared_ptr<const MethodsByName> methods = intake_.methods.lock();
     const MutexLock lock(mutex_);
     receiving_ = true;

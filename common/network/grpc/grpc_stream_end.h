@@ -122,8 +122,8 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   // them.
   StreamHandler* handler_ = nullptr;
   std::optional<absl::Status> closed_before_start_;
-  // An object that may own the handler, and that another thread may release. The task that calls
-  // OnClosed() keeps it alive. It is set by the constructor, or stays empty.
+  // The server's method table, which owns the handlers of unary calls; empty for a client's stream.
+  // The task that calls OnClosed() keeps the table alive, so no other thread destroys the handler.
   std::weak_ptr<const void> handler_owner_;
 
   mutable Mutex mutex_;

@@ -128,7 +128,7 @@ std::optional<FairBudget> MethodTable::BudgetOf(const MethodRule& rule) const {
 StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,
                                       const std::string& listener, Executor& executor,
                                       AdmittedAcceptor accept) const {
-  // Shared, because a password check may outlive the server. The executor has stopped by then.
+  // The callback shares `accept`, because a password check may end after the server is destroyed.
   const auto shared_accept = std::make_shared<AdmittedAcceptor>(std::move(accept));
   return [gate = gate_, rule = std::move(rule), listener, &executor,
           shared_accept](std::unique_ptr<ServerStream> stream) {
