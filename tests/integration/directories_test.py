@@ -1,5 +1,6 @@
 """Tests brokers with two data directories and four shards. tests/root lets real disks fail."""
 
+import contextlib
 import os
 import shutil
 import unittest
@@ -12,6 +13,14 @@ from waiting import wait_until
 PARTITIONS = 12
 VALUES = sorted(str(number) for number in range(300))
 LINES = "".join(f"{value}:{value}\n" for value in VALUES)
+
+
+@contextlib.contextmanager
+def killed(cluster, node):
+    """Kills a node, and starts it again after the block."""
+    cluster.must("cluster", "kill", node, "--dir", cluster.dir)
+    yield
+    cluster.must("cluster", "restart", node, "--dir", cluster.dir)
 
 
 class DirectoriesTest(unittest.TestCase):
@@ -113,31 +122,59 @@ class DirectoriesTest(unittest.TestCase):
             self.assertIn(incomplete.returncode, (1, 3))
             self.assertIn("may lack stray logs of broker 2", incomplete.stderr)
 
-    def test_the_old_log_of_a_move_is_kept_only_if_the_target_fails(self):
-        with Cluster(controllers=1, brokers=1, data_dirs=2) as cluster:
-            def restart_after(change):
-                cluster.must("cluster", "kill", "broker-1", "--dir", cluster.dir)
-                change()
-                cluster.must("cluster", "restart", "broker-1", "--dir", cluster.dir)
+    def move_an_only_replica(self, cluster):
+        """Moves a replica with one record to the second directory. Returns the partition, the first
+        directory, and the name of the old log in its folder deleted/."""
+        cluster.must("topic", "create", "only", "--partitions", 2)
+        old, new = cluster.node("broker-1")["data_dirs"]
+        [partition] = self.logs_in(old, "only")
+        cluster.must("produce", "only", "--partition", partition, stdin="precious\n")
+        cluster.must("topic", "reassign", "only", "--partition", partition, "--directory", f"1:{new}")
+        [name] = wait_until(lambda: os.listdir(f"{old}/deleted"), "the move has ended")
+        return partition, old, name
 
-            cluster.must("topic", "create", "only", "--partitions", 2)
-            old, new = cluster.node("broker-1")["data_dirs"]
-            [partition] = self.logs_in(old, "only")
+    def test_the_old_log_of_a_move_is_not_kept_after_a_power_loss(self):
+        with Cluster(controllers=1, brokers=1, data_dirs=2) as cluster:
+            partition, old, name = self.move_an_only_replica(cluster)
             place = f"{old}/only-{partition}"
-            cluster.must("produce", "only", "--partition", partition, stdin="precious\n")
-            cluster.must("topic", "reassign", "only", "--partition", partition, "--directory", f"1:{new}")
-            [name] = wait_until(lambda: os.listdir(f"{old}/deleted"), "the move has ended")
             # A power loss can undo the last step of the move.
-            restart_after(lambda: os.rename(f"{old}/deleted/{name}", place))
+            with killed(cluster, "broker-1"):
+                os.rename(f"{old}/deleted/{name}", place)
             wait_until(lambda: not os.path.exists(place), "the old log is moved away")
             self.assertEqual((os.listdir(f"{old}/deleted"), os.listdir(f"{old}/stray")), ([name], []))
 
-            restart_after(lambda: cluster.configure("broker-1", ', "data-2"]', "]"))
+    def test_the_old_log_of_a_move_is_kept_if_the_target_fails(self):
+        with Cluster(controllers=1, brokers=1, data_dirs=2) as cluster:
+            partition, old, _ = self.move_an_only_replica(cluster)
+            place, empty = f"{old}/only-{partition}", f"{old}/only-{1 - partition}"
+            with killed(cluster, "broker-1"):
+                cluster.configure("broker-1", ', "data-2"]', "]")
             [log] = wait_until(lambda: cluster.json("broker", "list-stray")["logs"], "the log is kept")
             self.assertIn("list-stray", cluster.must("topic", "describe", "only"))
-            # These are the steps of docs/emergencies.md.
+            # These are the steps of docs/emergencies.md. The broker creates an empty log only for
+            # the partition that has never been in this directory.
+            wait_until(lambda: os.path.exists(empty), "the broker has an empty log")
+            wait_until(lambda: f"only-{partition} is missing" in cluster.cli("cluster", "health").stdout,
+                       "the health names the missing log")
+            with killed(cluster, "broker-1"):
+                os.rename(log["path"], place)
+            cluster.must("topic", "elect-leader", "only", "--partition", partition, "--unclean")
+            self.assertEqual(cluster.must("consume", "only", "--partition", partition,
+                                          "--from-beginning", "--exit-at-end"), "precious\n")
+
+    def test_a_copy_can_replace_the_empty_log_of_a_lost_replica(self):
+        with Cluster(controllers=1, brokers=1, data_dirs=2) as cluster:
+            cluster.must("topic", "create", "only", "--partitions", 2)
+            kept, lost = cluster.node("broker-1")["data_dirs"]
+            [partition] = self.logs_in(lost, "only")
+            place = f"{kept}/only-{partition}"
+            cluster.must("produce", "only", "--partition", partition, stdin="precious\n")
+            with killed(cluster, "broker-1"):
+                cluster.configure("broker-1", ', "data-2"]', "]")
             wait_until(lambda: os.path.exists(place), "the broker has an empty log")
-            restart_after(lambda: (shutil.rmtree(place), os.rename(log["path"], place)))
+            with killed(cluster, "broker-1"):
+                shutil.rmtree(place)
+                os.rename(f"{lost}/only-{partition}", place)
             cluster.must("topic", "elect-leader", "only", "--partition", partition, "--unclean")
             self.assertEqual(cluster.must("consume", "only", "--partition", partition,
                                           "--from-beginning", "--exit-at-end"), "precious\n")

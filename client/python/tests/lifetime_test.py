@@ -180,6 +180,32 @@ class LifetimeTest(ClusterCase):
         values = self.values(topic)
         self.assertEqual((len(values), values.count(b"handler")), (int(output), 100))
 
+    def test_a_signal_handler_may_interrupt_the_first_call_at_any_line(self):
+        topic = self.create()
+        # The first call starts the client's thread, and threading.Thread.start() takes a lock. The
+        # trace function acts as a signal handler that arrives at one chosen line.
+        output, _ = self.run_program("""
+            import itertools
+            def interrupt(frame, event, _):
+                if next(events) == position:
+                    handled.append(producer.send(TOPIC, b"handler").result(30))
+                return interrupt
+            def trace(frame, *event):
+                if frame.f_globals["__name__"].endswith(("threading", "event_loop")):
+                    return interrupt(frame, *event)
+            for position in itertools.count():
+                events, handled = itertools.count(), []
+                with Producer(BOOTSTRAP) as producer:
+                    sys.settrace(trace)
+                    producer.send(TOPIC, b"main")
+                    sys.settrace(None)
+                if not handled:
+                    break
+            print(position)
+            """, topic)
+        self.assertGreater(int(output), 10)
+        self.assertEqual(self.values(topic).count(b"handler"), int(output))
+
     def test_a_signal_handler_ends_an_iteration(self):
         topic = self.create(records=10)
         output, _ = self.run_program("""

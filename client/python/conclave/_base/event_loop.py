@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import _thread
 import asyncio
 import functools
 import threading
@@ -19,6 +20,8 @@ from conclave.errors import ConclaveError, ErrorCode
 
 # A thread that is interrupted in post() may not have woken the loop, so the loop checks this often.
 _TICK = 0.5
+# A caller waits this long for the new thread, so that its next calls do not start further ones.
+_START_TIMEOUT = 5.0
 
 
 class Core(Protocol):
@@ -64,6 +67,7 @@ class EventLoopThread(Generic[C]):
         self._started = False
         self._first_thread = threading.Lock()
         self._thread_id: int | None = None
+        self._has_thread = Latch()
         self._loop: asyncio.AbstractEventLoop | None = None
         self._posted: deque[Callable[[], Any]] = deque()
         self._tasks: set[asyncio.Task[Any]] = set()
@@ -100,7 +104,17 @@ class EventLoopThread(Generic[C]):
         # Several callers may start a thread. All threads but the first one end at once.
         if self._thread_id is None:
             process.add(self)
+            # Thread.start() holds a lock that every new thread needs. If a signal handler
+            # interrupted it and waited for the client, both would wait for ever. So a short-lived
+            # thread calls it; Python runs signal handlers only in the main thread.
+            _thread.start_new_thread(self._launch, ())
+            self._has_thread.wait(_START_TIMEOUT)
+
+    def _launch(self) -> None:
+        try:
             threading.Thread(target=self._run, name=f"conclave-{self._kind}", daemon=True).start()
+        except RuntimeError:
+            self._run()  # The system has no room for another thread, so this one does the work.
 
     def post(self, function: Callable[..., Any], *arguments: Any) -> None:
         """Runs a function in the thread of the loop, later, unless the thread has ended."""
@@ -203,6 +217,7 @@ class EventLoopThread(Generic[C]):
         if not self._first_thread.acquire(blocking=False):
             return
         self._thread_id = threading.get_ident()
+        self._has_thread.set(True)
         try:
             loop = asyncio.new_event_loop()
             loop.set_exception_handler(self._handle_exception)
