@@ -123,14 +123,26 @@ def librdkafka_hangs_after_the_loss_of_a_coordinator(session, cluster):
     cluster.restart(victim)
 
 
-def librdkafka_stalls_if_it_resubscribes_during_a_revocation(session, cluster):
-    """With KIP-848, it leaves the group and never joins again."""
-    names = [topics.create(cluster, f"resubscribed-{number}") for number in range(4)]
-    log = session.directory / "resubscribe.log"
-    with session.programs.running([sys.executable, _HERE / "resubscribe.py", cluster.bootstrap, *names], log,
+def _resubscribe(session, cluster, when):
+    """Returns the result of resubscribe.py."""
+    names = [topics.create(cluster, f"resubscribed-{when}-{number}") for number in range(3)]
+    log = session.directory / f"resubscribe-{when}.log"
+    with session.programs.running([sys.executable, _HERE / "resubscribe.py", when, cluster.bootstrap, *names], log,
                                   env={"PYTHONPATH": str(install.protocol_packages())}):
         wait_until(lambda: "result: " in log.read_text(), f"the consumer reports; see {log}", timeout=120)
-    assert "result: stalled" in log.read_text(), "the consumer has got its new topic"
+    return log.read_text().partition("result: ")[2]
+
+
+def librdkafka_stalls_if_it_resubscribes_during_a_revocation(session, cluster):
+    """With KIP-848, it leaves the group and never joins again."""
+    result = _resubscribe(session, cluster, "at-once")
+    assert result.startswith("stalled after a revocation"), result
+
+
+def librdkafka_fails_if_it_unsubscribes_during_a_revocation(session, cluster):
+    """With KIP-848, its next request to join lacks required fields, and the refusal is fatal."""
+    result = _resubscribe(session, cluster, "later")
+    assert "fatal error: Broker: Invalid request" in result, result
 
 
 def _java_with_a_refused_certificate(session, cluster, action):
@@ -179,7 +191,8 @@ def judge(session):
         kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
         kafkajs_blocks_its_process_after_a_disconnect,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
-        librdkafka_stalls_if_it_resubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower])
+        librdkafka_stalls_if_it_resubscribes_during_a_revocation,
+        librdkafka_fails_if_it_unsubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower])
     if tests:
         with session.cluster(system="kafka", settings={**_RACKS, **_create_certificates(session)}) as cluster:
             session.run(tests, session, cluster)
