@@ -35,6 +35,9 @@ class _Cluster:
     def bootstrap(self):
         return ",".join(self.brokers.values())
 
+    def pause_balancer(self):
+        """Keeps leaders and coordinators where they are. Kafka has no balancer."""
+
     def _wait_until_ready(self):
         def knows_all_brokers(address):
             if not listens(address):
@@ -51,6 +54,7 @@ class ConclaveCluster(_Cluster):
     def __init__(self, programs, directory, conclave):
         super().__init__(programs, directory)
         self._conclave = conclave
+        self._description = None
         # After Ctrl+C, the thread that owns this cluster may not get to close it.
         programs.at_close(self.close)
 
@@ -64,7 +68,13 @@ class ConclaveCluster(_Cluster):
 
     def _create(self, *options):
         """Starts a new cluster and returns its description."""
-        return json.loads(self._run("start", "--no-console", *options))
+        self._description = json.loads(self._run("start", "--no-console", *options))
+        return self._description
+
+    def pause_balancer(self):
+        login = ["--client-config", self._description["client_config_file"]] if self.tls else []
+        self._programs.output([self._conclave, "--bootstrap", self._description["bootstrap"], *login,
+                               "balance", "pause"])
 
     def start(self, brokers, settings):
         nodes = self._create("--host", new_host(), "--brokers", brokers,

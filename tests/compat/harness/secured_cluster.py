@@ -19,13 +19,12 @@ class SecuredCluster(ConclaveCluster):
     def __init__(self, programs, directory, conclave):
         super().__init__(programs, directory, conclave)
         self._provider = Provider(directory / "provider.key")
-        self._description = None
         self.nodes = {}
         self.ca_file = None
         self.admin_properties = None
 
     def _create(self, *options):
-        self._description = it = super()._create("--secure", *options)
+        it = super()._create("--secure", *options)
         self.nodes = {node["name"]: node for node in it["nodes"]}
         self.ca_file = it["ca_file"]
         self.admin_properties = it["kafka_properties_file"]

@@ -74,6 +74,8 @@ def _write_scripts(directory, source, cluster):
 
 def _run_test(session, source, scenario, name, env, cluster):
     directory = session.new_directory(name.replace("/", "."))
+    # When a coordinator moves, librdkafka reports an error and goes on, but its tests then fail.
+    cluster.pause_balancer()
     _write_scripts(directory, source, cluster)
     write_properties(directory / "test.conf", {
         **(cluster.librdkafka_admin() if cluster.tls else {}),
