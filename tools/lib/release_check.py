@@ -6,6 +6,7 @@ code is 0 only if all parts have passed, also if you name only some. The results
 commit share them, so several clones can run different parts at the same time."""
 
 import argparse
+import collections
 import contextlib
 import fcntl
 import json
@@ -130,8 +131,9 @@ class ReleaseCheck:
             with _try_lock(self.directory / f"{part}.lock") as is_locked:
                 last["result"] = "INTERRUPTED" if is_locked else "RUNNING"
         # A part that passes only sometimes has found a fault, so the table does not forget failures.
-        failures = sum(it["result"] == "FAILED" for it in earlier)
-        remark = f" (failed attempts before: {failures})" if failures else ""
+        # An attempt may also have been interrupted because some of its tests had failed.
+        counts = collections.Counter(it["result"].lower() for it in earlier)
+        remark = "".join(f" ({result} attempts before: {count})" for result, count in sorted(counts.items()))
         return f"{part:18} {last['result']:11} {last['seconds'] / 60:7.1f}  {last['summary']}{remark}".rstrip()
 
     def _attempts(self, part):

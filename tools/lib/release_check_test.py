@@ -67,6 +67,8 @@ class ReleaseCheckTest(unittest.TestCase):
         check = self.check(part=f"kill -USR1 {os.getpid()}")
         self.assertRaises(KeyboardInterrupt, check.run, "part")
         self.assertRegex(check.table(), "part +INTERRUPTED .*\n0 passed, 1 failed")
+        self.check(part="true").run("part")
+        self.assertRegex(check.table(), "passed .*interrupted attempts before: 1")
 
 
 if __name__ == "__main__":
