@@ -35,9 +35,12 @@ Reply::Response ResponseTo(const TransactionCoordinator::Change& change, const T
   return response;
 }
 
-// Returns true if a successful reply without a change would be harmful from a former coordinator.
-// A partition detects an outdated reply by its transaction number, but a group cannot. In Kafka's
-// first transaction protocol, a request for the next transaction looks like a retry of the last.
+// Returns true if the coordinator must confirm that it is still the leader before it acknowledges a
+// request that changes nothing. A coordinator that has been replaced has an outdated state.
+// - It could verify a transaction that has ended. A partition leader notices that by the number of
+//   the transaction, but a group coordinator does not.
+// - In Kafka's first transaction protocol, all transactions of a producer have the same epoch. It
+//   could therefore mistake a request for a new transaction for a retry, and acknowledge it.
 bool NeedsConfirmation(const TransactionCoordinator::Change& change) {
   if (const auto* verify = std::get_if<v1::VerifyTransactionRequest>(&change))
     return verify->adds() || !verify->groups().empty();

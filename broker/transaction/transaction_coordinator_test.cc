@@ -82,7 +82,8 @@ class TransactionCoordinatorTest : public testing::Test {
   RequestId last_request_;
   bool commits_ = true;
   bool fails_ = false;
-  // False if the other replicas follow another leader, and the coordinator does not know it yet.
+  // A test sets this to false to simulate a coordinator that has been replaced without knowing it.
+  // The replicas then do not confirm its leadership.
   bool leads_ = true;
   size_t largest_batch_ = 0;
   Codes replies_;
@@ -118,7 +119,8 @@ TEST_F(TransactionCoordinatorTest, TheNextTransactionWaitsForTheMarkers) {
   EXPECT_EQ(replies_, Codes{v1::NONE});
 }
 
-// In Kafka's first transaction protocol, the epoch stays, so a new EndTxn looks like a retry.
+// In Kafka's first transaction protocol, all transactions of a producer have the same epoch. The
+// request that commits the next transaction therefore looks like a retry of the previous commit.
 TEST_F(TransactionCoordinatorTest, AFormerCoordinatorDoesNotAcknowledgeARepeatedEnd) {
   Init();
   Add();

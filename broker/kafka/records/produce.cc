@@ -98,8 +98,8 @@ ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version
 }
 
 // Returns the log start offset for the response, or -1 if a transactional producer gets an error.
-// franz-go ignores such an error if the log starts after its last record. It would then take a new
-// epoch, and commit the rest of a transaction whose first records are aborted.
+// The client library franz-go ignores the error if the log starts after the last record that it has
+// sent. It would then continue with a new producer epoch, and commit only a part of a transaction.
 int64_t ReportedLogStart(const v1::ProducePartitionResult& result, bool is_transactional) {
   const v1::ErrorCode error = result.error().code();
   if (error == v1::NONE) return result.log_start_offset();

@@ -1,8 +1,9 @@
-// Lets the thread sanitizer see how copies of an absl::Status release their shared memory.
+// Replaces one function of Abseil in builds with the thread sanitizer, to prevent false reports.
 //
-// Abseil 20220623 does that in its shared library, which is not instrumented. The sanitizer would
-// report a race whenever two threads have had copies. A suppression cannot match these reports,
-// because the library's function ends with a tail call, and so is missing from the stack.
+// Copies of an absl::Status share memory with a reference count. Abseil 20220623 decrements that
+// count in its shared library, where the sanitizer cannot see it. The sanitizer may then report a
+// race if two threads have had copies. third_party/tsan.supp cannot suppress this report, because
+// Abseil's function ends with a tail call and so does not appear in the stack trace.
 #include "absl/status/status.h"
 
 #if __has_feature(thread_sanitizer) && ABSL_LTS_RELEASE_VERSION == 20220623

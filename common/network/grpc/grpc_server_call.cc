@@ -80,7 +80,8 @@ class ServerEnd : public StreamEnd {
 
   void Start(StreamHandler* handler) {
     handler_ = handler;
-    // Keeps the method table until the lock is released. Its destructor locks the open streams.
+    // This may become the last reference to the method table. It must end after `mutex_` is
+    // unlocked, because the table's destructor locks the mutex of each open stream.
     const std::shared_ptr<const MethodsByName> methods = intake_.methods.lock();
     const MutexLock lock(mutex_);
     receiving_ = true;

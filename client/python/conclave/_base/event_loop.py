@@ -20,7 +20,8 @@ from conclave.errors import ConclaveError, ErrorCode
 
 # A thread that is interrupted in post() may not have woken the loop, so the loop checks this often.
 _TICK = 0.5
-# A caller waits this long for the new thread, so that its next calls do not start further ones.
+# The first call waits up to this many seconds for the client's thread to start. Otherwise each of
+# the next calls would start another thread.
 _START_TIMEOUT = 5.0
 
 
@@ -104,9 +105,9 @@ class EventLoopThread(Generic[C]):
         # Several callers may start a thread. All threads but the first one end at once.
         if self._thread_id is None:
             process.add(self)
-            # Thread.start() holds a lock that every new thread needs. If a signal handler
-            # interrupted it and waited for the client, both would wait for ever. So a short-lived
-            # thread calls it; Python runs signal handlers only in the main thread.
+            # Thread.start() holds a lock that every new thread needs. A signal handler that
+            # interrupts Thread.start() and then waits for the client would cause a deadlock. Python
+            # runs signal handlers only in the main thread, so another thread calls Thread.start().
             _thread.start_new_thread(self._launch, ())
             self._has_thread.wait(_START_TIMEOUT)
 

@@ -140,7 +140,8 @@ def librdkafka_stalls_if_it_resubscribes_during_a_revocation(session, cluster):
 
 
 def librdkafka_fails_if_it_unsubscribes_during_a_revocation(session, cluster):
-    """With KIP-848, its next request to join lacks required fields, and the refusal is fatal."""
+    """With KIP-848, librdkafka then sends an incomplete request to join the group. The broker
+    refuses it, and librdkafka treats that as a fatal error."""
     result = _resubscribe(session, cluster, "later")
     assert "fatal error: Broker: Invalid request" in result, result
 

@@ -44,6 +44,7 @@ poll_until(lambda: is_assigned(revoked))
 consumer.subscribe([kept], on_revoke=on_revoke, on_assign=on_assign)
 if when == "later":
     poll_until(lambda: empty_assignments)
+    # The consumer now leaves the group. librdkafka does not report when it has finished that.
     consumer.poll(1)
     consumer.subscribe([last])
 poll_until(lambda: is_assigned(last))
