@@ -217,6 +217,26 @@ groups:
             The failure of that rack can stop them. Run 'conclave balance status' to see why the
             balancer does not move them.
 
+      - alert: ConclaveTooFewBrokersForDefault
+        expr: max by (job) (conclave_brokers_missing_for_default_replicas) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Brokers that are missing for default.replication.factor: {{ $value }}"
+          description: >-
+            Clients cannot create topics with the default number of replicas. Add brokers, or run
+            'conclave config unset default.replication.factor'.
+
+      - alert: ConclaveRecompressionBehind
+        expr: min_over_time(conclave_recompression_waiting_bytes[5m]) > 16 * 1024 * 1024
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot convert batches as fast as they arrive"
+          description: >-
+            Producers wait because their codec differs from the compression.type of their topic.
+            Use that codec in the producers, or choose a faster codec or level with
+            'conclave topic alter NAME --set compression.type=lz4'.
+
       # --- Disks
       - alert: ConclaveDirectoryOffline
         expr: conclave_directory_state{state="offline"} > 0

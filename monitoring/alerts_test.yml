@@ -630,3 +630,20 @@ tests:
       - expr: *firing
         eval_time: 6h
         exp_samples: [{labels: '{alertname="ConclaveRackRuleBroken"}', value: 1}]
+
+  - name: settings that the cluster cannot meet
+    interval: 1m
+    input_series:
+      - series: 'conclave_brokers_missing_for_default_replicas{job="conclave"}'
+        values: "1x20"
+      - series: 'conclave_recompression_waiting_bytes{job="conclave", instance="b1"}'
+        values: "0 60000000x20"
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"Conclave(TooFewBrokersForDefault|RecompressionBehind)"})
+        eval_time: 3m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"Conclave(TooFewBrokersForDefault|RecompressionBehind)"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="ConclaveTooFewBrokersForDefault"}', value: 1}
+          - {labels: '{alertname="ConclaveRecompressionBehind"}', value: 1}

@@ -2,6 +2,9 @@
 #define CONCLAVE_BROKER_GROUP_COORDINATOR_CONFIG_H_
 
 #include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -34,6 +37,9 @@ struct CoordinatorConfig {
   // The session timeout of polling members, which cannot choose one (Kafka:
   // group.consumer.session.timeout.ms).
   Duration polling_session_timeout = Duration::Seconds(45);
+  // Returns the timeout that a group has instead (Kafka: consumer.session.timeout.ms). May be
+  // empty.
+  std::function<std::optional<Duration>(const std::string&)> session_timeout_of_group = nullptr;
   // The heartbeat interval of a polling member that waits for partitions.
   Duration polling_interval_in_rebalance = Duration::Milliseconds(200);
 

@@ -98,6 +98,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   // --- GroupRuntime ---
 
   const CoordinatorConfig& config() const override { return config_; }
+  // `self` and the limits for waiting requests do not change.
+  void SetConfig(const CoordinatorConfig& config) { config_ = config; }
   const TopicView& topics() const override { return topics_; }
   const GroupImage& committed() const override { return CoordinatorRuntime::committed(); }
   const GroupImage& speculative() const override { return CoordinatorRuntime::speculative(); }
@@ -140,7 +142,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void ForgetDeletedTopics();
   void UpdateGroup(const std::string& group, Now now);
 
-  const CoordinatorConfig config_;
+  CoordinatorConfig config_;
   Random random_;
   TopicView topics_;
   // The deleted topics whose offsets may still have to be removed.

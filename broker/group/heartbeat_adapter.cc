@@ -107,7 +107,11 @@ v1::MemberSubscription HeartbeatAdapter::SubscriptionOf(
                                          : before.rebalance_timeout;
   out.set_rebalance_timeout_ms(static_cast<int32_t>(
       std::min(rebalance_timeout, config.rebalance_timeout_max).milliseconds()));
-  out.set_session_timeout_ms(static_cast<int32_t>(config.polling_session_timeout.milliseconds()));
+  const std::optional<Duration> of_group = config.session_timeout_of_group
+                                               ? config.session_timeout_of_group(heartbeat.group())
+                                               : std::nullopt;
+  out.set_session_timeout_ms(
+      static_cast<int32_t>(of_group.value_or(config.polling_session_timeout).milliseconds()));
   return out;
 }
 

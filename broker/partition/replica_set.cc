@@ -159,6 +159,20 @@ void ReplicaSet::AddMethods(MethodTable& table) {
       });
 }
 
+void ReplicaSet::SetOptions(const Options& options) {
+  environment_.executor.CheckCurrent();
+  logs_.SetDeletionDelay(options.file_delete_delay);
+  retention_timer_.SetDelay(options.retention_check_interval);
+  compactor_.SetOptions(options.compaction);
+  producer_expiry_.SetLimits(options.producers.expiration, options.producers.max_entries);
+  opener_.space().SetMinBytes(options.free_bytes_min);
+  if (!opener_.SetLagTimeMax(options.replica_lag_time_max)) return;
+  partitions_.ForEachReplica([&](Replica& replica) {
+    replica.SetLagTimeMax(options.replica_lag_time_max);
+    if (replica.leader() != nullptr) pending_.Add(replica);
+  });
+}
+
 // --- Recovery
 
 void ReplicaSet::Recover(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
@@ -170,7 +184,7 @@ void ReplicaSet::Recover(std::function<void()> done, LogRecovery::OnJournalRead 
   EverySecond();
   lease_.Start();
   RefreshSetAside();
-  environment_.executor.PostAfter(options_.retention_check_interval, [this] { ApplyRetention(); });
+  retention_timer_.Start();
   recovery_.Start(
       [this, done = std::move(done)] {
         repair_.FindMissingLogs();
@@ -524,10 +538,7 @@ void ReplicaSet::ApplyRetention() {
         ReplicaHandle(pending_, &replica)->ApplyRetention();
         return true;
       },
-      [this] {
-        environment_.executor.PostAfter(options_.retention_check_interval,
-                                        [this] { ApplyRetention(); });
-      });
+      [this] { retention_timer_.Start(); });
 }
 
 // --- Clean stop

@@ -20,6 +20,7 @@
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/isr_changes.h"
 #include "broker/partition/leadership_lease.h"
+#include "broker/partition/lifecycle/adjustable_timer.h"
 #include "broker/partition/lifecycle/checkpointer.h"
 #include "broker/partition/lifecycle/compactor.h"
 #include "broker/partition/lifecycle/damage_repair.h"
@@ -103,6 +104,8 @@ class ReplicaSet {
   ~ReplicaSet();
 
   void AddMethods(MethodTable& table);
+  // Applies the options that can change at run time: all times and limits except `tail_bytes`.
+  void SetOptions(const Options& options);
 
   // Removes the clean-stop marker and opens all logs of the shard. Calls `done` when each
   // one is open or known to be damaged. on_report() has been called before that if there is
@@ -225,6 +228,7 @@ class ReplicaSet {
   // was clean, the logs have not changed since, so the next start can rely on them, too.
   absl::StatusOr<BrokerEpoch> CloseUnused() const;
 
+  // The options at the start.
   const Options options_;
   const Environment environment_;
   SharedDirectory& shared_;
@@ -253,6 +257,8 @@ class ReplicaSet {
   Compactor compactor_;
   LeadershipLease lease_;
   ProducerExpiry producer_expiry_{options_.producers, partitions_};
+  AdjustableTimer retention_timer_{options_.retention_check_interval, environment_.executor,
+                                   [this] { ApplyRetention(); }};
   std::function<void(const MetadataDelta*)> observer_;
   std::optional<BrokerEpoch> epoch_;
   // True after the metadata has been applied to all partitions for the first time.

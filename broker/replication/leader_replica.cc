@@ -37,6 +37,12 @@ LeaderReplica::LeaderReplica(Config config, Start start, const LeaderLog& log, M
   AdvanceHighWatermark();
 }
 
+void LeaderReplica::SetLagTimeMax(Duration time, MonotonicTime now) {
+  config_.replica_lag_time_max = time;
+  history_.SetSpan(time);
+  next_check_ = std::min(next_check_, now + time / 2);
+}
+
 // --- The leader's own log ---
 
 absl::Status LeaderReplica::CheckAppendToAll() const {

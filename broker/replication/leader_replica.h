@@ -77,6 +77,9 @@ class LeaderReplica {
   // `log` must outlive this object.
   LeaderReplica(Config config, Start start, const LeaderLog& log, MonotonicTime now);
 
+  // Changes Config::replica_lag_time_max. NextDeadline() may change.
+  void SetLagTimeMax(Duration time, MonotonicTime now);
+
   // --- The leader's own log ---
 
   // Returns true if the committed ISR has at least the minimum size.
@@ -333,7 +336,7 @@ class LeaderReplica {
   void ForgetProposal();
   Proposal ProposalOf(const std::set<BrokerId>& isr);
 
-  const Config config_;
+  Config config_;
   const LeaderLog& log_;
   PartitionState state_;
   int min_isr_;

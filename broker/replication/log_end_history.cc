@@ -7,9 +7,14 @@ constexpr int kStepsInSpan = 64;
 
 }  // namespace
 
-LogEndHistory::LogEndHistory(Duration span, Offset end, MonotonicTime now)
-    : step_(span / kStepsInSpan), span_(span) {
+LogEndHistory::LogEndHistory(Duration span, Offset end, MonotonicTime now) {
+  SetSpan(span);
   steps_.push_back({now, end});
+}
+
+void LogEndHistory::SetSpan(Duration span) {
+  step_ = span / kStepsInSpan;
+  span_ = span;
 }
 
 void LogEndHistory::Append(Offset end, MonotonicTime now) {

@@ -17,6 +17,8 @@ class LogEndHistory {
   // `span` is the time for which the history must be precise.
   LogEndHistory(Duration span, Offset end, MonotonicTime now);
 
+  void SetSpan(Duration span);
+
   // Records a new log end offset. Neither offsets nor times may decrease.
   void Append(Offset end, MonotonicTime now);
 
@@ -31,8 +33,8 @@ class LogEndHistory {
     Offset end;
   };
 
-  const Duration step_;
-  const Duration span_;
+  Duration step_;
+  Duration span_;
   // The steps in ascending order. The first one also represents the time before it.
   std::deque<Step> steps_;
 };

@@ -11,6 +11,7 @@
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/metrics/duration_histogram.h"
+#include "common/data/config/cluster_settings.h"
 
 namespace conclave::broker {
 
@@ -132,26 +133,16 @@ void AddConfiguration(const BrokerConfig& config, bool with_settings,
                       v1::DescribeBrokerResponse& response) {
   for (const Endpoint& controller : config.controllers)
     response.add_controllers(ToString(controller));
-  if (!with_settings || !config.settings) return;
-  for (const SettingDefinition& definition : config.settings->schema().definitions()) {
-    v1::BrokerSetting& setting = *response.add_settings();
-    setting.set_key(definition.key);
-    setting.set_is_given(config.settings->IsGiven(definition.key));
-    if (const auto text = config.settings->Text(definition.key))
-      setting.set_value(ToValidUtf8(*text));
-  }
+  if (with_settings && config.settings)
+    *response.mutable_settings() = ListSettings(*config.settings);
 }
 
 void AddDynamicSettings(const MetadataImage& image, BrokerId self,
                         v1::DescribeBrokerResponse& response) {
-  const auto stored = image.broker_configs().find(ToString(self));
-  if (stored == image.broker_configs().end()) return;
-  for (const auto& [key, value] : stored->second) {
-    v1::BrokerSetting& setting = *response.add_settings();
-    setting.set_key(key);
-    setting.set_value(value);
-    setting.set_is_given(true);
-  }
+  response.mutable_cluster_settings()->insert(image.ClusterConfigs().begin(),
+                                              image.ClusterConfigs().end());
+  response.mutable_own_settings()->insert(image.ConfigsOf(self).begin(),
+                                          image.ConfigsOf(self).end());
 }
 
 }  // namespace conclave::broker

@@ -28,8 +28,7 @@ void AddProduceDurations(const std::vector<std::shared_ptr<MethodStatistics>>& s
 void AddConfiguration(const BrokerConfig& config, bool with_settings,
                       v1::DescribeBrokerResponse& response);
 
-// Adds the settings that the metadata stores for this broker. These are the throttle rates that
-// Kafka's reassignment tool has set.
+// Adds the settings that the metadata stores for the cluster and for this broker.
 void AddDynamicSettings(const MetadataImage& image, BrokerId self,
                         v1::DescribeBrokerResponse& response);
 

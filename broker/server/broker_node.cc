@@ -13,6 +13,8 @@
 #include "broker/server/services/metadata_permissions.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/cluster_settings.h"
+#include "common/data/config/topic_defaults.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/metadata_methods.h"
@@ -188,7 +190,7 @@ absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
                                         (fenced_reason_.empty() ? "try again" : fenced_reason_));
   }
   v1::GetMetadataResponse response = ClusterMetadata(image(), request, contact_, caller.listener);
-  const bool creates_unknown = request.allow_auto_creation() && config_.auto_create_topics;
+  const bool creates_unknown = request.allow_auto_creation() && auto_creates_topics_;
   HideTopics(image(), request, creates_unknown, *caller.guard, response);
   if (creates_unknown) auto_creator_.CreateUnknown(response, caller);
   return response;
@@ -387,6 +389,7 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
   shards_.StoreMetadata(metadata_.voters());
   addresses_.Update(image());
   if (has_caught_up_) gate_->policy().Publish(image().security());
+  if (has_caught_up_ || IsRegisteredInImage()) FollowSettings();
   shards_.OnMetadata(delta);
   RenewLease();
   UpdateBrokerEpoch();
@@ -406,17 +409,35 @@ void BrokerNode::RenewLease() {
   });
 }
 
-void BrokerNode::UpdateBrokerEpoch() {
-  const auto epoch = session_ == nullptr ? std::nullopt : session_->epoch();
-  if (!epoch || image_has_registration_) return;
+bool BrokerNode::IsRegisteredInImage() const {
   const Broker* self = image().FindBroker(config_.broker_id);
-  if (self == nullptr || self->epoch != *epoch) return;
+  return session_ != nullptr && self != nullptr && self->epoch == session_->epoch();
+}
+
+void BrokerNode::FollowSettings() {
+  ConfigMap stored = WithDefaults(image().ConfigsOf(config_.broker_id), image().ClusterConfigs());
+  if (stored == applied_settings_) return;
+  LOG(INFO) << "the settings in the metadata change: "
+            << DescribeChanges(applied_settings_, stored);
+  applied_settings_ = std::move(stored);
+  const BrokerConfig config = WithLiveSettings(config_, applied_settings_);
+  auto_creates_topics_ = config.auto_create_topics;
+  auto_creator_.SetPartitions(config.default_partitions);
+  gate_->request_memory().SetLimit(config.request_memory_bytes);
+  shards_.SetConfig(config);
+  if (environment_.on_config) environment_.on_config(config);
+}
+
+void BrokerNode::UpdateBrokerEpoch() {
+  if (image_has_registration_ || !IsRegisteredInImage()) return;
   image_has_registration_ = true;
   if (!std::exchange(has_caught_up_, true)) {
     gate_->policy().Publish(image().security());
     gate_->policy().SetOutdated(absl::OkStatus());
   }
-  shards_.SetBrokerEpoch(*epoch);
+  // No partition may get its role under the settings of the file alone.
+  FollowSettings();
+  shards_.SetBrokerEpoch(*session_->epoch());
   // This heartbeat contains the new metadata index, so the controller can unfence the broker.
   session_->SendHeartbeat();
 }

@@ -56,6 +56,8 @@ class BrokerNode {
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
     Release release = ThisRelease();
+    // Called on `executor` after the metadata has changed settings of this broker. May be empty.
+    std::function<void(const BrokerConfig&)> on_config = nullptr;
   };
 
   // Opens the data directories. Returns the error of the first one if none can be used.
@@ -121,6 +123,10 @@ class BrokerNode {
   void OnVoters();
   void OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply);
   void OnMetadata(const MetadataDelta& delta);
+  // Returns true if the image contains the current registration of this broker.
+  bool IsRegisteredInImage() const;
+  // Applies the settings that the metadata has for the cluster and for this broker.
+  void FollowSettings();
   // Passes a new broker epoch to the partitions as soon as the image contains the registration.
   void UpdateBrokerEpoch();
   // Renews the LeadershipLease if a heartbeat has confirmed the metadata that is applied by now.
@@ -134,7 +140,10 @@ class BrokerNode {
   void Probe(BrokerId id, std::function<void(bool)> done);
   void Fail(const absl::Status& why);
 
+  // The configuration of the file, and the settings of the metadata that replace parts of it.
   const BrokerConfig config_;
+  ConfigMap applied_settings_;
+  bool auto_creates_topics_ = config_.auto_create_topics;
   const ClusterId cluster_id_;
   Environment environment_;
   Executor& executor_;

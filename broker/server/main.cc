@@ -32,6 +32,8 @@
 #include "common/network/grpc/grpc_log.h"
 #include "common/network/grpc/grpc_transport.h"
 #include "common/network/rpc/request_metrics.h"
+#include "common/node/main/node_files_check.h"
+#include "common/node/main/node_inspection.h"
 #include "common/node/main/server_main.h"
 #include "common/node/monitoring/monitoring.h"
 #include "common/node/monitoring/node_metrics.h"
@@ -134,8 +136,22 @@ absl::StatusOr<std::unique_ptr<security::SecurityRuntime>> StartSecurity(
   std::_Exit(0);
 }
 
+void ConfigureProcess(const BrokerConfig& config) {
+  SetServerLogLevel(config.log_level);
+  GrpcLimits::OfProcess().slots.SetLimit(config.grpc_max_connections);
+  GrpcLimits::OfProcess().memory.SetLimit(config.grpc_buffer_bytes);
+}
+
+absl::Status Check(const Settings& settings) {
+  ASSIGN_OR_RETURN(const auto config, MakeBrokerConfig(settings));
+  RETURN_IF_ERROR(CheckDistinctPaths(config.data_dirs));
+  return CheckNodeFiles(NodeRole::kBroker, config.broker_id.value(), config.data_dirs,
+                        config.security, ListenersOf(config));
+}
+
 absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(auto config, MakeBrokerConfig(settings));
+  ConfigureProcess(config);
   const PosixFileSystem fs;
   ASSIGN_OR_RETURN(const auto directories, ClaimDirectories(config, fs));
   NodeName name{ClusterId(), NodeRole::kBroker, config.broker_id.value()};
@@ -150,8 +166,6 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   }
   LogGrpcErrors();
   RETURN_IF_ERROR(CheckGrpcInputLimits());
-  GrpcLimits::OfProcess().slots.SetLimit(config.grpc_max_connections);
-  GrpcLimits::OfProcess().memory.SetLimit(config.grpc_buffer_bytes);
   ASSIGN_OR_RETURN(const auto tls, NodeTls::Create(config.security, name, ListenersOf(config)));
 
   const SystemClock clock;
@@ -162,7 +176,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
             << " shards, at least one for each directory; see broker.threads";
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport(tls->client_security(), static_cast<size_t>(threads.plan().network));
-  Listeners* health = nullptr;
+  Listeners* started = nullptr;
   auto created = BrokerNode::Create(
       config, name.cluster_id,
       {.transport = transport,
@@ -170,20 +184,26 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
        .shards = threads.shards(),
        .random = Random(EntropySeed()),
        .on_fatal = [&online](const absl::Status& why) { EndBroker(online.front(), why); },
-       .on_serving = [&health](bool serving) { health->SetServing(serving); },
+       .on_serving = [&started](bool serving) { started->SetServing(serving); },
        .gate = guard->gate(),
        .describe_security =
            [&](v1::NodeSecurity& described) {
              tls->Describe(described);
              guard->Describe(described);
+           },
+       .on_config =
+           [&started](const BrokerConfig& live) {
+             ConfigureProcess(live);
+             started->SetConfig(live);
            }});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods(guard->gate());
   node.AddMethods(methods);
+  NodeInspection inspection(name, settings, executor, methods);
   Listeners listeners(config, methods, node.addresses(), transport, *tls, *guard->gate(),
                       threads.kafka());
-  health = &listeners;
+  started = &listeners;
   std::optional<Monitoring> monitoring;
   std::unique_ptr<HttpServer> http;
   // No task may run while the objects above are destroyed, also after an error.
@@ -195,6 +215,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   RETURN_IF_ERROR(listeners.Start());
   monitoring.emplace(MonitoringOf(node, methods, fs, transport, listeners, *tls, *guard, threads));
   monitoring->Protect(guard->MonitoringProtection());
+  inspection.SetMonitoring(*monitoring);
   ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, *monitoring,
                                          tls->OptionsFor(kHttpListener)));
   const std::string endpoint =
@@ -223,5 +244,6 @@ int main(int argc, char** argv) {
                    {"data.dir", "/var/lib/conclave/broker"},
                    {"controllers", "c1:7300,c2:7300,c3:7300"}},
        .schema = conclave::BrokerSettings(),
+       .check = conclave::broker::Check,
        .run = conclave::broker::Run});
 }

@@ -40,6 +40,12 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   // `counters` must outlive this object.
   TransactionCoordinator(const TransactionConfig& config, Counters& counters);
 
+  // Producers that have started already keep their timeouts.
+  void SetTimes(Duration max_timeout, Duration id_expiration) {
+    rules_.SetMaxTimeout(max_timeout);
+    config_.id_expiration = id_expiration;
+  }
+
   // --- Calls: each one gets exactly one Reply ---
 
   using Change = std::variant<v1::InitTransactionsRequest, v1::VerifyTransactionRequest,
@@ -96,7 +102,7 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   void EndWaits(Now now);
   void ExpireIds(Now now);
 
-  const TransactionConfig config_;
+  TransactionConfig config_;
   Counters& counters_;
   TransactionRules rules_;
   std::map<std::string, Progress> progress_;

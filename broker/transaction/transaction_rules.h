@@ -38,6 +38,8 @@ class TransactionRules {
   explicit TransactionRules(const TransactionConfig& config)
       : config_(config), next_producer_number_(config.first_producer_number) {}
 
+  void SetMaxTimeout(Duration timeout) { config_.max_timeout = timeout; }
+
   // No transaction may begin with one of these producer ids.
   void SetShared(SharedProducerIds shared) { shared_ = std::move(shared); }
   const SharedProducerIds& shared() const { return shared_; }
@@ -62,7 +64,7 @@ class TransactionRules {
   Transaction Decide(Transaction ongoing, bool commit, std::optional<v1::EpochCause> raise_for);
   absl::Status CheckLimits(const Transaction& next, const std::string& id) const;
 
-  const TransactionConfig config_;
+  TransactionConfig config_;
   uint64_t next_producer_number_;
   SharedProducerIds shared_;
 };

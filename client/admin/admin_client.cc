@@ -198,6 +198,30 @@ void AdminClient::CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResp
   Call(admin_methods::kCheckStop, std::move(request), Repeatable::kYes, std::move(done));
 }
 
+void AdminClient::DescribeSettings(v1::DescribeSettingsRequest request,
+                                   Done<v1::DescribeSettingsResponse> done) {
+  Call(admin_methods::kDescribeSettings, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::AlterBrokerConfigs(v1::AlterConfigsRequest request,
+                                     Done<v1::AlterConfigsResponse> done) {
+  Call(admin_methods::kAlterBrokerConfigs, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::DescribeGroupConfigs(v1::DescribeGroupConfigsRequest request,
+                                       Done<v1::DescribeGroupConfigsResponse> done) {
+  Call(admin_methods::kDescribeGroupConfigs, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::AlterGroupConfigs(v1::AlterConfigsRequest request,
+                                    Done<v1::AlterConfigsResponse> done) {
+  Call(admin_methods::kAlterGroupConfigs, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::InspectNode(v1::InspectNodeRequest request, Done<v1::InspectNodeResponse> done) {
+  Call(admin_methods::kInspectNode, std::move(request), Repeatable::kYes, std::move(done));
+}
+
 void AdminClient::GetBalance(v1::GetBalanceRequest request, Done<v1::GetBalanceResponse> done) {
   Call(admin_methods::kGetBalance, std::move(request), Repeatable::kYes, std::move(done));
 }

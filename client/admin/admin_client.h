@@ -70,6 +70,13 @@ class AdminClient {
   void DescribeTopicsWithOffsets(v1::DescribeTopicsRequest request,
                                  Done<v1::DescribeTopicsResponse> done);
   void AlterConfigs(v1::AlterConfigsRequest request, Done<v1::AlterConfigsResponse> done);
+  // These four read and change the settings of the cluster, of brokers and of groups.
+  void DescribeSettings(v1::DescribeSettingsRequest request,
+                        Done<v1::DescribeSettingsResponse> done);
+  void AlterBrokerConfigs(v1::AlterConfigsRequest request, Done<v1::AlterConfigsResponse> done);
+  void DescribeGroupConfigs(v1::DescribeGroupConfigsRequest request,
+                            Done<v1::DescribeGroupConfigsResponse> done);
+  void AlterGroupConfigs(v1::AlterConfigsRequest request, Done<v1::AlterConfigsResponse> done);
   void ElectLeaders(v1::ElectLeadersRequest request, Done<v1::ElectLeadersResponse> done);
   // The request names partitions by topic name. The client sends it to the leaders of the
   // partitions, and again if a leader moves. The response contains a result for each partition.
@@ -90,6 +97,8 @@ class AdminClient {
   void DescribeBrokers(v1::DescribeBrokerRequest request, Done<BrokerAnswers> done);
   // Deletes a log in stray/ of an active broker. The client does not repeat the request.
   void DeleteStrayLog(v1::DeleteStrayLogRequest request, Done<v1::DeleteStrayLogResponse> done);
+  // Asks the node at a bootstrap endpoint about itself, so the client should have only one.
+  void InspectNode(v1::InspectNodeRequest request, Done<v1::InspectNodeResponse> done);
   // Finds everything in the cluster that does not work as it should; see health.proto.
   void GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResponse> done);
   void CheckStop(v1::CheckStopRequest request, Done<v1::CheckStopResponse> done);

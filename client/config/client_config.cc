@@ -31,7 +31,7 @@ const SettingsSchema& ClientSettings() {
          OptionalPath("password.file", "none", "The file with the user's password."),
          OptionalPath("token.file", "none", "The file with an OIDC token."),
          OptionalText("client.id", "none", "The name of the client for quotas.")});
-    client->SetRelatedSchema(*secrets,
+    client->AddRelatedSchema(*secrets,
                              "write it to a file of its own, and name that file in password.file "
                              "or token.file");
     return client;

@@ -30,6 +30,7 @@ class BrokerWatch {
   // Create the object when the controller becomes active.
   BrokerWatch(const BalanceConfig& config, const MetadataImage& image, MonotonicTime now);
 
+  void SetConfig(const BalanceConfig& config) { config_ = config; }
   // Call this after each change of the metadata.
   void Observe(const MetadataImage& image, MonotonicTime now);
   // `image` must be the one that was observed last.
@@ -47,7 +48,7 @@ class BrokerWatch {
 
   std::string WhyUnsettled(MonotonicTime now) const;
 
-  const BalanceConfig config_;
+  BalanceConfig config_;
   FeatureLevel level_;
   // When the controller became active, or when the feature level was raised.
   MonotonicTime began_at_;

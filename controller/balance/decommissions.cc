@@ -172,7 +172,7 @@ std::vector<BrokerId> FinishDecommissions(const MetadataImage& image, BatchBuild
            (!goal.directory.IsNone() && broker->FindDirectory(goal.directory) == nullptr);
   });
   if (state != image.balance()) builder.Add(RecordOf(state));
-  for (const BrokerId id : removed) builder.Add(UnregisterRecord(*image.FindBroker(id)));
+  for (const BrokerId id : removed) AddUnregistration(image, *image.FindBroker(id), builder);
   return removed;
 }
 

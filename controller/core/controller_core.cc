@@ -32,6 +32,15 @@ ControllerCore::ControllerCore(Options options, const Random& random)
       lag_(options.broker_session_timeout),
       reports_(options.power_loss_election_wait) {}
 
+void ControllerCore::SetTimes(const Options& options, MonotonicTime now) {
+  session_timeout_ = options.broker_session_timeout;
+  sessions_.SetTimes(session_timeout_, options.broker_session_grace);
+  lag_.SetLimit(session_timeout_);
+  reports_.SetPowerLossWait(options.power_loss_election_wait);
+  if (balance_.SetInterval(options.leader_balance_interval) && active_)
+    balance_.Begin(speculative_, now);
+}
+
 absl::Status ControllerCore::CheckActive() const {
   if (active_) return absl::OkStatus();
   return MakeError(v1::NOT_CONTROLLER,

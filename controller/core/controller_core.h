@@ -57,6 +57,9 @@ class ControllerCore {
 
   ControllerCore(Options options, const Random& random);
 
+  // Changes all options except `initial_level`. NextDeadline() may change.
+  void SetTimes(const Options& options, MonotonicTime now);
+
   // --- Committed metadata
 
   // Replaces the committed image with a snapshot. The core must not be active.
@@ -164,7 +167,7 @@ class ControllerCore {
   Batches BeginStop(const Broker& broker, Now now) const;
   bool MayStop(const Broker& broker) const;
 
-  const Duration session_timeout_;
+  Duration session_timeout_;
   const FeatureLevel initial_level_;
   Random random_;
   MetadataImage committed_;

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/config/topic_defaults.h"
 
 namespace conclave::controller {
 namespace {
@@ -132,6 +133,10 @@ absl::Status CheckImage(const MetadataImage& image) {
     return CheckReassignment(image, id, partition);
   };
   RETURN_IF_ERROR(ForEachPartition(image, check));
+  for (const auto& [id, topic] : image.topics()) {
+    if (topic->configs != WithDefaults(topic->own_configs, image.DefaultsOfTopic(topic->name)))
+      return Violation({id, PartitionIndex(0)}, "the topic lacks a default of the cluster");
+  }
   return CheckIndexes(image);
 }
 

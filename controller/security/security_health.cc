@@ -43,7 +43,7 @@ std::string RoughTime(int64_t seconds) {
                         : absl::StrCat(seconds, " seconds");
 }
 
-void AddFileFindings(const SecuredNode& node, std::vector<v1::HealthFinding>& findings) {
+void AddFindingsOfNode(const SecuredNode& node, std::vector<v1::HealthFinding>& findings) {
   const size_t first = findings.size();
   for (const v1::CertificateExpiry& certificate : node.security->certificates()) {
     const int64_t left = certificate.remaining_seconds();
@@ -65,6 +65,15 @@ void AddFileFindings(const SecuredNode& node, std::vector<v1::HealthFinding>& fi
                         "Repair the file. The node keeps its earlier certificates and keys until "
                         "then, but may not start with this file"));
     findings.back().set_is_warning(false);
+  }
+  for (const std::string& listener : node.security->sasl_plaintext_listeners()) {
+    findings.push_back(SecurityWarning(
+        v1::HEALTH_PROBLEM_SASL_PLAINTEXT,
+        absl::StrCat("the listener \"", listener, "\" of ", node.Name(),
+                     " does not encrypt its traffic"),
+        "it is in sasl.plaintext.listeners. Others in the network can read and change records, and "
+        "can read tokens and the passwords of the mechanism PLAIN",
+        "Move its clients to a listener with SASL_SSL, and remove it from that setting"));
   }
   for (size_t i = first; i < findings.size(); ++i) {
     node.is_broker ? findings[i].set_broker_id(node.id) : findings[i].set_controller_id(node.id);
@@ -172,7 +181,7 @@ std::vector<v1::HealthFinding> FindSecurityProblems(const SecurityMetadata& secu
     if (answer.ok()) nodes.push_back({true, id.value(), &answer->security()});
   }
   std::vector<v1::HealthFinding> findings;
-  for (const SecuredNode& node : nodes) AddFileFindings(node, findings);
+  for (const SecuredNode& node : nodes) AddFindingsOfNode(node, findings);
   AddInsecureFinding(nodes, findings);
   AddAuthorityFindings(nodes, findings);
   AddSubjectFindings(*security.acls, findings);

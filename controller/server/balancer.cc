@@ -42,6 +42,7 @@ struct Balancer::Round {
   MonotonicTime answered_at;
   MetadataContents metadata;
   Absences absences;
+  BalanceConfig config;
   std::shared_ptr<LoadTracker> loads;
   std::optional<Decommission> goal;
   // The results.
@@ -79,6 +80,12 @@ void Balancer::OnMetadata() {
   if (watch_) watch_->Observe(environment_.core.speculative(), Now());
 }
 
+void Balancer::SetConfig(const BalanceConfig& config) {
+  config_ = config;
+  if (watch_) watch_->SetConfig(config);
+  Wake();
+}
+
 void Balancer::Describe(Done<v1::GetBalanceResponse> done) {
   describing_.push_back(std::move(done));
   Wake();
@@ -113,6 +120,7 @@ void Balancer::StartRound() {
     round->answered_at = Now();
     round->metadata = image.contents();
     round->absences = watch_->Judge(image, Now());
+    round->config = config_;
     round->loads = loads_;
     environment_.planning_executor.Post([this, round] {
       Plan(*round);
@@ -121,17 +129,20 @@ void Balancer::StartRound() {
       });
     });
   };
+  v1::DescribeBrokerRequest request;
+  request.set_with_logs(true);
   AskBrokers(environment_.core.speculative(), environment_.transport, environment_.executor, plan,
-             /*with_logs=*/true);
+             request);
 }
 
-void Balancer::Plan(Round& round) const {
+void Balancer::Plan(Round& round) {
   LoadTracker& loads = *round.loads;
   loads.Update(round.metadata, std::exchange(round.answers, {}), round.answered_at);
   if (round.goal)
-    round.checked = CheckDecommission(*round.goal, round.metadata, loads, round.absences, config_);
-  BalancePlan plan = PlanBalance(round.metadata, loads, round.absences, config_);
-  round.status = DescribeBalance(plan, round.metadata, loads, round.absences, config_);
+    round.checked =
+        CheckDecommission(*round.goal, round.metadata, loads, round.absences, round.config);
+  BalancePlan plan = PlanBalance(round.metadata, loads, round.absences, round.config);
+  round.status = DescribeBalance(plan, round.metadata, loads, round.absences, round.config);
   round.to_start = SelectMoves(plan, round.metadata, loads);
   round.to_cancel = std::move(plan.stuck);
   // While this copy exists, each change of a topic must copy the topic.

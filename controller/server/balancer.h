@@ -48,6 +48,7 @@ class Balancer {
   void End();
   // Call this after each append.
   void OnMetadata();
+  void SetConfig(const BalanceConfig& config);
 
   // The following functions need an active controller.
 
@@ -67,14 +68,14 @@ class Balancer {
   void Schedule(Duration delay);
   void StartRound();
   // Runs on the planning executor.
-  void Plan(Round& round) const;
+  static void Plan(Round& round);
   // Prepares the leaders that the round replaces, drops the moves of those that are not ready, and
   // then finishes the round.
   void PrepareLeaders(const std::shared_ptr<Round>& round);
   void FinishRound(Round& round);
   void Apply(Round& round);
 
-  const BalanceConfig config_;
+  BalanceConfig config_;
   const Environment environment_;
   // Set while the controller is active.
   std::optional<BrokerWatch> watch_;

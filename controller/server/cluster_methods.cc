@@ -19,6 +19,8 @@
 #include "controller/server/method_registrar.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/server/survey.h"
+#include "controller/settings/setting_descriptions.h"
+#include "controller/settings/setting_health.h"
 #include "controller/upgrade/upgrade_step.h"
 #include "controller/upgrade/version_health.h"
 
@@ -38,6 +40,7 @@ void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResp
              silence, brokers, leader.core().other_histories(), controllers});
         for (const auto& findings :
              {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
+              FindSettingProblems(image),
               FindSecurityProblems(image.security(), brokers, controllers),
               FindVersionProblems(
                   image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {
@@ -45,6 +48,21 @@ void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResp
         }
         respond(std::move(health));
       });
+}
+
+void SurveySettings(LeaderRole& leader, const v1::DescribeSettingsRequest&,
+                    Responder<v1::DescribeSettingsResponse> respond) {
+  const auto describe = [&leader, respond](const BrokerAnswers& brokers,
+                                           const ControllerAnswers& controllers) {
+    leader.ReleaseOnceConfirmed(
+        [&leader, respond = respond, brokers, controllers](absl::Status current) mutable {
+          if (!current.ok()) return respond(current);
+          respond(DescribeSettings(leader.core().committed(), leader.DescribeQuorum(), brokers,
+                                   controllers));
+        });
+  };
+  AskAllNodes(leader.core().committed(), leader.DescribeQuorum(), leader.transport(),
+              leader.executor(), describe, /*with_settings=*/true);
 }
 
 void CheckStop(LeaderRole& leader, Duration silence, const v1::CheckStopRequest& request,
@@ -206,6 +224,7 @@ void AddClusterMethods(MethodTable& table, LeaderRole& leader, raft::RaftNode& r
   using enum MethodRegistrar::Callers;
   MethodRegistrar methods(table, leader);
   AddHealthMethods(methods, VoterSilence(heartbeat_interval));
+  methods.Add(admin_methods::kDescribeSettings, kSameHistory, &SurveySettings);
   methods.Add(admin_methods::kUpgradeCluster, kSameHistory, &UpgradeCluster);
   methods.Add(admin_methods::kChangeVoters, kSameHistory,
               VoterChangeHandler(raft, heartbeat_interval));

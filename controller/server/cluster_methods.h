@@ -9,7 +9,7 @@
 namespace conclave::controller {
 
 // Adds the methods whose answers depend on the other running nodes: those for the quorum, for
-// health and for upgrades. `leader` and `raft` must outlive the methods.
+// health, for settings and for upgrades. `leader` and `raft` must outlive the methods.
 void AddClusterMethods(MethodTable& table, LeaderRole& leader, raft::RaftNode& raft,
                        Duration heartbeat_interval);
 

@@ -7,6 +7,7 @@
 #include "common/node/monitoring/node_metrics.h"
 #include "controller/core/health/health.h"
 #include "controller/core/placement/rack_rule.h"
+#include "controller/settings/setting_health.h"
 
 namespace conclave::controller {
 namespace {
@@ -18,6 +19,9 @@ constexpr Metric kBrokers{"conclave_brokers", MetricType::kGauge,
                           "The number of brokers by state: active, fenced or stopping."};
 constexpr Metric kFeatureLevel{"conclave_feature_level", MetricType::kGauge,
                                "The feature level of the cluster."};
+constexpr Metric kMissingBrokers{
+    "conclave_brokers_missing_for_default_replicas", MetricType::kGauge,
+    "The number of brokers that the cluster lacks for its default.replication.factor."};
 constexpr Metric kTopics{"conclave_topics", MetricType::kGauge, "The number of topics."};
 constexpr Metric kPartitions{"conclave_partitions", MetricType::kGauge,
                              "The number of partitions."};
@@ -67,12 +71,13 @@ constexpr Metric kBalanceWaiting{"conclave_balance_planned_partitions", MetricTy
 constexpr Metric kBalanceBlocked{"conclave_balance_blocked_partitions", MetricType::kGauge,
                                  "The number of partitions that should move but cannot, by goal."};
 
-constexpr const Metric* kAll[] = {
-    &kActive,        &kBrokers,          &kTopics,         &kPartitions,
-    &kOffline,       &kUnderMinimum,     &kAtMinimum,      &kUnderReplicated,
-    &kElections,     &kLogEntries,       &kSnapshotIndex,  &kSnapshotFailures,
-    &kFull,          &kFeatureLevel,     &kMoving,         &kRackRule,
-    &kBalancePaused, &kBalanceRemaining, &kBalanceWaiting, &kBalanceBlocked};
+constexpr const Metric* kAll[] = {&kActive,         &kBrokers,         &kTopics,
+                                  &kPartitions,     &kOffline,         &kUnderMinimum,
+                                  &kAtMinimum,      &kUnderReplicated, &kElections,
+                                  &kLogEntries,     &kSnapshotIndex,   &kSnapshotFailures,
+                                  &kFull,           &kFeatureLevel,    &kMoving,
+                                  &kRackRule,       &kBalancePaused,   &kBalanceRemaining,
+                                  &kBalanceWaiting, &kBalanceBlocked,  &kMissingBrokers};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -80,6 +85,7 @@ void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
     ++states[broker.fenced ? "fenced" : broker.stopping ? "stopping" : "active"];
   }
   for (const auto& [state, count] : states) samples.Add(kBrokers, count, {{"state", state}});
+  samples.Add(kMissingBrokers, MissingBrokersForDefault(image));
 }
 
 void AddPartitions(const MetadataImage& image, MetricSamples& samples) {

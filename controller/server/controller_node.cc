@@ -9,6 +9,7 @@
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/cluster_settings.h"
 #include "common/data/feature/level_gate.h"
 #include "common/network/rpc/controller_methods.h"
 #include "common/node/monitoring/node_metrics.h"
@@ -70,11 +71,7 @@ ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& i
       gate_(CHECK_NOTNULL(environment_.gate)),
       raft_transport_(environment_.transport, executor_,
                       environment_.random.Fork("raft transport")),
-      core_({.broker_session_timeout = config.broker_session_timeout,
-             .broker_session_grace = config.broker_session_grace,
-             .leader_balance_interval = config.leader_balance_interval,
-             .power_loss_election_wait = config.power_loss_election_wait,
-             .initial_level = environment_.release.highest_level},
+      core_(CoreOptionsOf(config, environment_.release.highest_level),
             environment_.random.Fork("controller")),
       watches_(identity.cluster_id,
                {.image = [this]() -> const MetadataImage& { return core_.committed(); },
@@ -133,7 +130,9 @@ void ControllerNode::AddMethods(MethodTable& table) {
   AddClusterMethods(table, *leader_, *raft_, config_.heartbeat_interval);
   MethodRegistrar(table, *leader_)
       .Add(controller_methods::kDescribeController, MethodRegistrar::Callers::kSameCluster,
-           [this](LeaderRole&, const auto&, auto respond) { respond(DescribeController()); });
+           [this](LeaderRole&, const auto& request, auto respond) {
+             respond(DescribeController(request));
+           });
   table.Stream<v1::BrokerHeartbeat, v1::BrokerHeartbeatReply>(
       controller_methods::kBrokerSession, executor_,
       [this](std::unique_ptr<BrokerSessions::Stream> stream) {
@@ -146,7 +145,8 @@ void ControllerNode::AddMethods(MethodTable& table) {
       });
 }
 
-v1::DescribeControllerResponse ControllerNode::DescribeController() const {
+v1::DescribeControllerResponse ControllerNode::DescribeController(
+    const v1::DescribeControllerRequest& request) const {
   v1::DescribeControllerResponse response;
   response.set_node_id(config_.node_id.value());
   if (environment_.describe_security) environment_.describe_security(*response.mutable_security());
@@ -154,6 +154,8 @@ v1::DescribeControllerResponse ControllerNode::DescribeController() const {
   response.mutable_version()->set_stored_level(stored_level_.level());
   response.mutable_version()->set_problem(
       ToValidUtf8(std::string(stored_level_.failure().message())));
+  if (request.with_settings() && config_.settings)
+    *response.mutable_settings() = ListSettings(*config_.settings);
   const QuorumId quorum = core_.committed().history().quorum;
   if (!quorum.IsNone()) response.set_quorum_id(quorum.ToBytes());
   response.set_disk_problem(ToValidUtf8(disk_.Problem(raft_->last_snapshot_result())));
@@ -193,6 +195,7 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
   }
   raft_->SetQuorumId(core_.committed().history().quorum);
   gate_->policy().Publish(core_.committed().security());
+  FollowSettings();
   // Brokers also learn a change of the voters from this message.
   watches_.Committed(batches, executor_.clock().Now());
   leader_->OnApplied(entries.back().index);
@@ -213,6 +216,7 @@ void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
   if (!FollowLevel()) return;
   raft_->SetQuorumId(core_.committed().history().quorum);
   gate_->policy().Publish(core_.committed().security());
+  FollowSettings();
   leader_->OnSnapshot(snapshot.index());
   watches_.CloseAll(
       MakeError(v1::METADATA_BEHIND, "the controller has loaded a snapshot; connect again"));
@@ -222,6 +226,16 @@ bool ControllerNode::FollowLevel() {
   const absl::Status supported = core_.committed().CheckSupportedBy(environment_.release);
   supported.ok() ? stored_level_.Raise(core_.committed().required_level()) : Fail(supported);
   return supported.ok();
+}
+
+void ControllerNode::FollowSettings() {
+  const ConfigMap& stored = core_.committed().ClusterConfigs();
+  if (stored == applied_settings_) return;
+  LOG(INFO) << "The settings of the cluster change: " << DescribeChanges(applied_settings_, stored);
+  applied_settings_ = stored;
+  const ControllerConfig config = WithLiveSettings(config_, stored);
+  leader_->SetConfig(config);
+  if (environment_.on_config) environment_.on_config(config);
 }
 
 raft::SnapshotWriter::Serialize ControllerNode::CaptureState() {

@@ -58,6 +58,8 @@ class ControllerNode : private raft::RaftListener {
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
     Release release = ThisRelease();
+    // Called on the executor after the settings of the cluster have changed. May be empty.
+    std::function<void(const ControllerConfig&)> on_config = nullptr;
   };
 
   // Creates a node from the state that was loaded from `storage`. Returns the errors of
@@ -105,13 +107,18 @@ class ControllerNode : private raft::RaftListener {
   }
   void OnFatal(const absl::Status& why) override { Fail(why); }
 
-  v1::DescribeControllerResponse DescribeController() const;
+  v1::DescribeControllerResponse DescribeController(
+      const v1::DescribeControllerRequest& request) const;
   // Stores the committed feature level. Returns false if this program does not support that level.
   bool FollowLevel();
+  // Applies the committed settings of the cluster.
+  void FollowSettings();
   void OnWatchTimer();
   void Fail(const absl::Status& why);
 
+  // The configuration of the file, and the settings of the cluster that replace parts of it.
   const ControllerConfig config_;
+  ConfigMap applied_settings_;
   const Identity identity_;
   Environment environment_;
   Executor& executor_;

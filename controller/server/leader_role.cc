@@ -34,6 +34,14 @@ absl::Status ControllerChanged() {
 
 }  // namespace
 
+ControllerCore::Options CoreOptionsOf(const ControllerConfig& config, FeatureLevel initial_level) {
+  return {.broker_session_timeout = config.broker_session_timeout,
+          .broker_session_grace = config.broker_session_grace,
+          .leader_balance_interval = config.leader_balance_interval,
+          .power_loss_election_wait = config.power_loss_election_wait,
+          .initial_level = initial_level};
+}
+
 LeaderRole::LeaderRole(const ControllerConfig& config, ClusterId cluster_id,
                        Environment environment)
     : node_id_(config.node_id),
@@ -59,6 +67,12 @@ LeaderRole::LeaderRole(const ControllerConfig& config, ClusterId cluster_id,
                  .planning_executor = environment.planning_executor,
                  .append = [this](Batches batches) { Append(std::move(batches)); }}) {
   gate_.policy().SetOutdated(NotActive(config.node_id));
+}
+
+void LeaderRole::SetConfig(const ControllerConfig& config) {
+  core_.SetTimes(CoreOptionsOf(config, kFirstLevel), Now().time);
+  balancer_.SetConfig(config.balance);
+  ArmCoreTimer();
 }
 
 void LeaderRole::Activate(Term term) {

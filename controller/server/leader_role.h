@@ -24,6 +24,8 @@ namespace conclave::controller {
 
 using AnyChange = absl::StatusOr<Change<AnyMessage>>;
 
+ControllerCore::Options CoreOptionsOf(const ControllerConfig& config, FeatureLevel initial_level);
+
 template <class Response>
 AnyChange ToAnyChange(absl::StatusOr<Change<Response>> change) {
   if (!change.ok()) return change.status();
@@ -51,6 +53,9 @@ class LeaderRole {
   };
 
   LeaderRole(const ControllerConfig& config, ClusterId cluster_id, Environment environment);
+
+  // Applies the settings that can change at run time.
+  void SetConfig(const ControllerConfig& config);
 
   // The owner reports the events of RaftListener with these functions, after it has updated the
   // committed metadata.

@@ -14,6 +14,7 @@
 #include "common/base/fs/posix_file_system.h"
 #include "common/base/metrics/process_metrics.h"
 #include "common/base/process/process.h"
+#include "common/base/process/server_log.h"
 #include "common/base/random/entropy.h"
 #include "common/data/config/controller_config.h"
 #include "common/data/config/listener.h"
@@ -23,6 +24,8 @@
 #include "common/network/grpc/grpc_log.h"
 #include "common/network/grpc/grpc_transport.h"
 #include "common/network/rpc/request_metrics.h"
+#include "common/node/main/node_files_check.h"
+#include "common/node/main/node_inspection.h"
 #include "common/node/main/server_main.h"
 #include "common/node/monitoring/monitoring.h"
 #include "common/node/monitoring/node_metrics.h"
@@ -57,8 +60,15 @@ absl::StatusOr<Opened> OpenData(FileSystem& fs, const ControllerConfig& config) 
   return opened;
 }
 
+absl::Status Check(const Settings& settings) {
+  ASSIGN_OR_RETURN(const auto config, MakeControllerConfig(settings));
+  return CheckNodeFiles(NodeRole::kController, config.node_id.value(), {config.data_dir},
+                        config.security, ListenersOf(config));
+}
+
 absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ASSIGN_OR_RETURN(auto config, MakeControllerConfig(settings));
+  SetServerLogLevel(config.log_level);
   PosixFileSystem fs;
   ASSIGN_OR_RETURN(auto opened, OpenData(fs, config));
   LogGrpcErrors();
@@ -80,26 +90,28 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   const raft::RocksDbLogStorage* const log = opened.log.get();
   // After a fatal error the process ends at once, without any cleanup, so that it acknowledges
   // nothing more.
-  auto node = ControllerNode::Create(config, opened.identity, std::move(opened.state),
-                                     std::move(opened.log),
-                                     {.transport = transport,
-                                      .executor = executor,
-                                      .storage_executor = storage_executor,
-                                      .snapshot_executor = snapshot_executor,
-                                      .planning_executor = planning_executor,
-                                      .fs = fs,
-                                      .random = Random(EntropySeed()),
-                                      .on_fatal = [](const absl::Status& why) { EndProcess(why); },
-                                      .gate = guard->gate(),
-                                      .describe_security =
-                                          [&](v1::NodeSecurity& described) {
-                                            tls->Describe(described);
-                                            guard->Describe(described);
-                                          }});
+  auto node = ControllerNode::Create(
+      config, opened.identity, std::move(opened.state), std::move(opened.log),
+      {.transport = transport,
+       .executor = executor,
+       .storage_executor = storage_executor,
+       .snapshot_executor = snapshot_executor,
+       .planning_executor = planning_executor,
+       .fs = fs,
+       .random = Random(EntropySeed()),
+       .on_fatal = [](const absl::Status& why) { EndProcess(why); },
+       .gate = guard->gate(),
+       .describe_security =
+           [&](v1::NodeSecurity& described) {
+             tls->Describe(described);
+             guard->Describe(described);
+           },
+       .on_config = [](const ControllerConfig& live) { SetServerLogLevel(live.log_level); }});
   if (!node.ok()) return node.status();
 
   MethodTable methods(guard->gate());
   (*node)->AddMethods(methods);
+  NodeInspection inspection(name, settings, executor, methods);
   ServerOptions options = tls->OptionsFor(kDefaultListener);
   options.node = NodeLabel(config.node_id);
   options.require_login = std::bind_front(&MethodTable::RequireLogin, &methods);
@@ -120,6 +132,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
       },
       [&node](bool) { return (*node)->WhyNotReady(); });
   monitoring.Protect(guard->MonitoringProtection());
+  inspection.SetMonitoring(monitoring);
   std::unique_ptr<HttpServer> http;
   // No task may run while the objects above are destroyed, also after an error.
   const absl::Cleanup stop_threads = [&] {
@@ -151,5 +164,6 @@ int main(int argc, char** argv) {
            "Format its data directory once with 'conclave storage format --role controller'.",
        .example = {{"node.id", "1"}, {"data.dir", "/var/lib/conclave/controller"}},
        .schema = conclave::ControllerSettings(),
+       .check = conclave::controller::Check,
        .run = conclave::controller::Run});
 }

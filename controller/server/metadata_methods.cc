@@ -9,11 +9,12 @@
 #include "common/security/scram/scram_keys.h"
 #include "controller/balance/decommissions.h"
 #include "controller/core/health/describe.h"
-#include "controller/core/placement/kafka_throttle.h"
 #include "controller/security/acl_changes.h"
 #include "controller/security/quota_changes.h"
 #include "controller/security/user_changes.h"
 #include "controller/server/method_registrar.h"
+#include "controller/settings/cluster_changes.h"
+#include "controller/settings/group_changes.h"
 
 namespace conclave::controller {
 
@@ -95,6 +96,18 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
                   [committed](const auto&) { return DescribeQuotas(*committed().quotas); });
 }
 
+void AddSettingMethods(MethodRegistrar& methods, ControllerCore& core) {
+  methods.AddChange(admin_methods::kAlterBrokerConfigs, [&core](const auto& request, Now now) {
+    return AlterBrokerConfigs(core.speculative(), core.reports(), request, now);
+  });
+  methods.AddChange(admin_methods::kAlterGroupConfigs, [&core](const auto& request, Now now) {
+    return AlterGroupConfigs(core.speculative(), request, now);
+  });
+  methods.AddRead(admin_methods::kDescribeGroupConfigs, [&core](const auto& request) {
+    return DescribeGroupConfigs(core.committed(), request);
+  });
+}
+
 void GetBalance(LeaderRole& leader, const v1::GetBalanceRequest&,
                 Responder<v1::GetBalanceResponse> respond) {
   leader.balancer().Describe([&leader, respond](absl::StatusOr<v1::GetBalanceResponse> status) {
@@ -131,9 +144,6 @@ void DecommissionBroker(LeaderRole& leader, const v1::DecommissionBrokerRequest&
 
 void AddBalanceMethods(MethodRegistrar& methods, ControllerCore& core, Balancer& balancer) {
   using enum MethodRegistrar::Callers;
-  methods.AddChange(admin_methods::kAlterBrokerConfigs, [&core](const auto& request, Now now) {
-    return AlterBrokerConfigs(core.speculative(), request, now);
-  });
   methods.AddChange(admin_methods::kAlterBalance, [&core, &balancer](const auto& request, Now now) {
     balancer.Wake();
     return AlterBalance(core.speculative(), request, now);
@@ -149,6 +159,7 @@ void AddMetadataMethods(MethodTable& table, LeaderRole& leader) {
   AddAdminMethods(methods, leader.core());
   AddControllerMethods(methods, leader.core());
   AddSecurityMethods(methods, leader.core());
+  AddSettingMethods(methods, leader.core());
   AddBalanceMethods(methods, leader.core(), leader.balancer());
 }
 

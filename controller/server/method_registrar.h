@@ -53,7 +53,11 @@ class MethodRegistrar {
         if (change.ok() && screened.add_denials) screened.add_denials(change->response);
         return ToAnyChange(std::move(change));
       } else {
-        return ToAnyChange<Response>(handle(request, leader.Now()));
+        absl::StatusOr<Change<Response>> change = handle(request, leader.Now());
+        if constexpr (requires { HideNamedTopics(permissions, change->response); }) {
+          if (change.ok()) HideNamedTopics(permissions, change->response);
+        }
+        return ToAnyChange(std::move(change));
       }
     });
   }

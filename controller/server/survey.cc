@@ -30,20 +30,18 @@ void Ask(const std::map<Key, std::string>& endpoints, const Method<Request, Resp
 }  // namespace
 
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
-                std::function<void(BrokerAnswers)> done, bool with_logs) {
+                std::function<void(BrokerAnswers)> done, v1::DescribeBrokerRequest request) {
   std::map<BrokerId, std::string> endpoints;
   for (const auto& [id, broker] : image.brokers()) {
     if (!broker.fenced) endpoints[id] = broker.endpoint;
   }
-  v1::DescribeBrokerRequest request;
-  request.set_with_logs(with_logs);
   request.set_cluster_id(image.cluster_id().ToBytes());
   Ask(endpoints, admin_methods::kDescribeBroker, request, transport, executor, std::move(done));
 }
 
 void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,
                     Transport& transport, Executor& executor,
-                    std::function<void(ControllerAnswers)> done) {
+                    std::function<void(ControllerAnswers)> done, bool with_settings) {
   std::map<std::string, std::string> endpoints;
   for (const v1::QuorumMember& voter : quorum.voters())
     endpoints[voter.endpoint()] = voter.endpoint();
@@ -53,6 +51,7 @@ void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswer
   }
   endpoints.erase("");
   v1::DescribeControllerRequest request;
+  request.set_with_settings(with_settings);
   request.set_cluster_id(quorum.cluster_id());
   Ask(endpoints, controller_methods::kDescribeController, request, transport, executor,
       std::move(done));
@@ -60,14 +59,19 @@ void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswer
 
 void AskAllNodes(const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
                  Transport& transport, Executor& executor,
-                 std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done) {
-  AskBrokers(image, transport, executor,
-             [quorum, &transport, &executor, done](const BrokerAnswers& brokers) {
-               AskControllers(quorum, brokers, transport, executor,
-                              [brokers, done](const ControllerAnswers& controllers) {
-                                done(brokers, controllers);
-                              });
-             });
+                 std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done,
+                 bool with_settings) {
+  v1::DescribeBrokerRequest request;
+  request.set_with_settings(with_settings);
+  AskBrokers(
+      image, transport, executor,
+      [quorum, &transport, &executor, done, with_settings](const BrokerAnswers& brokers) {
+        AskControllers(
+            quorum, brokers, transport, executor,
+            [brokers, done](const ControllerAnswers& controllers) { done(brokers, controllers); },
+            with_settings);
+      },
+      request);
 }
 
 }  // namespace conclave::controller

@@ -20,18 +20,19 @@ inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 // This shows whether other machines can reach them there. `done` is called on the executor, with an
 // answer or an error of each broker. The references must stay valid until then.
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
-                std::function<void(BrokerAnswers)> done, bool with_logs = false);
+                std::function<void(BrokerAnswers)> done, v1::DescribeBrokerRequest request = {});
 
 // Like AskBrokers(), for the voters of `quorum` and for the controllers that the `brokers` have in
 // their configuration. These may include controllers of another quorum.
 void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,
                     Transport& transport, Executor& executor,
-                    std::function<void(ControllerAnswers)> done);
+                    std::function<void(ControllerAnswers)> done, bool with_settings = false);
 
 // Calls AskBrokers(), and then AskControllers().
 void AskAllNodes(const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
                  Transport& transport, Executor& executor,
-                 std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done);
+                 std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done,
+                 bool with_settings = false);
 
 }  // namespace conclave::controller
 

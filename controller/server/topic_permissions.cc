@@ -90,4 +90,17 @@ void HideTopics(Permissions& permissions, const v1::DescribeTopicsRequest& reque
   for (v1::TopicDescription& topic : *response.mutable_topics()) HideParts(permissions, topic);
 }
 
+void HideNamedTopics(Permissions& permissions, v1::AlterConfigsResponse& response) {
+  constexpr int kMaxListed = 1000;
+  auto& deletions = *response.mutable_deletions();
+  const int count = deletions.size();
+  security::EraseIf(deletions, [&](const v1::AddedDeletion& deletion) {
+    return !permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC,
+                               deletion.topic());
+  });
+  if (deletions.size() > kMaxListed)
+    deletions.DeleteSubrange(kMaxListed, deletions.size() - kMaxListed);
+  response.set_unlisted_deletions(count - deletions.size());
+}
+
 }  // namespace conclave::controller

@@ -32,6 +32,9 @@ Screened<v1::DeleteTopicsResponse> ScreenTopics(const MetadataImage& image,
 void HideTopics(Permissions& permissions, const v1::DescribeTopicsRequest& request,
                 v1::DescribeTopicsResponse& response);
 
+// Shortens the list of deletions to the first 1000 topics that the client may describe.
+void HideNamedTopics(Permissions& permissions, v1::AlterConfigsResponse& response);
+
 }  // namespace conclave::controller
 
 #endif  // CONCLAVE_CONTROLLER_SERVER_TOPIC_PERMISSIONS_H_

@@ -17,6 +17,7 @@ CHANGES = {
     "CreateTopics": {"topics": [{"name": "new"}]},
     "CreatePartitions": {"topic": "open", "partitions": 5},
     "AlterConfigs": {"resource": "CONFIG_RESOURCE_TOPIC", "name": "open", "set": {"segment.ms": "1h"}},
+    "AlterBrokerConfigs": {"set": {"log.level": "debug"}},
     "DeleteTopics": {"names": ["open"]},
     "SendRecord": {"topic": "open", "record": {"value": encoded("forged")}},
     "SetOffsets": {"group": "billing", "offsets": [{"topic": "open", "offset": 1, "leaderEpoch": -1}]},

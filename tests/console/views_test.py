@@ -315,6 +315,26 @@ class ViewsTest(BrowserTest):
         self.visit("/groups/slow")
         self.page.wait(lambda: any(row[-1].startswith("Growing") for row in self.page.rows()), "the partition's lag grows")
 
+    # --- Settings
+
+    def test_a_default_that_deletes_records_needs_a_consent(self):
+        self.cluster.must("topic", "create", "inheriting")
+        self.cluster.must("config", "set", "--broker", 1, "log.level=debug")
+        self.visit("/settings")
+        self.page.expect("Defaults for topics", "Needs a restart", "on broker 1")
+        self.page.click("Change log.retention.ms")
+        self.page.fill("Value", "6d")
+        self.page.click("Save")
+        self.page.expect("older than 6d", "inheriting")
+        self.page.click("Allow this change to delete records")
+        self.page.screenshot("default")
+        self.page.confirm("Save")
+        self.page.expect("6 d")
+        self.page.screenshot("settings")
+        self.assertRegex(self.cluster.must("topic", "describe", "inheriting"), r"retention.ms +518400000 +cluster")
+        self.cluster.must("config", "unset", "log.retention.ms")
+        self.cluster.must("config", "unset", "--broker", 1, "log.level")
+
     # --- Topics
 
     def test_a_topic_is_created_changed_and_deleted(self):
@@ -336,7 +356,7 @@ class ViewsTest(BrowserTest):
         self.page.confirm("Add partitions")
         self.page.wait(lambda: len(self.page.rows()) == 3, "the topic has three partitions")
 
-        self.page.click("Settings")
+        self.page.click("Settings", "main a")
         self.page.click("Change retention.ms")
         self.page.fill("Value", "1 h")
         self.page.click("Save")

@@ -7,7 +7,9 @@
 #include <string>
 
 #include "common/data/config/broker_config.h"
+#include "common/data/config/cluster_settings.h"
 #include "common/data/config/controller_config.h"
+#include "common/data/config/group_config.h"
 #include "common/data/config/setting.h"
 #include "common/data/config/topic_config.h"
 
@@ -21,8 +23,11 @@ std::string SettingsTable(const SettingsSchema& schema) {
                               : d.default_value == "" ? "none"
                               : d.default_value       ? "`" + *d.default_value + "`"
                                                       : d.default_rule;
-    table += "| `" + d.key + "` | " + AllowedValues(d) + " | " + value + " | " + d.documentation +
-             " |\n";
+    const bool is_live = d.scope == SettingScope::kBrokers ||
+                         d.scope == SettingScope::kControllers ||
+                         d.scope == SettingScope::kAllNodes;
+    table += "| `" + d.key + (is_live ? "` (live) | " : "` | ") + AllowedValues(d) + " | " + value +
+             " | " + d.documentation + " |\n";
   }
   return table;
 }
@@ -33,13 +38,15 @@ TEST(ConfigurationDocTest, DocumentsEverySettingCorrectly) {
   text << file.rdbuf();
   ASSERT_FALSE(text.str().empty());
   for (const SettingsSchema* schema :
-       {&ControllerSettings(), &BrokerSettings(), &TopicSettings()}) {
+       {&ControllerSettings(), &BrokerSettings(), &TopicSettings(), &GroupSettings()}) {
     const std::string table = SettingsTable(*schema);
     EXPECT_NE(text.str().find(table), std::string::npos)
         << "docs/configuration.md lacks this table of the settings of a " << schema->scope()
         << ":\n\n"
         << table;
   }
+  for (const SettingDefinition& definition : ClusterSettings().definitions())
+    EXPECT_NE(text.str().find("`" + definition.key + "`"), std::string::npos) << definition.key;
 }
 
 }  // namespace

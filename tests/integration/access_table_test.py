@@ -47,6 +47,8 @@ CLUSTER_RULES = {
     "DecommissionBroker": ("cluster", "alter"),
     "DeleteStrayLog": ("cluster", "alter"),
     "AlterBrokerConfigs": ("cluster", "alter-configs"),
+    "DescribeSettings": ("cluster", "describe-configs"),
+    "InspectNode": ("cluster", "alter"),
 }
 BEFORE_LOGIN = {"ApiVersions", "SaslHandshake", "SaslAuthenticate"}
 KAFKA_VALUES = {

@@ -93,7 +93,7 @@ class BrokerProcess {
                                      &fs_, &syncs_};
     for (int i = 0; i < (id == 1 ? 1 : 4); ++i) {
       Executor* files = thread();
-      directory.shards.push_back({thread(), thread(), {thread()}, {files, files, files}});
+      directory.shards.push_back({thread(), thread(), {thread()}, {files, files, files}, thread()});
     }
     return {{directory}, {thread(true), thread(true)}, {}};
   }

@@ -14,6 +14,7 @@
 #include "tools/cli/cert/commands.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/completion/commands.h"
+#include "tools/cli/config/commands.h"
 #include "tools/cli/console/commands.h"
 #include "tools/cli/consume/commands.h"
 #include "tools/cli/group/commands.h"
@@ -74,6 +75,7 @@ int main(int argc, char** argv) {
   AddConsumeCommand(root, globals, run);
   AddGroupCommands(root, globals, run);
   AddTransactionCommands(root, globals, run);
+  AddConfigCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
   AddBalanceCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);

@@ -8,8 +8,9 @@
 
 namespace conclave::kafka {
 
-// Both change the settings of topics, and refuse other resources. Like Kafka, they do not ask for a
-// confirmation if a change deletes records. AlterConfigs resets the settings that it does not name.
+// Both change the settings of topics, groups, brokers and the cluster. Like Kafka, they do not ask
+// for a confirmation if a change deletes records. AlterConfigs resets the settings that it does not
+// name.
 Future<AlterConfigsResponse> HandleAlterConfigs(AlterConfigsRequest request, Exchange& exchange);
 Future<IncrementalAlterConfigsResponse> HandleIncrementalAlterConfigs(
     IncrementalAlterConfigsRequest request, Exchange& exchange);

@@ -27,7 +27,7 @@ class KafkaAlterConfigsTest : public KafkaTest {
 
 TEST_F(KafkaAlterConfigsTest, TheOldApiResetsWhatItDoesNotName) {
   AlterConfigsRequest request;
-  request.resources = {{2, "t", {{"retention.ms", "5"}}}, {4, "1", {}}};
+  request.resources = {{2, "t", {{"retention.ms", "5"}}}, {77, "1", {}}};
   const AlterConfigsResponse response = Ask(2, request);
   EXPECT_EQ(response.responses.at(0).error_code, ErrorCode::kNone);
   EXPECT_EQ(response.responses.at(1).error_code, ErrorCode::kInvalidRequest);
@@ -35,7 +35,7 @@ TEST_F(KafkaAlterConfigsTest, TheOldApiResetsWhatItDoesNotName) {
   EXPECT_EQ(received_->at(0).unset(0), "cleanup.policy");
 }
 
-TEST_F(KafkaAlterConfigsTest, OnlyTheThrottleRatesOfABrokerCanBeSet) {
+TEST_F(KafkaAlterConfigsTest, OnlySettingsThatNeedNoRestartCanBeSet) {
   const auto rates = Provide(admin_methods::kAlterBrokerConfigs,
                              [](const auto&) { return v1::AlterConfigsResponse(); });
   IncrementalAlterConfigsRequest request;
@@ -44,6 +44,29 @@ TEST_F(KafkaAlterConfigsTest, OnlyTheThrottleRatesOfABrokerCanBeSet) {
   EXPECT_EQ(Ask(1, request).responses.at(1).error_code, ErrorCode::kInvalidRequest);
   ASSERT_EQ(rates->size(), 1u);
   EXPECT_EQ(rates->at(0).set().at("leader.replication.throttled.rate"), "50");
+}
+
+TEST_F(KafkaAlterConfigsTest, TheRootLoggerIsTheLogLevelOfTheBroker) {
+  const auto changes = Provide(admin_methods::kAlterBrokerConfigs,
+                               [](const auto&) { return v1::AlterConfigsResponse(); });
+  IncrementalAlterConfigsRequest request;
+  request.resources = {{8, "1", {{"root", 0, "WARN"}}}, {8, "2", {{"kafka.log", 0, "WARN"}}}};
+  EXPECT_EQ(Ask(1, request).responses.at(1).error_code, ErrorCode::kInvalidConfig);
+  ASSERT_EQ(changes->size(), 1u);
+  EXPECT_EQ(changes->at(0).set().at("log.level"), "warning");
+}
+
+TEST_F(KafkaAlterConfigsTest, OnlyAPolicyWithDeletionIsIgnoredForOneBroker) {
+  const auto changes = Provide(admin_methods::kAlterBrokerConfigs,
+                               [](const auto&) { return v1::AlterConfigsResponse(); });
+  IncrementalAlterConfigsRequest request;
+  request.resources = {{4, "1", {{"log.cleanup.policy", 0, "compact,delete"}}},
+                       {4, "2", {{"log.cleanup.policy", 0, "compact"}}},
+                       {4, "", {{"log.cleanup.policy", 0, "delete"}}}};
+  Ask(1, request);
+  ASSERT_EQ(changes->size(), 2u);
+  EXPECT_EQ(changes->at(0).name(), "2");
+  EXPECT_EQ(changes->at(1).name(), "");
 }
 
 TEST_F(KafkaAlterConfigsTest, AppendsOnlyToLists) {

@@ -25,6 +25,15 @@ inline std::map<std::string, std::string> OwnSettings(const v1::TopicDescription
   return settings;
 }
 
+// Returns the defaults that the cluster has set for a topic, by the keys of the topic settings.
+inline std::map<std::string, std::string> ClusterDefaults(const v1::TopicDescription& topic) {
+  std::map<std::string, std::string> settings;
+  for (const v1::ConfigEntry& entry : topic.configs()) {
+    if (entry.has_cluster_default()) settings[entry.key()] = entry.default_value();
+  }
+  return settings;
+}
+
 }  // namespace conclave::kafka
 
 #endif  // CONCLAVE_BROKER_KAFKA_ADMIN_CONFIG_RESOURCES_H_

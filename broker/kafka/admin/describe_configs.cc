@@ -8,12 +8,13 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
+#include "broker/kafka/admin/broker_settings.h"
 #include "broker/kafka/admin/config_resources.h"
 #include "broker/kafka/admin/topic_settings.h"
 #include "broker/kafka/exchange/conversions.h"
+#include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
-#include "common/data/config/broker_config.h"
+#include "common/data/config/group_config.h"
 #include "common/data/config/replication_factor.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/topic_name.h"
@@ -28,92 +29,62 @@ using DescribedSettings = absl::StatusOr<std::vector<DescribedSetting>>;
 // The size of a response is limited by this, because each resource has about 8 KB of settings.
 constexpr size_t kMaxDescribedResources = 20'000;
 
-// Adds the settings of Kafka's brokers that tools read, with the values that describe Conclave.
-void AddFixedBrokerSettings(const v1::DescribeBrokerResponse& broker, int brokers,
-                            std::vector<DescribedSetting>& settings) {
-  const int replicas = std::clamp(brokers, 1, kDefaultReplicationFactor);
-  std::vector<std::string> paths;
-  for (const v1::DirectoryDescription& each : broker.directories()) paths.push_back(each.path());
-  std::vector<std::pair<std::string, std::string>> fixed = {
-      {"node.id", absl::StrCat(broker.broker_id())},
-      {"log.dirs", absl::StrJoin(paths, ",")},
-      {"default.replication.factor", absl::StrCat(replicas)},
-      {"offsets.topic.replication.factor", absl::StrCat(replicas)},
-      {"delete.topic.enable", "true"},
-      {"inter.broker.protocol.version", "4.0"}};
-  const std::map<std::string, std::string> topic_defaults = {
-      {"cleanup.policy", "log.cleanup.policy"},
-      {"compression.type", "compression.type"},
-      {"max.message.bytes", "message.max.bytes"},
-      {"message.timestamp.type", "log.message.timestamp.type"},
-      {"min.insync.replicas", "min.insync.replicas"},
-      {"retention.bytes", "log.retention.bytes"},
-      {"retention.ms", "log.retention.ms"},
-      {"segment.bytes", "log.segment.bytes"},
-      {"unclean.leader.election.enable", "unclean.leader.election.enable"}};
-  for (const DescribedSetting& setting : DescribeTopicSettings({}, static_cast<size_t>(replicas))) {
-    const auto name = topic_defaults.find(setting.key);
-    if (name != topic_defaults.end()) fixed.emplace_back(name->second, *setting.value);
-  }
-  for (const auto& [key, value] : fixed) {
-    settings.push_back({key, value, ConfigSource::kDefault, KafkaTypeOf(SettingDefinition()),
-                        "Conclave reports this setting for Kafka's tools. It cannot be changed."});
-  }
-}
-
 // Kafka's tools expect that advertised.listeners has the address that they use, in Kafka's form.
 void ShowAdvertisedListener(Exchange& exchange, std::vector<DescribedSetting>& settings) {
   const Environment& broker = exchange.environment();
   const auto address = broker.addresses.Find(broker.self, exchange.context().listener);
   for (DescribedSetting& setting : settings) {
     if (setting.key != "advertised.listeners" || !address) continue;
-    setting.value = (exchange.connection().sasl.is_encrypted ? "SASL_SSL://" : "PLAINTEXT://") +
+    const bool has_plain_logins =
+        broker.sasl_plaintext_listeners.contains(exchange.context().listener);
+    setting.value = (exchange.connection().sasl.is_encrypted ? "SASL_SSL://"
+                     : has_plain_logins                      ? "SASL_PLAINTEXT://"
+                                                             : "PLAINTEXT://") +
                     address->endpoint;
     setting.source = ConfigSource::kBrokerFile;
   }
 }
 
-DescribedSetting DescribeBrokerSetting(const v1::BrokerSetting& native) {
-  const SettingDefinition* definition = BrokerSettings().Find(native.key());
-  // Only the throttle rates are not settings of the broker's file.
-  if (definition == nullptr) {
-    SettingDefinition rate;
-    rate.type = SettingType::kInteger;
-    rate.max = INT64_MAX;
-    return {
-        native.key(), native.value(), ConfigSource::kDynamicBroker, KafkaTypeOf(rate),
-        "Set by Kafka's reassignment tool. It limits only moves that a Kafka client starts later."};
-  }
-  return {native.key(),
-          native.has_value() ? std::optional(native.value()) : std::nullopt,
-          native.is_given() ? ConfigSource::kBrokerFile : ConfigSource::kDefault,
-          KafkaTypeOf(*definition),
-          definition->documentation,
-          native.is_given() ? definition->default_value : std::nullopt};
-}
-
-Future<DescribedSettings> DescribeBrokerSettings(const std::string& name, Exchange& exchange) {
-  std::vector<DescribedSetting> settings;
-  // The empty name asks for the dynamic defaults of all brokers. There are none.
-  if (name.empty()) co_return settings;
+// Describes a broker or its loggers. The broker with the empty name stands for the cluster.
+Future<DescribedSettings> SettingsOfBroker(const DescribeConfigsRequest::Resource& asked,
+                                           Exchange& exchange) {
+  const bool is_cluster = asked.resource_type == kBrokerResource && asked.resource_name.empty();
   const std::string self = ToString(exchange.environment().self);
-  if (name != self) {
-    co_return MakeError(v1::INVALID_REQUEST,
-                        absl::StrCat("this is broker ", self, "; ask broker ",
-                                     NativeTopicName(name), " itself for its settings"));
+  if (!is_cluster && asked.resource_name != self) {
+    co_return MakeError(v1::INVALID_REQUEST, absl::StrCat("this is broker ", self, "; ask broker ",
+                                                          NativeTopicName(asked.resource_name),
+                                                          " itself for its settings"));
   }
   v1::DescribeBrokerRequest request;
   request.set_with_settings(true);
   const auto broker = co_await exchange.Call(admin_methods::kDescribeBroker, std::move(request));
   if (!broker.ok()) co_return broker.status();
+  if (is_cluster) co_return DescribeClusterSettings(*broker);
+  if (asked.resource_type == kBrokerLoggerResource)
+    co_return std::vector{DescribeRootLogger(*broker)};
   v1::GetMetadataRequest no_topics;
   const auto cluster = co_await exchange.Call(metadata_methods::kGetMetadata, std::move(no_topics));
   if (!cluster.ok()) co_return cluster.status();
-  for (const v1::BrokerSetting& native : broker->settings()) {
-    settings.push_back(DescribeBrokerSetting(native));
-  }
+  std::vector<DescribedSetting> settings = DescribeBrokerSettings(*broker, cluster->brokers_size());
   ShowAdvertisedListener(exchange, settings);
-  AddFixedBrokerSettings(*broker, cluster->brokers_size(), settings);
+  co_return settings;
+}
+
+Future<DescribedSettings> SettingsOfGroup(const std::string& group, Exchange& exchange) {
+  v1::DescribeGroupConfigsRequest request;
+  request.set_group(ToValidUtf8(group));
+  const auto described =
+      co_await exchange.Call(admin_methods::kDescribeGroupConfigs, std::move(request));
+  if (!described.ok()) co_return described.status();
+  std::vector<DescribedSetting> settings;
+  for (const v1::ConfigEntry& entry : described->configs()) {
+    const SettingDefinition* definition = GroupSettings().Find(entry.key());
+    if (definition == nullptr) continue;
+    std::vector<ConfigValue> values = {{entry.key(), entry.default_value()}};
+    if (entry.origin() == v1::CONFIG_ORIGIN_GROUP)
+      values.insert(values.begin(), {entry.key(), entry.value(), ConfigSource::kGroup});
+    settings.push_back(DescribeSetting(*definition, std::move(values)));
+  }
   co_return settings;
 }
 
@@ -126,9 +97,10 @@ DescribedSettings SettingsOfTopic(const absl::StatusOr<v1::DescribeTopicsRespons
     return StatusFromError(topic.has_configs_error() ? topic.configs_error() : topic.error());
   // The list of partitions is empty if the client lacks the permission to describe the topic.
   if (topic.partitions().empty())
-    return DescribeTopicSettings(OwnSettings(topic), kDefaultReplicationFactor);
+    return DescribeTopicSettings(OwnSettings(topic), ClusterDefaults(topic),
+                                 kDefaultReplicationFactor);
   const v1::PartitionDescription& first = topic.partitions(0);
-  return DescribeTopicSettings(OwnSettings(topic),
+  return DescribeTopicSettings(OwnSettings(topic), ClusterDefaults(topic),
                                static_cast<size_t>(first.replicas_size() - first.adding_size()));
 }
 
@@ -142,17 +114,17 @@ void AddConfigs(const DescribeConfigsRequest& request,
     DescribeConfigsResponse::Config& config = result.configs.emplace_back();
     config.name = setting.key;
     config.value = setting.value;
-    config.read_only =
-        asked.resource_type == kBrokerResource && setting.source != ConfigSource::kDynamicBroker;
+    config.read_only = setting.is_read_only;
     config.config_source = static_cast<int8_t>(setting.source);
     config.config_type = setting.type;
     config.documentation = std::nullopt;
     if (request.include_documentation) config.documentation = setting.documentation;
     if (!request.include_synonyms || !setting.value) continue;
     config.synonyms.push_back({setting.key, setting.value, config.config_source});
-    if (!setting.default_value) continue;
-    config.synonyms.push_back(
-        {setting.key, setting.default_value, static_cast<int8_t>(ConfigSource::kDefault)});
+    for (const ConfigValue& other : setting.replaced) {
+      if (other.value)
+        config.synonyms.push_back({other.key, other.value, static_cast<int8_t>(other.source)});
+    }
   }
 }
 
@@ -164,8 +136,9 @@ void RemoveRepeatedResources(std::vector<DescribeConfigsRequest::Resource>& reso
   });
 }
 
-bool IsResourceWithoutSettings(int8_t type) {
-  return type == kBrokerLoggerResource || type == kClientMetricsResource || type == kGroupResource;
+bool IsKnownResource(int8_t type) {
+  return type == kTopicResource || type == kBrokerResource || type == kBrokerLoggerResource ||
+         type == kClientMetricsResource || type == kGroupResource;
 }
 
 }  // namespace
@@ -194,9 +167,12 @@ Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest req
     DescribedSettings settings = std::vector<DescribedSetting>();
     if (asked.resource_type == kTopicResource) {
       settings = SettingsOfTopic(topics, next_topic++);
-    } else if (asked.resource_type == kBrokerResource) {
-      settings = co_await DescribeBrokerSettings(asked.resource_name, exchange);
-    } else if (!IsResourceWithoutSettings(asked.resource_type)) {
+    } else if (asked.resource_type == kBrokerResource ||
+               asked.resource_type == kBrokerLoggerResource) {
+      settings = co_await SettingsOfBroker(asked, exchange);
+    } else if (asked.resource_type == kGroupResource) {
+      settings = co_await SettingsOfGroup(asked.resource_name, exchange);
+    } else if (!IsKnownResource(asked.resource_type)) {
       settings = MakeError(v1::INVALID_REQUEST, "the type of the resource is unknown");
     }
     DescribeConfigsResponse::Result& result = response.results.emplace_back();
@@ -215,8 +191,7 @@ Future<ListConfigResourcesResponse> HandleListConfigResources(ListConfigResource
   if (exchange.version() == 0) co_return response;
   const std::vector<int8_t>& types = request.resource_types;
   for (const int8_t type : types) {
-    if (type == kTopicResource || type == kBrokerResource || IsResourceWithoutSettings(type))
-      continue;
+    if (IsKnownResource(type)) continue;
     response.error_code = exchange.Report(ErrorCode::kUnsupportedVersion);
     co_return response;
   }

@@ -8,7 +8,7 @@
 
 namespace conclave::kafka {
 
-// Describes the settings of topics, and those of this broker.
+// Describes the settings of topics, of groups, of the cluster, and of this broker.
 Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest request,
                                                       Exchange& exchange);
 

@@ -1,14 +1,20 @@
 #include "broker/kafka/admin/topic_settings.h"
 
 #include <algorithm>
+#include <charconv>
+#include <cstdlib>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
+#include "common/data/config/cluster_settings.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/config/topic_defaults.h"
 
 namespace conclave::kafka {
 namespace {
@@ -16,7 +22,7 @@ namespace {
 enum KafkaSettingType : int8_t { kBoolean = 1, kString, kInt, kShort, kLong, kDouble, kList };
 
 bool IsListSetting(const std::string& key) {
-  return key == "cleanup.policy" || key.ends_with(".throttled.replicas");
+  return key.ends_with("cleanup.policy") || key.ends_with(".throttled.replicas");
 }
 
 // A setting that allows only false is a choice.
@@ -32,13 +38,30 @@ std::vector<std::string> ItemsOf(const std::string& list) {
   return items;
 }
 
-// Kafka has no -1 for these limits. Tools copy the values to Kafka, or compare them.
-std::string KafkaValue(const std::string& key, const std::string& value) {
-  const bool is_unlimited = key.starts_with("message.timestamp.") && value == "-1";
-  return is_unlimited ? absl::StrCat(INT64_MAX) : value;
+// Returns a number from 0 to 1 like Java's Double.toString(), such as "0.0", "0.01" or "1.0E-4".
+std::string JavaRatioText(const std::string& canonical) {
+  double ratio = 0;
+  if (!absl::SimpleAtod(canonical, &ratio)) return canonical;
+  const bool is_plain = ratio == 0 || ratio >= 0.001;
+  char buffer[40];
+  const std::string text(
+      buffer, std::to_chars(buffer, buffer + sizeof buffer, ratio,
+                            is_plain ? std::chars_format::fixed : std::chars_format::scientific)
+                  .ptr);
+  const size_t exponent = text.find('e');
+  std::string digits = text.substr(0, exponent);
+  if (digits.find('.') == std::string::npos) digits += ".0";
+  return is_plain ? digits : absl::StrCat(digits, "E", std::atoi(text.c_str() + exponent + 1));
 }
 
-}  // namespace
+// Tools copy the values to Kafka, or compare their texts.
+std::string KafkaValue(const SettingDefinition& definition, const std::string& value) {
+  if (definition.type == SettingType::kRatio) return JavaRatioText(value);
+  // Kafka has no -1 for these limits.
+  const bool is_unlimited =
+      absl::StrContains(definition.key, "message.timestamp.") && value == "-1";
+  return is_unlimited ? absl::StrCat(INT64_MAX) : value;
+}
 
 int8_t KafkaTypeOf(const SettingDefinition& definition) {
   if (IsListSetting(definition.key) || definition.type == SettingType::kEndpointList) return kList;
@@ -48,17 +71,34 @@ int8_t KafkaTypeOf(const SettingDefinition& definition) {
   return definition.max <= INT32_MAX ? kInt : kLong;
 }
 
-std::vector<DescribedSetting> DescribeTopicSettings(const std::map<std::string, std::string>& given,
-                                                    size_t replicas) {
+}  // namespace
+
+DescribedSetting DescribeSetting(const SettingDefinition& definition,
+                                 std::vector<ConfigValue> values) {
+  for (ConfigValue& each : values) {
+    if (each.value) each.value = KafkaValue(definition, *each.value);
+  }
+  return {{definition.key, values.front().value, values.front().source},
+          KafkaTypeOf(definition),
+          definition.documentation,
+          definition.scope == SettingScope::kFile,
+          {values.begin() + 1, values.end()}};
+}
+
+std::vector<DescribedSetting> DescribeTopicSettings(const SettingMap& given,
+                                                    const SettingMap& defaults, size_t replicas) {
   std::vector<DescribedSetting> settings;
   for (const EffectiveSetting& setting :
-       DescribeTopicConfig(given, replicas, /*with_all_of_kafka=*/true)) {
+       DescribeTopicConfig(given, replicas, /*with_all_of_kafka=*/true, defaults)) {
     const SettingDefinition& definition = *setting.definition;
-    settings.push_back({definition.key, KafkaValue(definition.key, setting.value),
-                        ConfigSource::kDefault, KafkaTypeOf(definition), definition.documentation});
-    if (setting.origin != SettingOrigin::kTopic) continue;
-    settings.back().source = ConfigSource::kTopic;
-    settings.back().default_value = KafkaValue(definition.key, setting.default_value);
+    const std::string default_key = DefaultKeyOf(definition.key);
+    std::vector<ConfigValue> values;
+    if (setting.origin == SettingOrigin::kTopic)
+      values.push_back({definition.key, setting.value, ConfigSource::kTopic});
+    values.push_back(
+        {default_key.empty() ? definition.key : default_key, setting.default_value,
+         setting.has_cluster_default ? ConfigSource::kCluster : ConfigSource::kDefault});
+    settings.push_back(DescribeSetting(definition, std::move(values)));
   }
   return settings;
 }
@@ -72,6 +112,7 @@ absl::StatusOr<std::string> NativeSettingValue(const std::string& key,
   const std::string text(absl::StripAsciiWhitespace(ToValidUtf8(*value)));
   if (IsListSetting(key)) return absl::StrJoin(ItemsOf(text), ",");
   const SettingDefinition* definition = TopicSettings().Find(key);
+  if (definition == nullptr) definition = ClusterSettings().Find(key);
   const bool is_boolean = definition != nullptr && IsBooleanSetting(*definition);
   return is_boolean ? absl::AsciiStrToLower(text) : text;
 }

@@ -13,26 +13,39 @@
 namespace conclave::kafka {
 
 // Where the value of a setting comes from, with the numbers of Kafka's protocol.
-enum class ConfigSource : int8_t { kTopic = 1, kDynamicBroker = 2, kBrokerFile = 4, kDefault = 5 };
+enum class ConfigSource : int8_t {
+  kTopic = 1,
+  kDynamicBroker = 2,
+  kCluster = 3,
+  kBrokerFile = 4,
+  kDefault = 5,
+  kLogger = 6,
+  kGroup = 8
+};
 
-struct DescribedSetting {
+struct ConfigValue {
   std::string key;
   std::optional<std::string> value;
   ConfigSource source = ConfigSource::kDefault;
+};
+
+struct DescribedSetting : ConfigValue {
   // Kafka's number for the type of the value.
   int8_t type = 0;
   std::string documentation;
-  // The default, if the value does not come from it.
-  std::optional<std::string> default_value = std::nullopt;
+  bool is_read_only = false;
+  // The values that this one replaces, in the order of their priority.
+  std::vector<ConfigValue> replaced = {};
 };
 
-// Returns Kafka's number for the type of a setting.
-int8_t KafkaTypeOf(const SettingDefinition& definition);
+// Describes a setting in Kafka's form. The first of `values` is in effect.
+DescribedSetting DescribeSetting(const SettingDefinition& definition,
+                                 std::vector<ConfigValue> values);
 
 // Returns all settings of a topic, also those of Kafka that have no effect here. `given` holds the
-// settings that the topic has itself.
-std::vector<DescribedSetting> DescribeTopicSettings(const std::map<std::string, std::string>& given,
-                                                    size_t replicas);
+// settings that the topic has itself, and `defaults` those of the cluster.
+std::vector<DescribedSetting> DescribeTopicSettings(const SettingMap& given,
+                                                    const SettingMap& defaults, size_t replicas);
 
 // Returns the value for a native request. Kafka ignores spaces around a value and around the items
 // of a list, and the case of a boolean. Returns INVALID_CONFIG for null.

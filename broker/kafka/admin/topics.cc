@@ -78,13 +78,13 @@ absl::StatusOr<v1::NewTopic> ToNewTopic(const CreateTopicsRequest::Topic& asked,
 }
 
 void FillCreatedTopic(const v1::NewTopic& asked, const v1::CreateTopicResult& result,
-                      CreateTopicsResponse::Topic& topic) {
+                      const SettingMap& defaults, CreateTopicsResponse::Topic& topic) {
   topic.topic_id = TopicIdOf(result.topic_id());
   topic.num_partitions = result.partitions();
   topic.replication_factor = static_cast<int16_t>(result.replication_factor());
   const std::map<std::string, std::string> given(asked.configs().begin(), asked.configs().end());
   for (const DescribedSetting& setting :
-       DescribeTopicSettings(given, static_cast<size_t>(result.replication_factor()))) {
+       DescribeTopicSettings(given, defaults, static_cast<size_t>(result.replication_factor()))) {
     CreateTopicsResponse::Config& config = topic.configs->emplace_back();
     config.name = setting.key;
     config.value = setting.value;
@@ -199,7 +199,8 @@ Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exc
     exchange.SetError(
         topic, created.ok() ? created->topics(i).error() : ErrorFromStatus(created.status()));
     if (topic.error_code != ErrorCode::kNone) continue;
-    FillCreatedTopic(native.topics(i), created->topics(i), topic);
+    FillCreatedTopic(native.topics(i), created->topics(i),
+                     {created->topic_defaults().begin(), created->topic_defaults().end()}, topic);
   }
   co_return response;
 }

@@ -260,6 +260,11 @@ absl::Status KafkaConnection::CheckLogin(const Arrived& request) {
   if (key == ApiKey::kApiVersions || key == ApiKey::kSaslHandshake) return absl::OkStatus();
   const absl::Status login = state_.access.CheckLogin(Now());
   if (ErrorCodeOf(login) != v1::AUTHENTICATION_FAILED) return login;
+  if (shared_.environment.sasl_plaintext_listeners.contains(listener())) {
+    return MakeError(v1::AUTHENTICATION_FAILED,
+                     "the client has not logged in. Set security.protocol=SASL_PLAINTEXT with a "
+                     "user and a password");
+  }
   return MakeError(v1::AUTHENTICATION_FAILED,
                    "the client has not logged in. Set security.protocol=SASL_SSL with a "
                    "user and a password, or give it a certificate");

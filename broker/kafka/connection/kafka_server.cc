@@ -35,8 +35,25 @@ KafkaServer::KafkaServer(Environment environment, ApiTable apis, const SharedLim
               std::bind_front(&KafkaServer::OnHeld, this)},
       warnings_paid_at_(environment.executor.clock().Now()) {
   environment_.warn = std::bind_front(&KafkaServer::Warn, this);
-  environment_.buffer_bytes = limits.settings.buffer_bytes / limits.servers;
-  environment_.max_login = limits.settings.max_login;
+  SetOwnLimits(limits.settings);
+}
+
+void KafkaServer::SetOwnLimits(const KafkaLimits& limits) {
+  limits_.settings = limits;
+  limits_.held.SetLimit(limits.buffer_bytes / 2);
+  memory_.SetLimit(limits.buffer_bytes / 2 / limits_.servers);
+  environment_.buffer_bytes = limits.buffer_bytes / limits_.servers;
+  environment_.max_login = limits.max_login;
+}
+
+void KafkaServer::SetConfig(const KafkaLimits& limits, int32_t default_partitions) {
+  environment_.executor.CheckCurrent();
+  SetOwnLimits(limits);
+  limits_.connections->SetLimit(limits.max_connections);
+  environment_.default_partitions = default_partitions;
+  if (!idle_timer_) return;
+  environment_.executor.Cancel(*idle_timer_);
+  CloseIdleConnectionsLater();
 }
 
 void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStream> stream) {
@@ -52,7 +69,7 @@ void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStre
   ++counts_[listener];
   connection->Start();
   connection->UpdateReading();
-  if (!std::exchange(watches_idle_connections_, true)) CloseIdleConnectionsLater();
+  if (!idle_timer_) CloseIdleConnectionsLater();
 }
 
 void KafkaServer::Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why) {
@@ -89,15 +106,15 @@ void KafkaServer::OnHeld(const KafkaConnection& connection, size_t before) {
 }
 
 void KafkaServer::CloseIdleConnectionsLater() {
-  environment_.executor.PostAfter(limits_.settings.max_idle / 4, [this] {
+  idle_timer_ = environment_.executor.PostAfter(limits_.settings.max_idle / 4, [this] {
     const MonotonicTime now = environment_.executor.clock().Now();
     std::vector<uint64_t> idle;
     for (const auto& [id, connection] : connections_) {
       if (connection->idle_since() + limits_.settings.max_idle <= now) idle.push_back(id);
     }
     for (const uint64_t id : idle) Close(id, CloseReason::kIdle, absl::OkStatus());
-    watches_idle_connections_ = !connections_.empty();
-    if (watches_idle_connections_) CloseIdleConnectionsLater();
+    idle_timer_.reset();
+    if (!connections_.empty()) CloseIdleConnectionsLater();
   });
 }
 
@@ -123,7 +140,7 @@ absl::Status KafkaServer::ExplainLength(uint32_t length, std::string_view bytes)
     case WireProtocol::kTls:
       return invalid(
           "the client uses TLS, but this listener does not. Set security.protocol=PLAINTEXT at the "
-          "client");
+          "client, or SASL_PLAINTEXT if the listener needs a login");
     case WireProtocol::kGrpc:
       return invalid(
           "the client uses gRPC, but this listener serves Kafka's protocol. Give that client the "

@@ -36,7 +36,7 @@ class KafkaServer {
     SharedLimits(const KafkaLimits& limits, size_t count)
         : settings(limits), servers(count), held(limits.buffer_bytes / 2, count) {}
 
-    const KafkaLimits settings;
+    KafkaLimits settings;
     const size_t servers;
     // Counts KafkaConnection::held_bytes().
     MemoryShare held;
@@ -51,6 +51,9 @@ class KafkaServer {
   // Serves a new connection. The messages of `stream` are frames without their lengths.
   void Accept(const std::string& listener, std::unique_ptr<ServerStream> stream);
 
+  // Changes the settings of this server. Open connections keep the time of their next login.
+  void SetConfig(const KafkaLimits& limits, int32_t default_partitions);
+
   void AddMetrics(MetricSamples& samples) const;
 
   // Returns the error for a frame whose length exceeds the limit. Such bytes usually belong to
@@ -58,6 +61,7 @@ class KafkaServer {
   static absl::Status ExplainLength(uint32_t length, std::string_view bytes);
 
  private:
+  void SetOwnLimits(const KafkaLimits& limits);
   void Close(uint64_t id, std::optional<CloseReason> reason, const absl::Status& why);
   void OnHeld(const KafkaConnection& connection, size_t before);
   void CloseIdleConnectionsLater();
@@ -74,7 +78,8 @@ class KafkaServer {
   std::map<uint64_t, std::unique_ptr<KafkaConnection>> connections_;
   // The number of connections of each listener that has had one.
   std::map<std::string, size_t> counts_;
-  bool watches_idle_connections_ = false;
+  // Set while the server has connections.
+  std::optional<TimerId> idle_timer_;
   // Limits the rate of warnings. Each warning adds one second for each server to this time, or to
   // the current time if that is later.
   MonotonicTime warnings_paid_at_;

@@ -20,6 +20,8 @@ class RequestMemory {
   // `on_change` is called on `executor` after is_full() has changed.
   RequestMemory(size_t limit_bytes, Executor& executor, std::function<void()> on_change);
 
+  void SetLimit(size_t bytes) { limit_ = bytes; }
+
   // Counts `bytes` until the result is destroyed; see RequestContext::memory_share.
   std::shared_ptr<void> Share(size_t bytes);
 
@@ -30,7 +32,7 @@ class RequestMemory {
  private:
   void CheckLater();
 
-  const size_t limit_;
+  size_t limit_;
   Executor& executor_;
   const std::function<void()> on_change_;
   const std::shared_ptr<std::atomic<size_t>> used_ = std::make_shared<std::atomic<size_t>>(0);

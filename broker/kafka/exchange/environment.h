@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <set>
 #include <string>
 
 #include "broker/listener/advertised_addresses.h"
@@ -31,6 +32,8 @@ struct Environment {
   size_t buffer_bytes = 0;
   // Checks logins with SASL; nullptr if the broker has no TLS.
   security::Authenticator* authenticator = nullptr;
+  // The listeners that accept SASL without TLS.
+  std::set<std::string> sasl_plaintext_listeners = {};
   // See KafkaLimits.
   Duration max_login = Duration();
   // The setting `kafka.transaction.version`.

@@ -113,7 +113,7 @@ void FinishLogin(LoginResult login, Exchange& exchange, SaslAuthenticateResponse
   if (login.ok() && !before.empty() && login->principal != before) {
     login = MakeError(v1::AUTHENTICATION_FAILED, "a connection cannot change its user");
   }
-  connection.sasl = {.is_encrypted = true,
+  connection.sasl = {.is_encrypted = connection.sasl.is_encrypted,
                      .principal = login.ok() ? login->principal : before,
                      .has_failed = !login.ok()};
   if (!login.ok()) {
@@ -141,11 +141,12 @@ Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest request,
   const Environment& broker = exchange.environment();
   // The response has no field for a message.
   const std::string client = "the client at " + exchange.context().peer;
-  if (broker.authenticator == nullptr || !sasl.is_encrypted) {
+  const bool needs_tls = !broker.sasl_plaintext_listeners.contains(exchange.context().listener);
+  if (broker.authenticator == nullptr || (needs_tls && !sasl.is_encrypted)) {
     broker.warn(client + " wants to log in with SASL without TLS. Set security.protocol=" +
                 (broker.authenticator == nullptr
                      ? "PLAINTEXT in the client, or tls.dir on the broker"
-                     : "SASL_SSL in the client"));
+                     : "SASL_SSL in the client, or sasl.plaintext.listeners on the broker"));
     response.error_code = exchange.Report(ErrorCode::kIllegalSaslState);
     co_return response;
   }

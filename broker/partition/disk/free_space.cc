@@ -9,7 +9,7 @@ namespace conclave::broker {
 
 void FreeSpace::AboutToWrite(uint64_t bytes) {
   written_since_refresh_ += bytes;
-  if (min_bytes_ > 0 && written_since_refresh_ >= refresh_bytes_) Refresh();
+  if (min_bytes_ > 0 && written_since_refresh_ >= min_bytes_ / 8 / shards_) Refresh();
 }
 
 void FreeSpace::Refresh() {
@@ -18,7 +18,7 @@ void FreeSpace::Refresh() {
   failure_ = free.status();
   if (!free.ok()) return;
   free_bytes_ = *free;
-  const uint64_t min_for_new = min_bytes_ * kNewReplicaFactor;
+  const uint64_t min_for_new = reserved_bytes();
   status_for_new_replica_ =
       *free >= min_for_new
           ? absl::OkStatus()

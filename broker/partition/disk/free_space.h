@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_PARTITION_DISK_FREE_SPACE_H_
 #define CONCLAVE_BROKER_PARTITION_DISK_FREE_SPACE_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -25,7 +26,14 @@ class FreeSpace {
       : fs_(fs),
         directory_(std::move(directory)),
         min_bytes_(min_bytes),
-        refresh_bytes_(min_bytes / 8 / static_cast<uint64_t>(shards)) {}
+        shards_(static_cast<uint64_t>(shards)) {}
+
+  // The new reserve takes effect with the next call of Refresh().
+  void SetMinBytes(uint64_t min_bytes) { min_bytes_ = min_bytes; }
+  // A new replica is copied only while this many bytes are free.
+  uint64_t reserved_bytes() const {
+    return std::min(min_bytes_, UINT64_MAX / kNewReplicaFactor) * kNewReplicaFactor;
+  }
 
   // Reads the free space from the file system. Call this about once a second.
   void Refresh();
@@ -49,8 +57,8 @@ class FreeSpace {
  private:
   FileSystem& fs_;
   const std::string directory_;
-  const uint64_t min_bytes_;
-  const uint64_t refresh_bytes_;
+  uint64_t min_bytes_;
+  const uint64_t shards_;
   uint64_t free_bytes_ = 0;
   absl::Status status_;
   absl::Status failure_;

@@ -17,6 +17,7 @@ class AgedOffset {
  public:
   explicit AgedOffset(Duration age) : age_(age) {}
 
+  void SetAge(Duration age) { age_ = age; }
   // Call this regularly. Returns true if another sample has reached the age.
   bool Update(Offset high_watermark, MonotonicTime now) {
     if (samples_.empty() || now - samples_.back().first >= age_ / 16)

@@ -81,7 +81,14 @@ struct Compactor::Job {
 
 void Compactor::Start() {
   executor_.CheckCurrent();
-  executor_.PostAfter(options_.check_interval, [this] { QueueLogs(); });
+  pause_.Start();
+}
+
+void Compactor::SetOptions(const Options& options) {
+  executor_.CheckCurrent();
+  if (options.bytes_per_second != options_.bytes_per_second) next_step_at_ = Now();
+  options_ = options;
+  pause_.SetDelay(options.check_interval);
 }
 
 Replica* Compactor::FindCompacted(const PartitionId& id) {
@@ -187,6 +194,11 @@ void Compactor::Continue(const JobPtr& job, Replica* replica, const absl::Status
 }
 
 void Compactor::RunStep(const JobPtr& job) {
+  // An operator may raise the limit during a long wait.
+  if (next_step_at_ > Now() + Duration::Seconds(1)) {
+    executor_.PostAfter(Duration::Seconds(1), [this, job] { RunStep(job); });
+    return;
+  }
   // With a low limit, a step reads the bytes of a tenth of a second.
   const uint64_t rate = options_.bytes_per_second;
   const uint64_t bytes = rate == 0 ? kMaxStepBytes : std::min(rate / 10 + 1, kMaxStepBytes);

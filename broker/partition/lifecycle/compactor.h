@@ -13,6 +13,7 @@
 #include "broker/log/changes/file_change.h"
 #include "broker/partition/disk/free_space.h"
 #include "broker/partition/disk/run_state.h"
+#include "broker/partition/lifecycle/adjustable_timer.h"
 #include "broker/partition/reads/batch_source.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
@@ -66,6 +67,8 @@ class Compactor {
 
   // Begins to check the logs regularly. The compactor ends when the broker stops.
   void Start();
+  // A running pass keeps its memory for keys.
+  void SetOptions(const Options& options);
 
   // Returns the partitions whose last compaction has failed. Some may have been removed since.
   const std::map<PartitionId, Failure>& failures() const { return failures_; }
@@ -98,7 +101,7 @@ class Compactor {
   // repaired.
   void CheckForDamage(const PartitionId& id, Offset offset);
 
-  const Options options_;
+  Options options_;
   PartitionStates& partitions_;
   ReplicaChanges& changes_;
   ReadScheduler& reads_;
@@ -106,6 +109,7 @@ class Compactor {
   FreeSpace& space_;
   Executor& executor_;
   Executor& background_;
+  AdjustableTimer pause_{options_.check_interval, executor_, [this] { QueueLogs(); }};
   // The logs that the compactor checks before its next pause.
   std::deque<PartitionId> queue_;
   // True if a pass has finished since QueueLogs(). More work may be due then without a pause.

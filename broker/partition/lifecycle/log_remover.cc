@@ -110,7 +110,7 @@ void LogRemover::ForgetTopic(const std::string& name, TopicId id) {
 }
 
 void LogRemover::AddDeleted(const PartitionId& id, const std::string& name) {
-  deleted_[name] = {id, executor_.clock().Now() + deletion_delay_};
+  deleted_[name] = {id, executor_.clock().Now()};
   executor_.PostAfter(deletion_delay_, [this, name] { Review(name); });
 }
 
@@ -122,8 +122,8 @@ void LogRemover::ReviewDeletedLogs() {
 void LogRemover::Review(const std::string& name) {
   const auto found = deleted_.find(name);
   if (found == deleted_.end() || !run_state_.IsRunning()) return;
-  const auto& [id, due_at] = found->second;
-  const Fate fate = judge_(id, executor_.clock().Now() >= due_at);
+  const auto& [id, since] = found->second;
+  const Fate fate = judge_(id, executor_.clock().Now() >= since + deletion_delay_);
   if (fate == Fate::kWait) return;
   if (fate == Fate::kDelete) {
     DeleteAfter(Duration(), Folder::kDeleted, name);

@@ -38,6 +38,9 @@ class LogRemover {
         executor_(executor),
         background_(background) {}
 
+  // The new delay also applies to the logs that wait already.
+  void SetDeletionDelay(Duration delay) { deletion_delay_ = delay; }
+
   // Finds the logs of the shard that earlier processes have moved away. Call this once, at start.
   absl::Status FindQuarantinedLogs(const ShardScope& shard = {});
 
@@ -86,14 +89,14 @@ class LogRemover {
   void DeleteNext();
 
   const std::shared_ptr<DataDirectory> directory_;
-  const Duration deletion_delay_;
+  Duration deletion_delay_;
   RunState& run_state_;
   FileWorkQueue& queue_;
   Executor& executor_;
   Executor& background_;
   // The directory names of the damaged logs in quarantine, by partition.
   std::multimap<PartitionId, std::string> damaged_;
-  // The logs in deleted/ by their names, with the ends of their delays.
+  // The logs in deleted/ by their names, with the beginnings of their delays.
   std::map<std::string, std::pair<PartitionId, MonotonicTime>> deleted_;
   Judge judge_ = [](const PartitionId&, bool is_due) {
     return is_due ? Fate::kDelete : Fate::kWait;

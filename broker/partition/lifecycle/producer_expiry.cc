@@ -72,6 +72,7 @@ ProducerExpiry::Ages& ProducerExpiry::AgesOf(const Replica& replica) {
                      AgedOffset(kLeastTransactionalAge)};
     found = ages_.insert_or_assign(replica.id(), fresh).first;
   }
+  found->second.expired.SetAge(options_.expiration);
   found->second.high_watermark = replica.high_watermark();
   return found->second;
 }

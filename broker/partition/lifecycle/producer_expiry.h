@@ -47,6 +47,10 @@ class ProducerExpiry {
   ProducerExpiry(Options options, PartitionStates& partitions)
       : options_(std::move(options)), partitions_(partitions) {}
 
+  void SetLimits(Duration expiration, int64_t max_entries) {
+    options_.expiration = expiration;
+    options_.max_entries = max_entries;
+  }
   // Call this every second while the shard serves. Each call does a limited amount of work.
   void Tick(MonotonicTime now);
   const Counters& counters() const { return counters_; }
@@ -67,7 +71,7 @@ class ProducerExpiry {
   // Returns the number of entries that it has examined.
   size_t Expire(Replica& replica, size_t max_entries, MonotonicTime now);
 
-  const Options options_;
+  Options options_;
   PartitionStates& partitions_;
   std::map<PartitionId, Ages> ages_;
   Counters counters_;

@@ -59,6 +59,11 @@ class ReplicaOpener {
         set_aside_(fs, directory_->set_aside_path()),
         tail_budget_(options.tail_bytes) {}
 
+  // Applies to the replicas that are opened later. Returns true if the time has changed.
+  bool SetLagTimeMax(Duration time) {
+    return std::exchange(options_.replica_lag_time_max, time) != time;
+  }
+
   // `callback` is called when a read finds the first damaged records of an open log.
   void SetOnDamage(std::function<void(const PartitionId&)> callback) {
     on_damage_ = std::move(callback);
@@ -86,7 +91,7 @@ class ReplicaOpener {
   void AddReplica(const log::PartitionIdentity& identity, std::unique_ptr<log::PartitionLog> log,
                   Offset high_watermark);
 
-  const Options options_;
+  Options options_;
   const std::shared_ptr<DataDirectory> directory_;
   PartitionStates& partitions_;
   PendingReplicas& pending_;

@@ -109,6 +109,11 @@ void Replica::Lead(const replication::PartitionState& state, int min_isr,
             << ", log end offset " << log_->log_end() << ", high watermark " << high_watermark_;
 }
 
+void Replica::SetLagTimeMax(Duration time) {
+  options_.replica_lag_time_max = time;
+  if (leader_ != nullptr) leader_->SetLagTimeMax(time, clock_.Now());
+}
+
 void Replica::Follow(BrokerId leader, LeaderEpoch epoch) {
   CHECK(!is_truncating()) << name_;
   if (follower_ != nullptr && following_ == leader && follower_->leader_epoch() == epoch) return;

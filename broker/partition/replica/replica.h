@@ -168,6 +168,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void EndWaitingRequests(const std::string& why);
 
   void SetConfig(const TopicConfig& config);
+  void SetLagTimeMax(Duration time);
   const TopicConfig& config() const { return config_; }
 
   // --- Requests to the leader ---
@@ -313,7 +314,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   const log::PartitionIdentity identity_;
   const std::string name_;
   const std::unique_ptr<log::PartitionLog> log_;
-  const Options options_;
+  Options options_;
   const Clock& clock_;
   TopicConfig config_;
 

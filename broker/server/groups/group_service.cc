@@ -14,6 +14,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/future_group.h"
+#include "common/data/config/group_config.h"
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/transaction_methods.h"
 
@@ -152,15 +153,27 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   bool ended_ = false;
 };
 
-GroupService::GroupService(Duration offsets_retention, const Random& random, ReplicaSet& replicas,
+GroupService::GroupService(const BrokerConfig& config, const Random& random, ReplicaSet& replicas,
                            FailoverCaller& controllers, PeerCaller& peers)
-    : offsets_retention_(offsets_retention),
-      random_(random),
+    : random_(random),
       replicas_(replicas),
       peers_(peers),
       executor_(peers.executor()),
       coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
-                    controllers, executor_) {}
+                    controllers, executor_) {
+  config_.self = replicas.self();
+  config_.session_timeout_of_group = [&replicas](const std::string& group) {
+    return SessionTimeoutOfGroup(replicas.image().ConfigsOfGroup(group));
+  };
+  SetConfig(config);
+}
+
+void GroupService::SetConfig(const BrokerConfig& config) {
+  config_.offsets_retention = config.offsets_retention;
+  config_.initial_rebalance_delay = config.initial_rebalance_delay;
+  for (const auto& [partition, host] : std::map(coordinators_.hosts()))
+    host->Coordinator()->SetConfig(config_);
+}
 
 GroupService::~GroupService() = default;
 
@@ -203,10 +216,7 @@ void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
 }
 
 std::shared_ptr<GroupHost> GroupService::MakeHost(const PartitionId& id) {
-  group::CoordinatorConfig config;
-  config.self = replicas_.self();
-  config.offsets_retention = offsets_retention_;
-  return std::make_shared<GroupHost>(id, config,
+  return std::make_shared<GroupHost>(id, config_,
                                      random_.Fork(absl::StrCat("group host ", ++last_host_)),
                                      HostOutputs(), replicas_, peers_);
 }

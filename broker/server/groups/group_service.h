@@ -18,6 +18,7 @@
 #include "common/base/executor/executor.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
+#include "common/data/config/broker_config.h"
 #include "common/data/metadata/delta.h"
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/failover_caller.h"
@@ -35,11 +36,13 @@ namespace conclave::broker {
 class GroupService {
  public:
   // `controllers` must call back on the executor of `peers`.
-  GroupService(Duration offsets_retention, const Random& random, ReplicaSet& replicas,
+  GroupService(const BrokerConfig& config, const Random& random, ReplicaSet& replicas,
                FailoverCaller& controllers, PeerCaller& peers);
   ~GroupService();
 
   void AddMethods(MethodTable& table);
+  // Applies the settings that can change at run time.
+  void SetConfig(const BrokerConfig& config);
 
   // Must be called after the replicas have applied a change of the metadata. Must also be called,
   // with nullptr, after replicas have changed their roles for another reason.
@@ -74,7 +77,7 @@ class GroupService {
   absl::Status AdmitGrowth(size_t bytes, const RequestContext& caller);
   group::RequestId NewRequest(ReplyHandler handler);
 
-  const Duration offsets_retention_;
+  group::CoordinatorConfig config_;
   Random random_;
   ReplicaSet& replicas_;
   PeerCaller& peers_;

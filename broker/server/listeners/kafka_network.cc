@@ -18,8 +18,9 @@ std::vector<Executor*> ExecutorsOf(const std::vector<kafka::Environment>& enviro
 
 KafkaNetwork::KafkaNetwork(const std::vector<kafka::Environment>& environments,
                            const KafkaLimits& limits)
-    : frames_({limits.max_request_bytes, limits.buffer_bytes, &kafka::KafkaServer::ExplainLength},
-              ExecutorsOf(environments)) {
+    : executors_(ExecutorsOf(environments)),
+      frames_({limits.max_request_bytes, limits.buffer_bytes, &kafka::KafkaServer::ExplainLength},
+              executors_) {
   const kafka::KafkaServer::SharedLimits shared(limits, environments.size());
   for (const kafka::Environment& environment : environments)
     servers_.emplace_back(environment, kafka::ServedApis(), shared);
@@ -31,6 +32,15 @@ absl::StatusOr<Endpoint> KafkaNetwork::Listen(const std::string& listener, const
     servers_[thread].Accept(listener, std::move(stream));
   };
   return frames_.Listen(address, accept, options);
+}
+
+void KafkaNetwork::SetConfig(const KafkaLimits& limits, int32_t default_partitions) {
+  for (size_t thread = 0; thread < executors_.size(); ++thread) {
+    executors_[thread]->Post([this, thread, limits, default_partitions] {
+      frames_.SetLimits(thread, limits.max_request_bytes, limits.buffer_bytes);
+      servers_[thread].SetConfig(limits, default_partitions);
+    });
+  }
 }
 
 void KafkaNetwork::AddMetrics(size_t thread, MetricSamples& samples) const {

@@ -32,10 +32,14 @@ class KafkaNetwork {
   absl::StatusOr<Endpoint> Listen(const std::string& listener, const Endpoint& address,
                                   const ServerOptions& options);
 
+  // Passes new settings to all executors. Thread-safe.
+  void SetConfig(const KafkaLimits& limits, int32_t default_partitions);
+
   // Adds the values of one executor to those in `samples`. Call it on that executor.
   void AddMetrics(size_t thread, MetricSamples& samples) const;
 
  private:
+  const std::vector<Executor*> executors_;
   // The connections in `servers_` need `frames_`.
   FrameServer frames_;
   std::deque<kafka::KafkaServer> servers_;

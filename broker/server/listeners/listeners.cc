@@ -68,6 +68,7 @@ absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener
                               .self = config_.broker_id,
                               .default_partitions = config_.default_partitions,
                               .authenticator = has_logins ? &gate_.authenticator() : nullptr,
+                              .sasl_plaintext_listeners = config_.security.sasl_plaintext_listeners,
                               .transaction_version = config_.kafka_transaction_version});
     }
     kafka_.emplace(environments, config_.kafka);
@@ -79,6 +80,10 @@ absl::StatusOr<std::string> Listeners::StartKafka(const ListenerConfig& listener
 
 void Listeners::SetServing(bool serving) {
   for (const auto& server : grpc_) server->SetServing(serving);
+}
+
+void Listeners::SetConfig(const BrokerConfig& config) {
+  if (kafka_) kafka_->SetConfig(config.kafka, config.default_partitions);
 }
 
 void Listeners::AddMetrics(size_t thread, MetricSamples& samples) const {

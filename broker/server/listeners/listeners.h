@@ -42,6 +42,8 @@ class Listeners {
 
   // Sets the answer of gRPC's health service. Thread-safe after Start().
   void SetServing(bool serving);
+  // Applies the settings that can change at run time. Thread-safe after Start().
+  void SetConfig(const BrokerConfig& config);
   // Adds the values of one of `kafka_executors` to those in `samples`. Call it on that executor.
   void AddMetrics(size_t thread, MetricSamples& samples) const;
 

@@ -64,6 +64,11 @@ constexpr Metric kWaitingReads{
     "The number of reads from files that wait for a free thread (log.read.threads). Running reads "
     "are not counted, so a few slow consumers may leave it at 0."};
 
+constexpr Metric kRecompressed{"conclave_recompressed_bytes_total", MetricType::kCounter,
+                               "The size of the batches that leaders have converted to the "
+                               "compression.type of their topics, by side: input or output."};
+constexpr Metric kRecompressionWaiting{"conclave_recompression_waiting_bytes", MetricType::kGauge,
+                                       "The size of the batches that wait for that conversion."};
 constexpr Metric kCompactions{
     "conclave_compactions_total", MetricType::kCounter,
     "The number of passes of compaction that have ended without an error."};
@@ -114,6 +119,8 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
                                             &kWaitingReads,
                                             &kUncommitted,
                                             &kReplicationLag,
+                                            &kRecompressed,
+                                            &kRecompressionWaiting,
                                             &kCompactions,
                                             &kCompactionRead,
                                             &kCompactionWritten,
@@ -197,6 +204,12 @@ void AddPartitions(const ReplicaSet& replicas, Executor& executor, const Partiti
 }
 
 }  // namespace
+
+void AddRecompressionMetrics(const RecompressionQueue::Counters& counters, MetricSamples& samples) {
+  samples.Add(kRecompressed, static_cast<double>(counters.input_bytes), {{"side", "input"}});
+  samples.Add(kRecompressed, static_cast<double>(counters.output_bytes), {{"side", "output"}});
+  samples.Add(kRecompressionWaiting, static_cast<double>(counters.waiting_bytes));
+}
 
 void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& result,
                      std::function<void()> done) {

@@ -8,6 +8,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/fetch/replica_selector.h"
 #include "broker/server/metrics/topic_series.h"
+#include "broker/server/services/recompression_queue.h"
 #include "common/base/executor/executor.h"
 #include "common/base/metrics/metric_samples.h"
 #include "common/base/types/ids.h"
@@ -28,6 +29,8 @@ struct ShardSamples {
 // shard. `done` is called there, too; the references must stay valid until then.
 void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& result,
                      std::function<void()> done);
+
+void AddRecompressionMetrics(const RecompressionQueue::Counters& counters, MetricSamples& samples);
 
 // Adds the metrics of topics, whose values are the sums of all shards.
 void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples);

@@ -40,6 +40,7 @@ void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
       topics_of_shards_[number] = std::move(part->topics);
     };
     AddTransactionMetrics(shard, part->samples);
+    AddRecompressionMetrics(shard.recompressions().counters(), part->samples);
     AddRackMetrics(shard.fetches().selector(), part->samples);
     AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport_, shard.executor(),
                     shards_.shards().size(), part->samples, [&shard, part, report, add] {

@@ -7,7 +7,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "broker/partition/disk/free_space.h"
 #include "broker/server/metrics/directory_metrics.h"
 #include "common/base/process/cpu_count.h"
 
@@ -48,7 +47,6 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
     DirectorySetup setup{claim.path, claim.identity->directory_id, claim.fs.get(),
                          &syncs_.emplace_back(std::max(config.sync_threads, count))};
     setup.total_bytes = claim.total_bytes;
-    setup.reserved_bytes = config.free_bytes_min * FreeSpace::kNewReplicaFactor;
     setup.file_system = claim.file_system;
     for (int i = 0; i < count; ++i)
       setup.shards.push_back(AddShard(std::max(config.read_threads / count, 2)));
@@ -72,7 +70,8 @@ ShardExecutors BrokerThreads::AddShard(int readers) {
       &Add(absl::StrCat("background-", number)),
       {},
       {&Add(absl::StrCat("files-append-", number)), &Add(absl::StrCat("files-remove-", number)),
-       &Add(absl::StrCat("files-other-", number))}};
+       &Add(absl::StrCat("files-other-", number))},
+      &Add(absl::StrCat("compress-", number))};
   for (int i = 0; i < readers; ++i) {
     shard.readers.push_back(&Add(absl::StrCat("read-", number, "-", i)));
     // The first thread serves reads for which producers wait.

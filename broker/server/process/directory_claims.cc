@@ -86,6 +86,8 @@ void AdviseToMount(std::vector<DirectoryClaim>& claims) {
   }
 }
 
+}  // namespace
+
 absl::Status CheckDistinctPaths(const std::vector<std::string>& paths) {
   std::vector<std::string> normal;
   for (const std::string& path : paths) {
@@ -106,8 +108,6 @@ absl::Status CheckDistinctPaths(const std::vector<std::string>& paths) {
   }
   return absl::OkStatus();
 }
-
-}  // namespace
 
 absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(const BrokerConfig& config,
                                                              const PosixFileSystem& fs,

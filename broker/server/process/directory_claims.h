@@ -24,6 +24,9 @@ struct DirectoryClaim {
   uint64_t file_system = 0;
 };
 
+// Returns INVALID_CONFIG if one of the paths equals another one, or is inside it.
+absl::Status CheckDistinctPaths(const std::vector<std::string>& paths);
+
 // Checks and locks the data directories of a broker. It writes nothing into a directory that is not
 // formatted, such as an empty mount point. A directory is offline if it is missing or cannot be
 // read. If there are several directories, one that does not answer within `timeout` is offline,

@@ -19,6 +19,11 @@ constexpr int32_t kDefaultProduceTimeoutMs = 30000;
 // that time, and a tiny compressed batch can expand to 256 MiB.
 constexpr Duration kMaxCheckTime = Duration::Milliseconds(500);
 
+absl::Status NotLeaderAnyMore() {
+  return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
+                   "this broker is not the leader of the partition any more");
+}
+
 absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
   return MakeError(
       v1::UNKNOWN_PRODUCER_ID,
@@ -122,8 +127,8 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
   const ProduceLimits limits = LimitsOf(replica, now);
   const auto checked = CheckInTime(batch, limits);
   if (checked.ok() && checked->header.is_transactional())
-    return StoreInTransaction(replica, *checked, index, permissions);
-  if (checked.ok()) return Store(replica, *checked, index);
+    RETURN_IF_ERROR(CheckTransactionalRequest(permissions));
+  if (checked.ok()) return Accept(replica, *checked, index);
   if (ErrorCodeOf(checked.status()) == v1::OVERLOADED) return checked.status();
   AddRefusedRecords(batch, limits, checked.status(), result);
   if (request_.acks() != v1::ACKS_NONE) return checked.status();
@@ -132,7 +137,7 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
   absl::Status status = checked.status();
   for (const Buffer& part : AcceptableBatches(batch, limits.max_batch_bytes, status, result)) {
     const auto good = CheckProduced(part, limits);
-    status = good.ok() ? Store(replica, *good, index) : good.status();
+    status = good.ok() ? Accept(replica, *good, index) : good.status();
     if (!status.ok() || result.has_error()) break;
   }
   return status;
@@ -155,8 +160,7 @@ absl::StatusOr<ProducedBatch> ProduceCall::CheckInTime(const Buffer& batch,
   return checked;
 }
 
-absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBatch& batch,
-                                             int index, Permissions& permissions) {
+absl::Status ProduceCall::CheckTransactionalRequest(Permissions& permissions) const {
   const std::string& id = request_.transactional_id();
   if (id.empty()) {
     return MakeError(v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
@@ -166,6 +170,53 @@ absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBat
       permissions.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID, id));
   if (request_.acks() != v1::ACKS_ALL)
     return MakeError(v1::INVALID_REQUIRED_ACKS, "a transaction needs acks=all");
+  return absl::OkStatus();
+}
+
+absl::Status ProduceCall::Accept(Replica& replica, const ProducedBatch& batch, int index) {
+  RecompressionQueue* const queue = context_.recompressions;
+  if (queue == nullptr || !queue->IsNeeded(replica.id(), batch.header, replica.config())) {
+    return batch.header.is_transactional() ? StoreInTransaction(replica, batch, index)
+                                           : Store(replica, batch, index);
+  }
+  if (request_.acks() != v1::ACKS_NONE &&
+      queue->WaitingBytesOf(replica.id()) >= WaitingAppends::kMaxBytes) {
+    return MakeError(v1::OVERLOADED,
+                     replica.name() +
+                         ": too many records wait until the leader has converted them to the "
+                         "topic's compression.type. These records were not stored. Send them "
+                         "again, and use that codec in the producer");
+  }
+  ++waiting_;
+  unappended_bytes_ += batch.bytes.size();
+  Wait& wait = waits_[static_cast<size_t>(index)];
+  wait.id = replica.id();
+  ++wait.recompressing;
+  queue->Add(replica.id(), batch, replica.config(),
+             std::bind_front(&ProduceCall::Recompressed, shared_from_this(), index));
+  return absl::OkStatus();
+}
+
+void ProduceCall::Recompressed(int index, const absl::StatusOr<ProducedBatch>& batch) {
+  // The request has timed out.
+  if (answer_ == nullptr) return;
+  Wait& wait = waits_[static_cast<size_t>(index)];
+  --wait.recompressing;
+  absl::Status status = batch.status();
+  const ReplicaHandle replica = context_.find_replica(wait.id);
+  if (!replica || replica->leader() == nullptr) {
+    status = NotLeaderAnyMore();
+  } else if (batch.ok()) {
+    status = batch->header.is_transactional() ? StoreInTransaction(*replica, *batch, index)
+                                              : Store(*replica, *batch, index);
+  }
+  if (!status.ok()) *response_.mutable_partitions(index)->mutable_error() = ErrorFromStatus(status);
+  if (--waiting_ == 0) Finish();
+}
+
+absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBatch& batch,
+                                             int index) {
+  const std::string& id = request_.transactional_id();
   // A batch that is refused or is a duplicate is not appended, so it needs no verification.
   using Kind = log::Classification::Kind;
   const Kind kind = replica.log().Classify(batch.header).kind;
@@ -196,8 +247,7 @@ void ProduceCall::Verified(int index, const VerificationQueue::Result& result) {
   absl::Status status = result.status();
   const ReplicaHandle replica = context_.find_replica(wait.id);
   if (!replica || replica->leader() == nullptr) {
-    status = MakeError(v1::NOT_LEADER_OR_FOLLOWER,
-                       "this broker is not the leader of the partition any more");
+    status = NotLeaderAnyMore();
   } else if (result.ok()) {
     wait.transaction_number = result->transaction_number();
     status = Store(*replica, batch, index);
@@ -315,10 +365,11 @@ void ProduceCall::Completed(int index, const absl::Status& status) {
 void ProduceCall::TimeOut(int32_t timeout_ms) {
   timer_.reset();
   for (size_t i = 0; i < waits_.size(); ++i) {
-    if (!std::exchange(waits_[i].unappended, {}).empty()) {
+    if (!std::exchange(waits_[i].unappended, {}).empty() || waits_[i].recompressing > 0) {
       *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(
           MakeError(v1::REQUEST_TIMED_OUT,
-                    absl::StrCat(request_.transactional_id().empty()
+                    absl::StrCat(waits_[i].recompressing > 0 ? "the thread for compression.type"
+                                 : request_.transactional_id().empty()
                                      ? "the disk of the leader"
                                      : "the disk of the leader or the transaction coordinator",
                                  " was not ready for the records within ", timeout_ms,

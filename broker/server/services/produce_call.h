@@ -14,6 +14,7 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/server/services/partition_lookup.h"
+#include "broker/server/services/recompression_queue.h"
 #include "broker/server/services/verification_queue.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/executor.h"
@@ -38,6 +39,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     Executor& executor;
     // Only tests without transactions leave this out.
     VerificationQueue* verifications = nullptr;
+    // Only tests without compression.type leave this out.
+    RecompressionQueue* recompressions = nullptr;
   };
   using Answer = std::function<void(v1::ProduceResponse)>;
 
@@ -54,6 +57,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     PartitionId id;
     std::optional<replication::AppendId> append;
     Offset base_offset;
+    // The number of batches in the RecompressionQueue.
+    int recompressing = 0;
     // The batches that wait until the log can take them, in their order.
     std::vector<ProducedBatch> unappended;
     // The transaction that the coordinator has verified for this partition.
@@ -70,9 +75,12 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // Calls CheckProduced(), unless the checks of this request have taken too long already.
   absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;
+  absl::Status CheckTransactionalRequest(Permissions& permissions) const;
+  // Stores a checked batch, if necessary after its conversion to the codec of the topic.
+  absl::Status Accept(Replica& replica, const ProducedBatch& batch, int index);
+  void Recompressed(int index, const absl::StatusOr<ProducedBatch>& batch);
   // Stores a transactional batch, if necessary after its verification.
-  absl::Status StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index,
-                                  Permissions& permissions);
+  absl::Status StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index);
   void Verified(int index, const VerificationQueue::Result& result);
   // Returns OK if a marker is certain to follow the batch, if it is appended now.
   absl::Status CheckTransaction(const Replica& replica, const BatchHeader& header, int index) const;

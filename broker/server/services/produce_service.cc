@@ -21,7 +21,7 @@ v1::ErrorCode FirstError(const v1::ProduceResponse& response) {
 }
 
 ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verifications,
-                                  Executor& executor) {
+                                  RecompressionQueue& recompressions, Executor& executor) {
   const auto context = std::make_shared<const ProduceCall::Context>(ProduceCall::Context{
       .find_leader =
           [&replicas](const PartitionName& name, Permissions& permissions) {
@@ -29,7 +29,8 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
           },
       .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
       .executor = executor,
-      .verifications = &verifications});
+      .verifications = &verifications,
+      .recompressions = &recompressions});
   return
       [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
         return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));
@@ -39,8 +40,8 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
 }  // namespace
 
 ProduceService::ProduceService(ReplicaSet& replicas, VerificationQueue& verifications,
-                               Executor& executor)
-    : ProduceService(ProduceTo(replicas, verifications, executor), executor) {}
+                               RecompressionQueue& recompressions, Executor& executor)
+    : ProduceService(ProduceTo(replicas, verifications, recompressions, executor), executor) {}
 
 void ProduceService::Accept(std::unique_ptr<ProduceStream::Stream> stream,
                             const FairBudget& budget) {

@@ -29,7 +29,8 @@ class ProduceService {
   ProduceService(Produce produce, Executor& executor)
       : produce_(std::move(produce)), executor_(executor) {}
   // Appends to the logs of `replicas`.
-  ProduceService(ReplicaSet& replicas, VerificationQueue& verifications, Executor& executor);
+  ProduceService(ReplicaSet& replicas, VerificationQueue& verifications,
+                 RecompressionQueue& recompressions, Executor& executor);
 
   void AddMethods(MethodTable& table);
 

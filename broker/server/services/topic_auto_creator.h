@@ -30,11 +30,13 @@ class TopicAutoCreator {
   TopicAutoCreator(int32_t partitions, Forward forward)
       : partitions_(partitions), forward_(std::move(forward)) {}
 
+  void SetPartitions(int32_t partitions) { partitions_ = partitions; }
+
   // Starts to create the topics that `response` reports as unknown, except for internal ones.
   void CreateUnknown(const v1::GetMetadataResponse& response, const RequestContext& caller);
 
  private:
-  const int32_t partitions_;
+  int32_t partitions_;
   const Forward forward_;
   std::set<std::string> in_progress_;
 };

@@ -24,6 +24,8 @@ struct ShardExecutors {
   std::vector<Executor*> readers;
   // The threads that create, truncate and delete the files of partitions.
   FileWorkQueue::Workers file_workers;
+  // Converts batches to the compression.type of their topics.
+  Executor* compressor = nullptr;
 };
 
 // One data directory of a broker, with its file system and its threads. Directories share no
@@ -40,7 +42,6 @@ struct DirectorySetup {
   std::vector<ShardExecutors> shards = {};
   // These are only reported, to clients and to the balancer; see v1::DirectoryDescription.
   uint64_t total_bytes = 0;
-  uint64_t reserved_bytes = 0;
   uint64_t file_system = 0;
   // The directory to which `path` is relative. Empty: the working directory of the process.
   std::string working_directory = {};

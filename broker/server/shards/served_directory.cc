@@ -242,7 +242,7 @@ v1::DirectoryDescription ServedDirectory::Describe() const {
   if (!failure_.ok()) return described;
   stray_logs_->AddTotals(described);
   described.set_total_bytes(setup_.total_bytes);
-  described.set_reserved_bytes(setup_.reserved_bytes);
+  described.set_reserved_bytes(members_.front().condition.reserved_bytes);
   described.set_file_system(setup_.file_system);
   described.set_free_bytes(members_.front().condition.free_bytes);
   if (HangsNow())

@@ -1,5 +1,7 @@
 #include "broker/server/shards/shard.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -9,28 +11,35 @@
 namespace conclave::broker {
 namespace {
 
+// Returns only the options that come from settings.
+ReplicaSet::Options ConfiguredOptions(const BrokerConfig& config, int count) {
+  constexpr size_t kTailBytesOfShard = size_t{16} << 20;
+  const auto shards = static_cast<size_t>(count);
+  ReplicaSet::Options options;
+  options.replica_lag_time_max = config.replica_lag_time_max;
+  options.file_delete_delay = config.file_delete_delay;
+  options.retention_check_interval = config.retention_check_interval;
+  options.free_bytes_min = config.free_bytes_min;
+  options.tail_bytes =
+      config.tail_bytes.value_or(std::max<size_t>(shards, 2) * kTailBytesOfShard) / shards;
+  options.compaction = {
+      .check_interval = config.compaction_check_interval,
+      .key_bytes = std::max<size_t>(config.compaction_key_bytes / shards, 1024),
+      .bytes_per_second = (config.compaction_bytes_per_second + shards - 1) / shards};
+  options.producers = {.expiration = config.producer_id_expiration,
+                       .max_entries = config.producer_entries_max,
+                       .shards = count};
+  return options;
+}
+
 ReplicaSet::Options ReplicaOptionsOf(const Shard::Context& context, int number,
                                      const ShardScope& scope) {
-  constexpr size_t kTailBytesOfShard = size_t{16} << 20;
-  const BrokerConfig& config = context.config;
-  const auto shards = static_cast<size_t>(context.shards);
-  const uint64_t rate = config.compaction_bytes_per_second;
-  return {.cluster_id = context.cluster_id,
-          .shard = scope,
-          .number = number,
-          .replica_lag_time_max = config.replica_lag_time_max,
-          .file_delete_delay = config.file_delete_delay,
-          .retention_check_interval = config.retention_check_interval,
-          .free_bytes_min = config.free_bytes_min,
-          .tail_bytes =
-              config.tail_bytes.value_or(std::max<size_t>(shards, 2) * kTailBytesOfShard) / shards,
-          .compaction = {.check_interval = config.compaction_check_interval,
-                         .key_bytes = std::max<size_t>(config.compaction_key_bytes / shards, 1024),
-                         .bytes_per_second = (rate + shards - 1) / shards},
-          .producers = {.expiration = config.producer_id_expiration,
-                        .max_entries = config.producer_entries_max,
-                        .shards = context.shards,
-                        .all_entries = context.producer_entries}};
+  ReplicaSet::Options options = ConfiguredOptions(context.config, context.shards);
+  options.cluster_id = context.cluster_id;
+  options.shard = scope;
+  options.number = number;
+  options.producers.all_entries = context.producer_entries;
+  return options;
 }
 
 ReplicaSet::Environment ReplicaEnvironmentOf(const Shard::Context& context, int number,
@@ -66,6 +75,7 @@ transaction::TransactionConfig TransactionConfigOf(const BrokerConfig& broker) {
 Shard::Shard(const Context& context, int number, const ShardScope& scope,
              const DirectorySetup& setup, SharedDirectory& directory, const Events& events)
     : number_(number),
+      count_(context.shards),
       executor_(*setup.shards[static_cast<size_t>(scope.index)].partitions),
       on_condition_(events.on_condition),
       controllers_(context.controllers(
@@ -75,12 +85,13 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                 directory),
       peers_(context.cluster_id, replicas_.image(), context.transport, executor_),
       verifications_(std::bind_front(&PeerCaller::Verify, &peers_), executor_),
-      produce_(replicas_, verifications_, executor_),
+      recompressions_(executor_,
+                      *CHECK_NOTNULL(setup.shards[static_cast<size_t>(scope.index)].compressor)),
+      produce_(replicas_, verifications_, recompressions_, executor_),
       fetch_(replicas_, executor_, static_cast<size_t>(context.shards)),
       delete_records_(replicas_, executor_),
-      groups_(context.config.offsets_retention,
-              context.random.Fork(absl::StrCat("groups ", number)), replicas_, *controllers_,
-              peers_),
+      groups_(context.config, context.random.Fork(absl::StrCat("groups ", number)), replicas_,
+              *controllers_, peers_),
       transactions_(TransactionConfigOf(context.config),
                     context.random.Fork(absl::StrCat("transactions ", number)), replicas_,
                     *controllers_, peers_),
@@ -105,6 +116,13 @@ void Shard::AddMethods(MethodTable& table) {
   Router::CheckRoutes(std::move(added));
 }
 
+void Shard::SetConfig(const BrokerConfig& config) {
+  executor_.CheckCurrent();
+  replicas_.SetOptions(ConfiguredOptions(config, count_));
+  groups_.SetConfig(config);
+  transactions_.SetTimes(config.transaction_max_timeout, config.transactional_id_expiration);
+}
+
 void Shard::Start(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read) {
   executor_.CheckCurrent();
   replicas_.Recover(std::move(done), std::move(on_journal_read));
@@ -114,6 +132,7 @@ void Shard::Start(std::function<void()> done, LogRecovery::OnJournalRead on_jour
 
 Shard::Condition Shard::CurrentCondition() const {
   Condition condition{replicas_.space().free_bytes(),
+                      replicas_.space().reserved_bytes(),
                       replicas_.space().Check(),
                       replicas_.write_failures().Check(),
                       {}};

@@ -13,6 +13,7 @@
 #include "broker/server/groups/group_service.h"
 #include "broker/server/services/delete_records_service.h"
 #include "broker/server/services/produce_service.h"
+#include "broker/server/services/recompression_queue.h"
 #include "broker/server/services/verification_queue.h"
 #include "broker/server/shards/directory_setup.h"
 #include "broker/server/transactions/marker_service.h"
@@ -51,6 +52,7 @@ class Shard {
   // The state of the shard that must be polled, because no event reports its changes.
   struct Condition {
     uint64_t free_bytes = 0;
+    uint64_t reserved_bytes = 0;
     // See FreeSpace::Check() and WriteFailures::Check().
     absl::Status space;
     absl::Status writes;
@@ -74,12 +76,16 @@ class Shard {
   // See ReplicaSet::Recover().
   void Start(std::function<void()> done, LogRecovery::OnJournalRead on_journal_read);
 
+  // Applies the settings that can change at run time.
+  void SetConfig(const BrokerConfig& config);
+
   // These two are thread-safe.
   int number() const { return number_; }
   Executor& executor() const { return executor_; }
 
   ReplicaSet& replicas() { return replicas_; }
   const GroupService& groups() const { return groups_; }
+  const RecompressionQueue& recompressions() const { return recompressions_; }
   const FetchService& fetches() const { return fetch_; }
   const TransactionService& transactions() const { return transactions_; }
   const OrphanFinder& orphans() const { return orphans_; }
@@ -89,12 +95,15 @@ class Shard {
   void ReportCondition();
 
   const int number_;
+  // The number of shards of the broker.
+  const int count_;
   Executor& executor_;
   const std::function<void(const Condition&)> on_condition_;
   const std::unique_ptr<FailoverCaller> controllers_;
   ReplicaSet replicas_;
   PeerCaller peers_;
   VerificationQueue verifications_;
+  RecompressionQueue recompressions_;
   ProduceService produce_;
   FetchService fetch_;
   DeleteRecordsService delete_records_;

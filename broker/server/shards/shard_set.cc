@@ -187,6 +187,13 @@ void ShardSet::PostToAll(const std::function<void(ReplicaSet&)>& task) {
   for (Shard* shard : shards_) shard->executor().Post([shard, task] { task(shard->replicas()); });
 }
 
+void ShardSet::SetConfig(const BrokerConfig& config) {
+  executor_.CheckCurrent();
+  const auto shared = std::make_shared<const BrokerConfig>(config);
+  for (Shard* shard : shards_)
+    shard->executor().Post([shard, shared] { shard->SetConfig(*shared); });
+}
+
 void ShardSet::OnMetadata(const MetadataDelta& delta) {
   executor_.CheckCurrent();
   for (ServedDirectory& directory : directories_) directory.StoreLevel();

@@ -67,6 +67,8 @@ class ShardSet {
   // broker has no other disk.
   void Close(std::function<void(const absl::Status&)> done);
 
+  // Passes changed settings to all shards.
+  void SetConfig(const BrokerConfig& config);
   // Reports that the node's metadata has changed by `delta`.
   void OnMetadata(const MetadataDelta& delta);
   // Lets the partitions take their roles. The metadata must contain the registration.

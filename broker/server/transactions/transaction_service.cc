@@ -46,6 +46,13 @@ TransactionService::TransactionService(const transaction::TransactionConfig& con
                     std::bind_front(&TransactionService::MakeHost, this), replicas, controllers,
                     peers.executor()) {}
 
+void TransactionService::SetTimes(Duration max_timeout, Duration id_expiration) {
+  config_.max_timeout = max_timeout;
+  config_.id_expiration = id_expiration;
+  for (const auto& [partition, host] : std::map(coordinators_.hosts()))
+    host->Coordinator()->SetTimes(max_timeout, id_expiration);
+}
+
 std::shared_ptr<TransactionHost> TransactionService::MakeHost(const PartitionId& id) {
   transaction::TransactionConfig config = config_;
   config.partition = id.index.value();

@@ -33,6 +33,8 @@ class TransactionService {
                      ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers);
 
   void AddMethods(MethodTable& table);
+  // See TransactionCoordinator::SetTimes().
+  void SetTimes(Duration max_timeout, Duration id_expiration);
   // Must be called after the replicas or their roles have changed.
   void OnMetadata() { coordinators_.Update(); }
 
@@ -70,7 +72,7 @@ class TransactionService {
   void List(const v1::ListTransactionsRequest& request, const RequestContext& caller,
             Responder<v1::ListTransactionsResponse> respond);
 
-  const transaction::TransactionConfig config_;
+  transaction::TransactionConfig config_;
   Random random_;
   ReplicaSet& replicas_;
   PeerCaller& peers_;

@@ -14,8 +14,15 @@ namespace conclave {
 // Each thread uses a copy of its own. Make the copies before the first call of Add().
 class MemoryShare {
  public:
-  explicit MemoryShare(size_t limit_bytes, size_t threads = 1)
-      : limit_(limit_bytes), part_(limit_bytes / threads) {}
+  explicit MemoryShare(size_t limit_bytes, size_t threads = 1) : threads_(threads) {
+    SetLimit(limit_bytes);
+  }
+
+  // Changes the limit of this copy. Each thread must call it for its own copy.
+  void SetLimit(size_t limit_bytes) {
+    limit_ = limit_bytes;
+    part_ = limit_bytes / threads_;
+  }
 
   void Add(size_t bytes) {
     used_ += bytes;
@@ -40,8 +47,9 @@ class MemoryShare {
  private:
   size_t total() const { return total_->load(std::memory_order_relaxed); }
 
-  size_t limit_;
-  size_t part_;
+  size_t threads_;
+  size_t limit_ = 0;
+  size_t part_ = 0;
   size_t used_ = 0;
   std::shared_ptr<std::atomic<size_t>> total_ = std::make_shared<std::atomic<size_t>>(0);
 };

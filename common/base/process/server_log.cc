@@ -4,17 +4,21 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <atomic>
 #include <cstdlib>
 #include <iostream>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/base/process/line_writer.h"
+#include "common/base/process/recent_lines.h"
 
 namespace conclave {
 namespace {
 
 constexpr size_t kMaxWaitingLogBytes = 4 << 20;
+constexpr size_t kRecentLogBytes = 1 << 20;
 constexpr std::chrono::seconds kLogFlushTimeout(2);
 
 // A process may inherit JOURNAL_STREAM although its stderr goes elsewhere (systemd.exec(5)).
@@ -30,14 +34,18 @@ class ServerLogSink : public google::LogSink {
   using google::LogSink::send;
   void send(google::LogSeverity severity, const char* /*full_filename*/, const char* file, int line,
             const google::LogMessageTime& time, const char* message, size_t size) override {
+    if (severity < least_severity_) return;
     Add(severity, ToString(severity, file, line, time, message, size));
     // glog now writes a stack trace to stderr and aborts. The process must end even if that blocks.
     if (severity == google::GLOG_FATAL && !writer_.Flush(kLogFlushTimeout)) std::abort();
   }
 
   void Add(google::LogSeverity severity, const std::string& text) {
+    recent_.Add(text + "\n");
     writer_.Add(Format(severity, text));
   }
+  void SetLeastSeverity(google::LogSeverity severity) { least_severity_ = severity; }
+  const RecentLines& recent() const { return recent_; }
   LineWriter& writer() { return writer_; }
 
  private:
@@ -57,6 +65,8 @@ class ServerLogSink : public google::LogSink {
   }
 
   const bool is_journal_ = IsStderrTheJournal();
+  std::atomic<google::LogSeverity> least_severity_ = google::GLOG_INFO;
+  RecentLines recent_{kRecentLogBytes};
   LineWriter writer_{STDERR_FILENO, kMaxWaitingLogBytes,
                      [this](uint64_t count) { return DescribeGap(count); }};
 };
@@ -76,6 +86,21 @@ void StartServerLog() {
   g_server_log = new ServerLogSink;
   google::AddLogSink(g_server_log);
   std::atexit(FlushServerLog);
+}
+
+void SetServerLogLevel(const std::string& level) {
+  if (g_server_log == nullptr) return;
+  g_server_log->SetLeastSeverity(level == "error"     ? google::GLOG_ERROR
+                                 : level == "warning" ? google::GLOG_WARNING
+                                                      : google::GLOG_INFO);
+  // The environment variable GLOG_v may have set a verbosity, too.
+  static const int kAtStart = FLAGS_v;
+  const int verbosity = level == "debug" ? std::max(kAtStart, 1) : kAtStart;
+  if (FLAGS_v != verbosity) FLAGS_v = verbosity;
+}
+
+std::string RecentServerLog() {
+  return g_server_log == nullptr ? "" : g_server_log->recent().Text();
 }
 
 void PrintServerError(const std::string& text) {

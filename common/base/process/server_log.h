@@ -13,6 +13,12 @@ namespace conclave {
 // each line carries its priority (sd-daemon(3)). Call this once, after glog was initialized.
 void StartServerLog();
 
+// Applies a value of the setting log.level: debug, info, warning or error.
+void SetServerLogLevel(const std::string& level);
+
+// Returns the last lines of the log, at most 1 MiB.
+std::string RecentServerLog();
+
 // Prints an error without glog's prefix, after all earlier lines.
 void PrintServerError(const std::string& text);
 

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/cluster_settings.h"
 #include "common/data/config/definitions.h"
+#include "common/data/config/live_reader.h"
 #include "common/data/config/topic_config.h"
 
 namespace conclave {
@@ -77,17 +80,63 @@ absl::StatusOr<std::vector<std::string>> DataDirectories(const Settings& setting
                                 " paths, separated by commas, and none of them may be empty"));
 }
 
-KafkaLimits KafkaLimitsOf(const Settings& settings) {
-  return {.max_connections = static_cast<size_t>(settings.Integer("kafka.max.connections")),
-          .max_request_bytes = static_cast<size_t>(settings.Integer("kafka.request.max.bytes")),
-          .buffer_bytes = static_cast<size_t>(settings.Integer("kafka.buffer.bytes")),
-          .max_idle = settings.Milliseconds("kafka.connections.max.idle.ms"),
-          .max_login = settings.Milliseconds("connections.max.reauth.ms")};
+absl::StatusOr<std::set<std::string>> SaslPlaintextListeners(const Settings& settings,
+                                                             const BrokerConfig& config) {
+  std::set<std::string> names;
+  const std::string list = settings.Text("sasl.plaintext.listeners").value_or("");
+  for (const auto item : absl::StrSplit(list, ',', absl::SkipWhitespace())) {
+    const std::string name(absl::StripAsciiWhitespace(item));
+    const auto listener = std::ranges::find(config.further_listeners, name, &ListenerConfig::name);
+    const char* problem = nullptr;
+    if (listener == config.further_listeners.end() ||
+        listener->protocol != ListenerProtocol::kKafka) {
+      problem =
+          "is no Kafka listener of this broker. The listener of kafka.listener has the name kafka";
+    } else if (config.security.tls_dir.empty()) {
+      problem = "cannot check logins, because the broker has no tls.dir. See docs/security.md";
+    } else if (config.security.listener_tls_dirs.contains(name)) {
+      problem = "is also in tls.listener.dirs; remove it from one of the two settings";
+    }
+    if (problem != nullptr)
+      return MakeError(v1::INVALID_CONFIG,
+                       absl::StrCat("sasl.plaintext.listeners: \"", name, "\" ", problem));
+    names.insert(name);
+  }
+  return names;
+}
+
+void ReadLiveSettings(LiveReader read, BrokerConfig& config) {
+  read("replica.lag.time.max.ms", config.replica_lag_time_max);
+  read("file.delete.delay.ms", config.file_delete_delay);
+  read("log.retention.check.interval.ms", config.retention_check_interval);
+  read("log.dir.free.bytes.min", config.free_bytes_min);
+  read("log.cleaner.backoff.ms", config.compaction_check_interval);
+  read("log.cleaner.dedupe.buffer.size", config.compaction_key_bytes);
+  read("log.cleaner.io.max.bytes.per.second", config.compaction_bytes_per_second);
+  read("offsets.retention.minutes", config.offsets_retention);
+  read("group.initial.rebalance.delay.ms", config.initial_rebalance_delay);
+  read("transaction.max.timeout.ms", config.transaction_max_timeout);
+  read("transactional.id.expiration.ms", config.transactional_id_expiration);
+  read("producer.id.expiration.ms", config.producer_id_expiration);
+  read("producer.id.max.entries", config.producer_entries_max);
+  read("auto.create.topics.enable", config.auto_create_topics);
+  read("num.partitions", config.default_partitions);
+  read("request.memory.bytes", config.request_memory_bytes);
+  read("grpc.max.connections", config.grpc_max_connections);
+  read("grpc.buffer.bytes", config.grpc_buffer_bytes);
+  read("kafka.max.connections", config.kafka.max_connections);
+  read("kafka.request.max.bytes", config.kafka.max_request_bytes);
+  read("kafka.buffer.bytes", config.kafka.buffer_bytes);
+  read("kafka.connections.max.idle.ms", config.kafka.max_idle);
+  read("connections.max.reauth.ms", config.kafka.max_login);
+  read("log.level", config.log_level);
+  read.CheckComplete();
 }
 
 }  // namespace
 
 const SettingsSchema& BrokerSettings() {
+  using enum SettingScope;
   static const auto* const kSchema = [] {
     auto* schema = new SettingsSchema(
         "broker",
@@ -136,19 +185,24 @@ const SettingsSchema& BrokerSettings() {
                          "different racks if possible."),
             MillisecondsSetting("broker.heartbeat.interval.ms", 500, 10, 600000,
                                 "How often the broker sends a heartbeat to the active controller."),
-            MillisecondsSetting("replica.lag.time.max.ms", 10000, 100, 3600000,
-                                "A leader removes a follower that has not caught up for this long "
-                                "from the in-sync replicas."),
-            MillisecondsSetting("file.delete.delay.ms", 60000, 0, 7LL * 24 * 3600 * 1000,
-                                "How long the broker keeps the logs of a deleted topic before it "
-                                "deletes the files."),
-            MillisecondsSetting("log.retention.check.interval.ms", 60000, 100, 24LL * 3600 * 1000,
-                                "How often the broker checks for segments to delete according to "
-                                "the retention settings."),
-            BytesSetting(
-                "log.dir.free.bytes.min", 64 * 1024 * 1024, 0, INT64_MAX,
-                "Minimum free space on the disk of a directory, in bytes. Below it, the broker "
-                "refuses new records; reading and deleting still work. 0: no minimum."),
+            Live(kBrokers, MillisecondsSetting(
+                               "replica.lag.time.max.ms", 10000, 100, 3600000,
+                               "A leader removes a follower that has not caught up for this long "
+                               "from the in-sync replicas.")),
+            Live(kBrokers, MillisecondsSetting(
+                               "file.delete.delay.ms", 60000, 0, 7LL * 24 * 3600 * 1000,
+                               "How long the broker keeps the logs of a deleted topic before it "
+                               "deletes the files.")),
+            Live(kBrokers, MillisecondsSetting(
+                               "log.retention.check.interval.ms", 60000, 100, 24LL * 3600 * 1000,
+                               "How often the broker checks for segments to delete according to "
+                               "the retention settings.")),
+            Live(
+                kBrokers,
+                BytesSetting(
+                    "log.dir.free.bytes.min", 64 * 1024 * 1024, 0, INT64_MAX,
+                    "Minimum free space on the disk of a directory, in bytes. Below it, the broker "
+                    "refuses new records; reading and deleting still work. 0: no minimum.")),
             BytesSetting("log.tail.bytes", 32 * 1024 * 1024, 0, int64_t{1} << 40,
                          "Memory in bytes for the newest records of all partitions that this "
                          "broker leads. Followers and consumers that keep up read from it. 0: "
@@ -163,72 +217,110 @@ const SettingsSchema& BrokerSettings() {
                            "Number of threads for each directory that open logs at startup and "
                            "sync them to disk, with at least one for each of its broker.threads. "
                            "With several threads, a slow sync does not delay the others."),
-            MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
-                                "How often the broker looks for logs to compact."),
-            BytesSetting("log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
-                         "Memory in bytes for the keys of the logs that are being compacted. The "
-                         "broker.threads share it equally. A key "
-                         "needs its own size and about 20 bytes. A log with more new keys is "
-                         "compacted in several passes."),
-            BytesSetting("log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
-                         "Limit for the reads and writes of compaction together. 0: no limit."),
-            MinutesSetting(
-                "offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
-                "How long a consumer group keeps its committed offsets after its last member has "
-                "left, and the offsets of a topic that no member reads any more."),
-            MillisecondsSetting(
-                "transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
-                "The longest timeout that a producer may choose for its transactions. Consumers of "
-                "committed records may have to wait that long."),
-            MillisecondsSetting(
-                "transactional.id.expiration.ms", 7 * 24 * 3600 * 1000, 1, INT64_MAX / 1'000'000,
-                "How long a coordinator remembers a transactional id after its last transaction."),
-            MillisecondsSetting(
-                "producer.id.expiration.ms", 24 * 3600 * 1000, 1000, INT32_MAX,
-                "How long a partition remembers an idempotent producer after its last batch. A "
-                "batch that the producer repeats after this time is stored twice, so keep the "
-                "value above the producers' delivery timeout."),
-            IntegerSetting(
-                "producer.id.max.entries", 1'000'000, 1000, INT32_MAX,
-                "How many producers the broker remembers. A producer counts once for each replica "
-                "to which it has written, and takes up to 400 bytes there. Above the limit, the "
-                "replicas with the most producers forget those that have been idle longest."),
+            Live(kBrokers,
+                 MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
+                                     "How often the broker looks for logs to compact.")),
+            Live(kBrokers,
+                 BytesSetting(
+                     "log.cleaner.dedupe.buffer.size", 128 * 1024 * 1024, 1024, INT32_MAX,
+                     "Memory in bytes for the keys of the logs that are being compacted. The "
+                     "broker.threads share it equally. A key "
+                     "needs its own size and about 20 bytes. A log with more new keys is "
+                     "compacted in several passes.")),
+            Live(kBrokers,
+                 BytesSetting(
+                     "log.cleaner.io.max.bytes.per.second", 200 * 1024 * 1024, 0, INT64_MAX,
+                     "Limit for the reads and writes of compaction together. 0: no limit.")),
+            Live(kBrokers,
+                 MinutesSetting("offsets.retention.minutes", 7 * 24 * 60, 1, 36525LL * 24 * 60,
+                                "How long a consumer group keeps its committed offsets after its "
+                                "last member has "
+                                "left, and the offsets of a topic that no member reads any more.")),
+            Live(kBrokers,
+                 MillisecondsSetting(
+                     "group.initial.rebalance.delay.ms", 500, 0, 3600000,
+                     "An empty group of Kafka's classic protocol waits this long after each new "
+                     "member before its first rebalance. Kafka's default is 3000.")),
+            Live(kBrokers,
+                 MillisecondsSetting("transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
+                                     "The longest timeout that a producer may choose for its "
+                                     "transactions. Consumers of "
+                                     "committed records may have to wait that long.")),
+            Live(kBrokers, MillisecondsSetting("transactional.id.expiration.ms",
+                                               7 * 24 * 3600 * 1000, 1, INT64_MAX / 1'000'000,
+                                               "How long a coordinator remembers a transactional "
+                                               "id after its last transaction.")),
+            Live(
+                kBrokers,
+                MillisecondsSetting(
+                    "producer.id.expiration.ms", 24 * 3600 * 1000, 1000, INT32_MAX,
+                    "How long a partition remembers an idempotent producer after its last batch. A "
+                    "batch that the producer repeats after this time is stored twice, so keep the "
+                    "value above the producers' delivery timeout.")),
+            Live(kBrokers,
+                 IntegerSetting(
+                     "producer.id.max.entries", 1'000'000, 1000, INT32_MAX,
+                     "How many producers the broker remembers. A producer counts once for each "
+                     "replica "
+                     "to which it has written, and takes up to 400 bytes there. Above the limit, "
+                     "the "
+                     "replicas with the most producers forget those that have been idle longest.")),
             IntegerSetting(
                 "kafka.transaction.version", 2, 1, 2,
                 "The transaction protocol that the broker offers to Kafka clients. Version 2 "
                 "(KIP-890) is safer and faster. Clients that lack it use version 1 by themselves."),
-            BooleanSetting("auto.create.topics.enable", false,
-                           "Whether the broker creates a topic when a Kafka client first uses it. "
-                           "The conclave command and Conclave's own clients never do that."),
-            IntegerSetting("num.partitions", 1, 1, 10000,
-                           "Number of partitions of a topic that is created on first use, or by a "
-                           "Kafka client that gives no number."),
-            BytesSetting("request.memory.bytes", 512 << 20, 160 << 20, int64_t{1} << 40,
-                         "Memory for the requests in progress, in both protocols. One user gets "
-                         "about half of it."),
-            IntegerSetting("grpc.max.connections", 10000, 100, 1000000,
-                           "Maximum number of connections of all gRPC listeners together. The last "
-                           "tenth is for addresses with few connections."),
-            BytesSetting("grpc.buffer.bytes", 512 << 20, 80 << 20, int64_t{1} << 40,
-                         "Memory for the requests that gRPC clients are sending, and for the "
-                         "responses that they have not read yet."),
-            IntegerSetting("kafka.max.connections", 10000, 1, 1000000,
-                           "Maximum number of connections of all Kafka listeners together. The "
-                           "last tenth is for addresses with few connections."),
-            BytesSetting("kafka.request.max.bytes", 100 * 1024 * 1024, 1024, INT32_MAX,
-                         "Maximum size of a request of a Kafka client."),
-            BytesSetting("kafka.buffer.bytes", 256 * 1024 * 1024, 1024 * 1024, int64_t{1} << 40,
-                         "Memory for the requests that Kafka clients are sending. The same limit "
-                         "applies to requests that wait to be processed, and to responses that "
-                         "clients have not read yet."),
-            MillisecondsSetting("kafka.connections.max.idle.ms", 600000, 100, 24LL * 3600 * 1000,
-                                "The broker closes the connection of a Kafka client that has no "
-                                "request in progress for this long."),
-            MillisecondsSetting("connections.max.reauth.ms", 0, 0, 365LL * 24 * 3600 * 1000,
-                                "A Kafka client must log in with SASL again after this time "
-                                "(KIP-368). 0: only when its token expires."),
+            Live(kBrokers,
+                 BooleanSetting(
+                     "auto.create.topics.enable", false,
+                     "Whether the broker creates a topic when a Kafka client first uses it. "
+                     "The conclave command and Conclave's own clients never do that.")),
+            Live(kBrokers,
+                 IntegerSetting(
+                     "num.partitions", 1, 1, 10000,
+                     "Number of partitions of a new topic whose creator gives no number. A value "
+                     "in a file or for one broker applies only to Kafka clients.")),
+            Live(kBrokers,
+                 BytesSetting(
+                     "request.memory.bytes", 512 << 20, 160 << 20, int64_t{1} << 40,
+                     "Memory for the requests in progress, in both protocols. One user gets "
+                     "about half of it.")),
+            Live(kBrokers,
+                 IntegerSetting(
+                     "grpc.max.connections", 10000, 100, 1000000,
+                     "Maximum number of connections of all gRPC listeners together. The last "
+                     "tenth is for addresses with few connections.")),
+            Live(kBrokers,
+                 BytesSetting("grpc.buffer.bytes", 512 << 20, 80 << 20, int64_t{1} << 40,
+                              "Memory for the requests that gRPC clients are sending, and for the "
+                              "responses that they have not read yet.")),
+            Live(kBrokers, IntegerSetting(
+                               "kafka.max.connections", 10000, 1, 1000000,
+                               "Maximum number of connections of all Kafka listeners together. The "
+                               "last tenth is for addresses with few connections.")),
+            Live(kBrokers, BytesSetting("kafka.request.max.bytes", 100 * 1024 * 1024, 1024,
+                                        INT32_MAX, "Maximum size of a request of a Kafka client.")),
+            Live(kBrokers,
+                 BytesSetting(
+                     "kafka.buffer.bytes", 256 * 1024 * 1024, 1024 * 1024, int64_t{1} << 40,
+                     "Memory for the requests that Kafka clients are sending. The same limit "
+                     "applies to requests that wait to be processed, and to responses that "
+                     "clients have not read yet.")),
+            Live(kBrokers, MillisecondsSetting(
+                               "kafka.connections.max.idle.ms", 600000, 100, 24LL * 3600 * 1000,
+                               "The broker closes the connection of a Kafka client that has no "
+                               "request in progress for this long.")),
+            Live(kBrokers,
+                 MillisecondsSetting("connections.max.reauth.ms", 0, 0, 365LL * 24 * 3600 * 1000,
+                                     "A Kafka client must log in with SASL again after this time "
+                                     "(KIP-368). 0: only when its token expires.")),
+            OptionalText("sasl.plaintext.listeners", "none",
+                         "The names of the Kafka listeners that use SASL_PLAINTEXT instead of TLS, "
+                         "separated by commas. Their clients must log in, but others in the "
+                         "network can read and change the traffic. It needs tls.dir."),
+            LogLevelSetting(),
         }));
-    schema->SetRelatedSchema(TopicSettings(),
+    schema->AddAdvice(AdviseClusterSetting);
+    schema->AddRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "
                              "change it with 'conclave topic alter NAME --set key=value'");
     return schema;
@@ -249,39 +341,24 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.controllers = settings.EndpointList("controllers");
   config.rack = settings.Text("rack").value_or("");
   config.heartbeat_interval = settings.Milliseconds("broker.heartbeat.interval.ms");
-  config.replica_lag_time_max = settings.Milliseconds("replica.lag.time.max.ms");
-  config.file_delete_delay = settings.Milliseconds("file.delete.delay.ms");
-  config.retention_check_interval = settings.Milliseconds("log.retention.check.interval.ms");
   if (settings.IsGiven("log.tail.bytes"))
     config.tail_bytes = static_cast<size_t>(settings.Integer("log.tail.bytes"));
-  config.free_bytes_min = static_cast<uint64_t>(settings.Integer("log.dir.free.bytes.min"));
   config.sync_threads = static_cast<int>(settings.Integer("log.sync.threads"));
   config.read_threads = static_cast<int>(settings.Integer("log.read.threads"));
-  config.compaction_check_interval = settings.Milliseconds("log.cleaner.backoff.ms");
-  config.compaction_key_bytes =
-      static_cast<size_t>(settings.Integer("log.cleaner.dedupe.buffer.size"));
-  config.compaction_bytes_per_second =
-      static_cast<uint64_t>(settings.Integer("log.cleaner.io.max.bytes.per.second"));
-  config.offsets_retention = Duration::Seconds(60 * settings.Integer("offsets.retention.minutes"));
-  config.transaction_max_timeout =
-      Duration::Milliseconds(settings.Integer("transaction.max.timeout.ms"));
-  config.producer_id_expiration =
-      Duration::Milliseconds(settings.Integer("producer.id.expiration.ms"));
-  config.producer_entries_max = settings.Integer("producer.id.max.entries");
-  config.transactional_id_expiration =
-      Duration::Milliseconds(settings.Integer("transactional.id.expiration.ms"));
   config.kafka_transaction_version =
       static_cast<int>(settings.Integer("kafka.transaction.version"));
-  config.auto_create_topics = settings.Boolean("auto.create.topics.enable");
-  config.default_partitions = static_cast<int32_t>(settings.Integer("num.partitions"));
-  config.kafka = KafkaLimitsOf(settings);
-  config.grpc_max_connections = static_cast<size_t>(settings.Integer("grpc.max.connections"));
-  config.grpc_buffer_bytes = static_cast<size_t>(settings.Integer("grpc.buffer.bytes"));
-  config.request_memory_bytes = static_cast<size_t>(settings.Integer("request.memory.bytes"));
+  ReadLiveSettings(LiveReader::ForFile(settings), config);
   config.settings = settings;
   ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));
+  ASSIGN_OR_RETURN(config.security.sasl_plaintext_listeners,
+                   SaslPlaintextListeners(settings, config));
   RETURN_IF_ERROR(CheckDistinctAddresses(config));
   RETURN_IF_ERROR(CheckAdvertised(config.listener, config.advertised_listener));
+  return config;
+}
+
+BrokerConfig WithLiveSettings(BrokerConfig config, const SettingMap& stored) {
+  ReadLiveSettings(LiveReader::ForMetadata(BrokerSettings(), stored), config);
   return config;
 }
 

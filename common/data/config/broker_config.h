@@ -30,7 +30,7 @@ struct KafkaLimits {
   Duration max_login = Duration();
 };
 
-// The settings of conclave-broker. Every change requires a restart.
+// The settings of conclave-broker. WithLiveSettings() changes some of them at run time.
 struct BrokerConfig {
   BrokerId broker_id = kNoBroker;
   Endpoint listener;
@@ -79,12 +79,14 @@ struct BrokerConfig {
   uint64_t compaction_bytes_per_second = 0;
   // How long a group without members keeps its committed offsets.
   Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
+  Duration initial_rebalance_delay = Duration::Milliseconds(500);
   Duration transaction_max_timeout = Duration::Seconds(15 * 60);
   Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
   // How long the replicas remember an idle producer, and how many they remember together.
   Duration producer_id_expiration = Duration::Seconds(24 * 3600);
   int64_t producer_entries_max = 1'000'000;
   int kafka_transaction_version = 2;
+  std::string log_level = "info";
   // No setting changes this. The simulation begins near the last epoch of transactional producers.
   ProducerEpoch first_producer_epoch;
   // The settings from which the other fields were made, for clients that ask for them.
@@ -94,6 +96,9 @@ struct BrokerConfig {
 // Converts the settings into typed fields. `settings` must have the schema BrokerSettings() and a
 // value for every required setting. Returns INVALID_CONFIG if settings contradict each other.
 absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings);
+
+// Returns the configuration of the file with the values that the metadata has for this broker.
+BrokerConfig WithLiveSettings(BrokerConfig config, const SettingMap& stored);
 
 }  // namespace conclave
 

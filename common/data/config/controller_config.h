@@ -22,7 +22,7 @@ struct BootstrapController {
   Endpoint endpoint;
 };
 
-// The settings of conclave-controller. Every change requires a restart.
+// The settings of conclave-controller. WithLiveSettings() changes some of them at run time.
 struct ControllerConfig {
   NodeId node_id = kNoNode;
   Endpoint listener;
@@ -54,11 +54,17 @@ struct ControllerConfig {
   Duration snapshot_interval = Duration::Seconds(3600);
   // The log keeps at least this many entries before the newest snapshot.
   uint64_t retained_entries = 1000;
+  std::string log_level = "info";
+  // The settings from which the other fields were made, for clients that ask for them.
+  std::optional<Settings> settings;
 };
 
 // Converts the settings into typed fields. `settings` must have the schema ControllerSettings() and
 // a value for every required setting. Returns INVALID_CONFIG if settings contradict each other.
 absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings);
+
+// Returns the configuration of the file with the values that the metadata has for the cluster.
+ControllerConfig WithLiveSettings(ControllerConfig config, const SettingMap& stored);
 
 }  // namespace conclave
 

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/data/feature/release.h"
 
 namespace conclave {
 namespace {
@@ -13,7 +14,7 @@ SettingDefinition Define(std::string key, SettingType type, std::string document
   definition.key = std::move(key);
   definition.type = type;
   definition.documentation = std::move(documentation);
-  definition.needs_restart = true;
+  definition.scope = SettingScope::kFile;
   return definition;
 }
 
@@ -116,6 +117,20 @@ SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t m
       IntegerSetting(std::move(key), default_value, min, max, std::move(documentation));
   definition.unit = "bytes";
   return definition;
+}
+
+SettingDefinition Live(SettingScope scope, SettingDefinition definition) {
+  definition.scope = scope;
+  definition.level = kSettingsLevel;
+  return definition;
+}
+
+SettingDefinition LogLevelSetting() {
+  auto definition = Define("log.level", SettingType::kChoice,
+                           "The least severe messages that the node writes to its log.");
+  definition.choices = {"debug", "info", "warning", "error"};
+  definition.default_value = "info";
+  return Live(SettingScope::kAllNodes, std::move(definition));
 }
 
 absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised,

@@ -7,8 +7,8 @@
 
 #include "common/data/config/setting.h"
 
-// Short functions that define the settings of a server. The server reads them once at startup, so
-// every change requires a restart.
+// Short functions that define the settings of a server. A change requires a restart, unless the
+// definition has passed through Live().
 namespace conclave {
 
 SettingDefinition RequiredId(std::string key, std::string documentation);
@@ -34,6 +34,10 @@ SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t m
                                std::string documentation);
 SettingDefinition IntegerSetting(std::string key, int64_t default_value, int64_t min, int64_t max,
                                  std::string documentation);
+
+// Returns the definition of a setting that can change while the cluster runs.
+SettingDefinition Live(SettingScope scope, SettingDefinition definition);
+SettingDefinition LogLevelSetting();
 
 // Checks the address that a node will advertise: `advertised` if it is set, otherwise `listener`.
 // Returns INVALID_CONFIG if it is a wildcard address, or if `advertised` has port 0, because

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "common/data/config/definitions.h"
+#include "common/data/feature/release.h"
 
 namespace conclave {
 namespace {
@@ -44,15 +46,39 @@ SettingDefinition OnlyFalse(const char* key, const char* why) {
   return definition;
 }
 
+SettingDefinition ThrottleRate(const char* key) {
+  auto definition = Live(SettingScope::kOneBroker,
+                         BytesSetting(key, INT64_MAX, 1, INT64_MAX,
+                                      "Bytes per second, set by Kafka's reassignment tool. It "
+                                      "limits only moves that a Kafka client starts later."));
+  definition.level = kBalanceLevel;
+  return definition;
+}
+
 }  // namespace
 
+std::vector<SettingDefinition> KafkaOnlyBrokerSettings() {
+  const auto ignored = [](const char* key, int64_t default_value, const char* why) {
+    return Live(SettingScope::kBrokers, IgnoredInteger(key, default_value, 0, INT32_MAX, why));
+  };
+  constexpr char kThreads[] = "broker.threads decides the number of threads";
+  return {
+      ThrottleRate("leader.replication.throttled.rate"),
+      ThrottleRate("follower.replication.throttled.rate"),
+      ignored("background.threads", 10, kThreads),
+      ignored("log.cleaner.threads", 1, kThreads),
+      ignored("num.io.threads", 8, kThreads),
+      ignored("num.network.threads", 3, kThreads),
+      ignored("num.recovery.threads.per.data.dir", 2, "log.sync.threads open the logs"),
+      ignored("num.replica.fetchers", 1, kThreads),
+      ignored("log.cleaner.io.buffer.size", 524288, "compaction chooses its own buffers"),
+      ignored("sasl.kerberos.min.time.before.relogin", 60000, "Conclave has no Kerberos"),
+  };
+}
+
 std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
-  constexpr char kProducerCompresses[] = "only producers compress records";
   constexpr char kNoRemoteStorage[] = "Conclave has no remote storage yet";
   return {
-      IgnoredInteger("compression.gzip.level", -1, -1, 9, kProducerCompresses),
-      IgnoredInteger("compression.lz4.level", 9, 1, 17, kProducerCompresses),
-      IgnoredInteger("compression.zstd.level", 3, -131072, 22, kProducerCompresses),
       OnlyFalse("errors.deadletterqueue.group.enable", "Conclave has no share groups yet"),
       IgnoredInteger("file.delete.delay.ms", 60000, 0, INT64_MAX, "only brokers have this setting"),
       IgnoredInteger("flush.messages", INT64_MAX, 1, INT64_MAX,

@@ -1,7 +1,6 @@
 #ifndef CONCLAVE_COMMON_DATA_CONFIG_KAFKA_ONLY_SETTINGS_H_
 #define CONCLAVE_COMMON_DATA_CONFIG_KAFKA_ONLY_SETTINGS_H_
 
-#include <string_view>
 #include <vector>
 
 #include "common/data/config/setting.h"
@@ -13,10 +12,10 @@ namespace conclave {
 // promise a missing feature is refused.
 std::vector<SettingDefinition> KafkaOnlyTopicSettings();
 
-// Returns true for the broker settings in which Kafka's reassignment tool stores its limits.
-inline bool IsThrottleRate(std::string_view key) {
-  return key == "leader.replication.throttled.rate" || key == "follower.replication.throttled.rate";
-}
+// Returns the settings that Kafka's tools change on running brokers, and that Conclave's files do
+// not have: the limits of the reassignment tool, and sizes of threads and buffers that have no
+// effect here.
+std::vector<SettingDefinition> KafkaOnlyBrokerSettings();
 
 }  // namespace conclave
 

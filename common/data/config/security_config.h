@@ -3,6 +3,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,6 +46,8 @@ struct SecurityConfig {
   std::string client_ca_file;
   // The directories of listeners that have a certificate of their own, by the listener's name.
   std::map<std::string, std::string> listener_tls_dirs;
+  // The Kafka listeners of a broker that have logins without TLS.
+  std::set<std::string> sasl_plaintext_listeners;
   std::optional<OidcConfig> oidc;
   std::string audit_file;
   int connections_per_second = 200;

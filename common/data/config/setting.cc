@@ -48,6 +48,12 @@ std::optional<double> ParseRatio(std::string_view text) {
   return value >= 0 && value <= 1 ? std::optional(value) : std::nullopt;
 }
 
+// Returns the shortest text that has exactly this value.
+std::string RatioText(double ratio) {
+  char text[32];
+  return {text, std::to_chars(text, text + sizeof text, ratio + 0.0).ptr};
+}
+
 // Parses a plain number, or converts a number with a unit to the unit of the setting.
 std::optional<int64_t> ParseQuantity(const SettingDefinition& definition, std::string_view text) {
   if (const auto plain = ParseInteger(text)) return plain;
@@ -118,7 +124,7 @@ absl::StatusOr<std::string> CheckSetting(const SettingDefinition& definition,
     case SettingType::kInteger:
       return CheckInteger(definition, text);
     case SettingType::kRatio:
-      if (const auto ratio = ParseRatio(text)) return absl::StrCat(*ratio);
+      if (const auto ratio = ParseRatio(text)) return RatioText(*ratio);
       return BadValue(definition, text);
     case SettingType::kBoolean:
       if (text == "true" || text == "false") return value;
@@ -173,16 +179,21 @@ const std::string& SettingsSchema::Nearest(std::string_view key) const {
       ->key;
 }
 
-void SettingsSchema::SetRelatedSchema(const SettingsSchema& other, std::string advice) {
-  other_ = &other;
-  other_advice_ = std::move(advice);
+void SettingsSchema::AddRelatedSchema(const SettingsSchema& other, std::string advice) {
+  AddAdvice([&other, scope = scope_, advice = std::move(advice)](const std::string& key,
+                                                                 const std::string&) {
+    if (other.Find(key) == nullptr) return std::string();
+    return absl::StrCat("'", key, "' is a ", other.scope(), " setting, not a ", scope, " setting; ",
+                        advice);
+  });
 }
 
-absl::Status SettingsSchema::UnknownKey(std::string_view key) const {
-  if (other_ != nullptr && other_->Find(key) != nullptr) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("'", std::string(key), "' is a ", other_->scope(),
-                                  " setting, not a ", scope_, " setting; ", other_advice_));
+absl::Status SettingsSchema::UnknownKey(std::string_view key, std::string_view value) const {
+  const std::string shown =
+      value.empty() ? "VALUE" : absl::CHexEscape(std::string(value.substr(0, kShownLength)));
+  for (const KeyAdvice& advice : advice_) {
+    if (std::string message = advice(std::string(key), shown); !message.empty())
+      return MakeError(v1::INVALID_CONFIG, std::move(message));
   }
   return MakeError(v1::INVALID_CONFIG,
                    absl::StrCat("there is no ", scope_, " setting '",
@@ -193,7 +204,7 @@ absl::Status SettingsSchema::UnknownKey(std::string_view key) const {
 absl::StatusOr<std::string> SettingsSchema::Check(std::string_view key,
                                                   std::string_view text) const {
   const SettingDefinition* definition = Find(key);
-  if (definition == nullptr) return UnknownKey(key);
+  if (definition == nullptr) return UnknownKey(key, text);
   return CheckSetting(*definition, text);
 }
 

@@ -2,10 +2,12 @@
 #define CONCLAVE_COMMON_DATA_CONFIG_SETTING_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -32,6 +34,27 @@ enum class SettingType {
   kEndpointList,
 };
 
+// Says what a setting applies to, and where it can be set. Only kFile needs a restart.
+enum class SettingScope {
+  // It can be set only in the file of a node.
+  kFile,
+  kTopic,
+  kGroup,
+  // A default for topics. It can be set only for the cluster.
+  kTopicDefault,
+  // It can be set in the file of a broker, for the cluster, or for one broker.
+  kBrokers,
+  // It can be set in the file of a controller, or for the cluster.
+  kControllers,
+  // Like kBrokers and kControllers together.
+  kAllNodes,
+  // It can be set only for one broker, and not in a file.
+  kOneBroker,
+};
+
+// Values of settings as text, by their keys.
+using SettingMap = std::map<std::string, std::string>;
+
 // Describes one setting. It is used for parsing, for error messages, and for the tables in
 // docs/configuration.md.
 struct SettingDefinition {
@@ -56,7 +79,9 @@ struct SettingDefinition {
   // alternative.
   std::map<std::string, std::string> refused;
   std::string documentation;
-  bool needs_restart = false;
+  SettingScope scope = SettingScope::kTopic;
+  // The lowest feature level at which the metadata may have a value for this setting.
+  int32_t level = 1;
   // False for a setting of Kafka that is accepted and stored, but changes nothing here.
   bool has_effect = true;
 };
@@ -75,9 +100,13 @@ class SettingsSchema {
   // `scope` names the scope in error messages, for example "topic" or "broker".
   SettingsSchema(std::string scope, std::vector<SettingDefinition> definitions);
 
-  // Sets another schema whose keys users may confuse with the keys of this one. If a user sets such
-  // a key here, the error contains `advice`. `other` must outlive this object.
-  void SetRelatedSchema(const SettingsSchema& other, std::string advice);
+  // Returns the message for a key that belongs elsewhere; empty if it does not know the key.
+  // `value` is safe to print, and is "VALUE" if the user has given none.
+  using KeyAdvice = std::function<std::string(const std::string& key, const std::string& value)>;
+  // UnknownKey() uses the first advice that knows the key.
+  void AddAdvice(KeyAdvice advice) { advice_.push_back(std::move(advice)); }
+  // Adds advice for the keys of another schema, which must outlive this object.
+  void AddRelatedSchema(const SettingsSchema& other, std::string advice);
 
   const std::string& scope() const { return scope_; }
   const std::vector<SettingDefinition>& definitions() const { return definitions_; }
@@ -86,17 +115,16 @@ class SettingsSchema {
   const SettingDefinition* Find(std::string_view key) const;
   // Returns the key that is most similar to `key`.
   const std::string& Nearest(std::string_view key) const;
-  // Returns the error for an unknown key. It says if the key belongs to the related schema;
-  // otherwise it suggests the most similar key.
-  absl::Status UnknownKey(std::string_view key) const;
+  // Returns the error for an unknown key. It has the advice for that key, or suggests the most
+  // similar key.
+  absl::Status UnknownKey(std::string_view key, std::string_view value = {}) const;
   // Finds the setting and checks the value like CheckSetting().
   absl::StatusOr<std::string> Check(std::string_view key, std::string_view text) const;
 
  private:
   std::string scope_;
   std::vector<SettingDefinition> definitions_;
-  const SettingsSchema* other_ = nullptr;
-  std::string other_advice_;
+  std::vector<KeyAdvice> advice_;
 };
 
 // The values of all settings of a schema: those that were set, and defaults for the rest. It

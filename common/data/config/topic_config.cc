@@ -110,8 +110,8 @@ SettingDefinition TimestampType() {
 SettingDefinition CompressionType() {
   SettingDefinition definition =
       Choice("compression.type", "producer", {},
-             "Has no effect: brokers store batches as the producer has compressed them. Set the "
-             "codec at the producer.");
+             "The codec of stored batches. With a value other than producer, the leader converts "
+             "each batch that arrives with another codec, which costs CPU time.");
   definition.choices = {"producer", "gzip", "snappy", "lz4", "zstd", "uncompressed"};
   return definition;
 }
@@ -158,6 +158,11 @@ std::vector<SettingDefinition> Definitions() {
               "key. A consumer that is further behind may miss the deletion."),
       UncleanLeaderElection(),
       CompressionType(),
+      Integer("compression.gzip.level", "", -1, -1, 9,
+              "The level for compression.type=gzip. -1: the default of zlib."),
+      Integer("compression.lz4.level", "", 9, 1, 17,
+              "The level for compression.type=lz4. As in Kafka, 9 stands for the fast mode."),
+      Integer("compression.zstd.level", "", 3, -131072, 22, "The level for compression.type=zstd."),
   };
   for (SettingDefinition& other : KafkaOnlyTopicSettings()) definitions.push_back(std::move(other));
   return definitions;
@@ -199,6 +204,18 @@ CompactionConfig CompactionOf(const Settings& settings) {
     config.max_lag = span("max.compaction.lag.ms");
   }
   config.delete_retention = span("delete.retention.ms");
+  return config;
+}
+
+std::optional<CompressionConfig> CompressionOf(const Settings& settings) {
+  constexpr const char* kCodecs[] = {"uncompressed", "gzip", "snappy", "lz4", "zstd"};
+  const std::string name = *settings.Text("compression.type");
+  const auto codec = std::ranges::find(kCodecs, name);
+  if (codec == std::end(kCodecs)) return std::nullopt;
+  CompressionConfig config{static_cast<int8_t>(codec - kCodecs)};
+  const SettingDefinition* level = TopicSettings().Find("compression." + name + ".level");
+  if (level != nullptr && settings.Text(level->key) != level->default_value)
+    config.level = static_cast<int>(settings.Integer(level->key));
   return config;
 }
 
@@ -254,6 +271,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
   if (policy != "delete") config.compaction = CompactionOf(settings);
   config.log_append_time = settings.Text("message.timestamp.type") == "LogAppendTime";
   config.max_message_bytes = std::min(settings.Integer("max.message.bytes"), 32 * kMiB);
+  config.compression = CompressionOf(settings);
   config.timestamp_after_max =
       SpanUnlessNegative(settings.Integer("message.timestamp.after.max.ms"));
   config.timestamp_before_max =
@@ -265,12 +283,16 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
 }
 
 std::vector<EffectiveSetting> DescribeTopicConfig(const std::map<std::string, std::string>& given,
-                                                  size_t replicas, bool with_all_of_kafka) {
+                                                  size_t replicas, bool with_all_of_kafka,
+                                                  const SettingMap& defaults) {
   std::vector<EffectiveSetting> settings;
   for (const SettingDefinition& definition : TopicSettings().definitions()) {
     if (!definition.has_effect && !with_all_of_kafka && !given.contains(definition.key)) continue;
-    const std::string default_value = DefaultOf(definition, replicas);
-    EffectiveSetting setting{&definition, default_value, SettingOrigin::kDefault, default_value};
+    const std::optional<std::string> of_cluster = EffectiveValue(definition, defaults);
+    const std::string default_value = of_cluster.value_or(DefaultOf(definition, replicas));
+    EffectiveSetting setting{&definition, default_value,
+                             of_cluster ? SettingOrigin::kCluster : SettingOrigin::kDefault,
+                             default_value, of_cluster.has_value()};
     if (auto value = EffectiveValue(definition, given)) {
       setting.value = *std::move(value);
       setting.origin = SettingOrigin::kTopic;

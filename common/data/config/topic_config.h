@@ -35,6 +35,14 @@ struct CompactionConfig {
   Duration delete_retention;
 };
 
+// How the leader compresses the batches of a topic.
+struct CompressionConfig {
+  // The number of the codec in Kafka's batches; see Compression.
+  int8_t codec = 0;
+  // Absent: the default of the codec.
+  std::optional<int> level = std::nullopt;
+};
+
 // The settings of a topic that are in effect, with typed values.
 struct TopicConfig {
   // Never greater than the number of replicas of the topic.
@@ -52,6 +60,8 @@ struct TopicConfig {
   // True if the leader replaces the timestamps of producers by its own time (KIP-32).
   bool log_append_time = false;
   int64_t max_message_bytes = 0;
+  // Absent: batches are stored as their producers have compressed them.
+  std::optional<CompressionConfig> compression;
   // How far a record's timestamp may be ahead of the broker's clock. Absent: no limit.
   std::optional<Duration> timestamp_after_max;
   // How far a record's timestamp may be behind the broker's clock. Absent: no limit.
@@ -82,19 +92,23 @@ bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given);
 // Returns true with `flush.policy=replicated`.
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given);
 
-enum class SettingOrigin { kDefault, kTopic };
+enum class SettingOrigin { kDefault, kCluster, kTopic };
 
 struct EffectiveSetting {
   const SettingDefinition* definition;
   std::string value;
   SettingOrigin origin;
+  // The value that applies if the topic has none, and whether the cluster has set it.
   std::string default_value;
+  bool has_cluster_default = false;
 };
 
 // Returns the settings of a topic in the order in which they are documented. The settings of Kafka
 // that have no effect here are left out, unless they are in `given` or `with_all_of_kafka` is set.
+// `defaults` are the result of TopicDefaultsOf().
 std::vector<EffectiveSetting> DescribeTopicConfig(const std::map<std::string, std::string>& given,
-                                                  size_t replicas, bool with_all_of_kafka = false);
+                                                  size_t replicas, bool with_all_of_kafka = false,
+                                                  const SettingMap& defaults = {});
 
 }  // namespace conclave
 

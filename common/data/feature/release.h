@@ -18,6 +18,8 @@ inline constexpr FeatureLevel kFirstLevel = 1;
 inline constexpr FeatureLevel kTransactionLevel = 2;
 // This level adds the balancer, decommissions, limits of moves, and moves between directories.
 inline constexpr FeatureLevel kBalanceLevel = 3;
+// This level adds the settings of the cluster, of single brokers and of groups.
+inline constexpr FeatureLevel kSettingsLevel = 4;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

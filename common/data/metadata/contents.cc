@@ -62,13 +62,18 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
       *proto.add_partitions() =
           ToRecord({id, PartitionIndex(static_cast<int32_t>(i))}, topic->partitions[i]);
     }
-    for (const auto& [key, value] : topic->configs) {
+    for (const auto& [key, value] : topic->own_configs) {
       *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_TOPIC, id.ToString(), key, value);
     }
   }
   for (const auto& [name, configs] : broker_configs) {
     for (const auto& [key, value] : configs) {
       *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_BROKER, name, key, value);
+    }
+  }
+  for (const auto& [name, configs] : *group_configs) {
+    for (const auto& [key, value] : configs) {
+      *proto.add_configs() = MakeConfigRecord(v1::CONFIG_RESOURCE_GROUP, name, key, value);
     }
   }
   for (const auto& [name, user] : security.users->users()) *proto.add_users() = user;

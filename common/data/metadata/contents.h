@@ -36,6 +36,7 @@ struct MetadataContents {
   ProducerId next_producer_id;
   std::map<BrokerId, Broker> brokers;
   std::map<std::string, ConfigMap> broker_configs;
+  CopyOnWrite<std::map<std::string, ConfigMap>> group_configs;
   CopyOnWrite<TopicMap> topics;
   CopyOnWrite<DeletedTopics> deleted_topics;
   SecurityMetadata security;

@@ -24,9 +24,9 @@ struct MetadataDelta {
   std::map<TopicId, std::string> deleted_topics;
   // Partitions that were created or changed.
   std::set<PartitionId> partitions;
-  // Topics with changed settings.
+  // Topics whose settings in effect have changed, also through a default of the cluster.
   std::set<TopicId> topic_configs;
-  // Brokers with changed settings. "" stands for the defaults of all brokers.
+  // Brokers with changed settings. "" stands for the settings of the cluster.
   std::set<std::string> broker_configs;
   bool producer_ids_changed = false;
 

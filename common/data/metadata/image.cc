@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/topic_name.h"
 
 namespace conclave {
@@ -24,7 +25,27 @@ void EraseFrom(PartitionSets& sets, BrokerId broker, const PartitionId& id) {
   if (found->second->empty()) sets.erase(found);
 }
 
+const ConfigMap& FindConfigs(const std::map<std::string, ConfigMap>& all, const std::string& name) {
+  static const auto* const kEmpty = new ConfigMap();
+  const auto found = all.find(name);
+  return found == all.end() ? *kEmpty : found->second;
+}
+
 }  // namespace
+
+const ConfigMap& MetadataImage::ClusterConfigs() const { return FindConfigs(broker_configs(), ""); }
+
+const ConfigMap& MetadataImage::ConfigsOf(BrokerId broker) const {
+  return FindConfigs(broker_configs(), ToString(broker));
+}
+
+const ConfigMap& MetadataImage::ConfigsOfGroup(const std::string& group) const {
+  return FindConfigs(group_configs(), group);
+}
+
+ConfigMap MetadataImage::DefaultsOfTopic(std::string_view topic) const {
+  return IsInternalTopicName(topic) ? ConfigMap() : TopicDefaultsOf(ClusterConfigs());
+}
 
 const Broker* MetadataImage::FindBroker(BrokerId id) const {
   const auto found = contents_.brokers.find(id);

@@ -68,11 +68,18 @@ class MetadataImage {
 
   const std::map<BrokerId, Broker>& brokers() const { return contents_.brokers; }
   const TopicMap& topics() const { return *contents_.topics; }
-  // Settings of brokers. The key is the broker's id in decimal, or "" for the defaults of all
-  // brokers.
+  // Settings of brokers. The key is the broker's id in decimal, or "" for the settings of the
+  // cluster.
   const std::map<std::string, ConfigMap>& broker_configs() const {
     return contents_.broker_configs;
   }
+  const std::map<std::string, ConfigMap>& group_configs() const { return *contents_.group_configs; }
+  // Return the stored settings of the cluster, of one broker, and of a group. They may be empty.
+  const ConfigMap& ClusterConfigs() const;
+  const ConfigMap& ConfigsOf(BrokerId broker) const;
+  const ConfigMap& ConfigsOfGroup(const std::string& group) const;
+  // Returns the defaults that the cluster has set for a topic, by the keys of the topic settings.
+  ConfigMap DefaultsOfTopic(std::string_view topic) const;
   // The topics that were deleted last. No new topic can get one of their ids.
   const DeletedTopics& deleted_topics() const { return *contents_.deleted_topics; }
   const SecurityMetadata& security() const { return contents_.security; }

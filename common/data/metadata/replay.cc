@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/topic_name.h"
 
@@ -34,6 +35,15 @@ std::optional<std::string> SetConfig(ConfigMap& configs, const std::string& key,
   } else if (found != configs.end()) {
     configs.erase(found);
   }
+  return before;
+}
+
+// Does the same for one of several resources, and removes a resource without settings.
+std::optional<std::string> SetConfigOf(std::map<std::string, ConfigMap>& all,
+                                       const std::string& name, const std::string& key,
+                                       std::optional<std::string> value) {
+  auto before = SetConfig(all[name], key, std::move(value));
+  if (all[name].empty()) all.erase(name);
   return before;
 }
 
@@ -281,7 +291,7 @@ absl::Status MetadataReplay::Replay(const v1::TopicRecord& record) {
         absl::StrCat("topic ", record.name(), " collides with topic ", other->name));
   }
   undo_.push_back([this, id = *id] { image_.TakeTopic(id); });
-  image_.PutTopic(Topic{*id, record.name(), {}, {}});
+  image_.PutTopic(Topic{*id, record.name(), {}, image_.DefaultsOfTopic(record.name())});
   delta_.TopicCreated(*id, record.name());
   return absl::OkStatus();
 }
@@ -345,6 +355,8 @@ absl::Status MetadataReplay::Replay(const v1::ConfigRecord& record) {
       return ReplayTopicConfig(record);
     case v1::CONFIG_RESOURCE_BROKER:
       return ReplayBrokerConfig(record);
+    case v1::CONFIG_RESOURCE_GROUP:
+      return ReplayGroupConfig(record);
     default:
       return MakeError(v1::UNSUPPORTED_VERSION,
                        absl::StrCat("a setting of an unknown resource type (",
@@ -358,28 +370,44 @@ absl::Status MetadataReplay::ReplayTopicConfig(const v1::ConfigRecord& record) {
     return InvalidRecord(
         absl::StrCat("a setting of topic ", record.resource_name(), ", which does not exist"));
   }
-  const std::string& key = record.key();
-  auto before = SetConfig(image_.EditTopic(*id).configs, key, ValueOf(record));
-  undo_.push_back([this, id = *id, key, before = std::move(before)] {
-    SetConfig(image_.EditTopic(id).configs, key, before);
-  });
+  const auto set = [this, id = *id, key = record.key()](std::optional<std::string> value) {
+    Topic& topic = image_.EditTopic(id);
+    auto before = SetConfig(topic.own_configs, key, std::move(value));
+    topic.configs = WithDefaults(topic.own_configs, image_.DefaultsOfTopic(topic.name));
+    return before;
+  };
+  undo_.push_back([set, before = set(ValueOf(record))] { set(before); });
   delta_.topic_configs.insert(*id);
   return absl::OkStatus();
 }
 
 absl::Status MetadataReplay::ReplayBrokerConfig(const v1::ConfigRecord& record) {
-  const std::string& name = record.resource_name();
-  const std::string& key = record.key();
-  const auto set = [this](const std::string& name, const std::string& key,
-                          std::optional<std::string> value) {
-    ConfigMap& configs = image_.contents_.broker_configs[name];
-    auto before = SetConfig(configs, key, std::move(value));
-    if (configs.empty()) image_.contents_.broker_configs.erase(name);
-    return before;
+  const auto set = [this, name = record.resource_name(),
+                    key = record.key()](const std::optional<std::string>& value) {
+    const std::string topic_key = name.empty() ? TopicKeyOf(key) : "";
+    if (!topic_key.empty()) ApplyTopicDefault(topic_key, value);
+    return SetConfigOf(image_.contents_.broker_configs, name, key, value);
   };
-  auto before = set(name, key, ValueOf(record));
-  undo_.push_back([set, name, key, before = std::move(before)] { set(name, key, before); });
-  delta_.broker_configs.insert(name);
+  undo_.push_back([set, before = set(ValueOf(record))] { set(before); });
+  delta_.broker_configs.insert(record.resource_name());
+  return absl::OkStatus();
+}
+
+void MetadataReplay::ApplyTopicDefault(const std::string& key,
+                                       const std::optional<std::string>& value) {
+  for (auto& [id, topic] : image_.contents_.topics.Edit()) {
+    if (IsInternalTopicName(topic->name) || topic->own_configs.contains(key)) continue;
+    SetConfig(topic.Edit().configs, key, value);
+    delta_.topic_configs.insert(id);
+  }
+}
+
+absl::Status MetadataReplay::ReplayGroupConfig(const v1::ConfigRecord& record) {
+  const auto set = [this, name = record.resource_name(),
+                    key = record.key()](std::optional<std::string> value) {
+    return SetConfigOf(image_.contents_.group_configs.Edit(), name, key, std::move(value));
+  };
+  undo_.push_back([set, before = set(ValueOf(record))] { set(before); });
   return absl::OkStatus();
 }
 

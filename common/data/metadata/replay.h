@@ -2,6 +2,7 @@
 #define CONCLAVE_COMMON_DATA_METADATA_REPLAY_H_
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,9 @@ class MetadataReplay {
   absl::Status Replay(const v1::ConfigRecord& record);
   absl::Status ReplayTopicConfig(const v1::ConfigRecord& record);
   absl::Status ReplayBrokerConfig(const v1::ConfigRecord& record);
+  absl::Status ReplayGroupConfig(const v1::ConfigRecord& record);
+  // Gives the topics without a value of their own the new default of a topic setting.
+  void ApplyTopicDefault(const std::string& key, const std::optional<std::string>& value);
   absl::Status Replay(const v1::ProducerIdsRecord& record);
   absl::Status Replay(const v1::User& record);
   absl::Status Replay(const v1::AclRecord& record);

@@ -18,7 +18,10 @@ struct Topic {
   std::string name;
   // The partitions in order: the partition with number N is at index N.
   CopyOnWriteVector<Partition> partitions;
+  // The settings in effect: `own_configs`, and the defaults that the cluster has set for other
+  // keys. Internal topics get no such defaults.
   ConfigMap configs;
+  ConfigMap own_configs = {};
 
   friend bool operator==(const Topic&, const Topic&) = default;
 };

@@ -98,6 +98,26 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
   return FinishBatch(header, std::move(packed));
 }
 
+absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
+                                       std::optional<int> level, size_t max_bytes) {
+  std::optional<MutexLock> turn;
+  ASSIGN_OR_RETURN(const auto reader, OpenInTurn(batch, turn));
+  std::string packed(kBatchHeaderBytes, '\0');
+  RETURN_IF_ERROR(Compress(codec, reader.unread_bytes(), packed, level));
+  if (packed.size() > max_bytes) {
+    return MakeError(
+        v1::MESSAGE_TOO_LARGE,
+        absl::StrCat("with the topic's compression.type, the batch would have ", packed.size(),
+                     " bytes, but max.message.bytes is ", max_bytes, ". Send smaller batches"));
+  }
+  // The codec has reserved room for the worst case, and the log may keep the batch in memory.
+  packed.shrink_to_fit();
+  BatchHeader header = reader.header();
+  header.attributes =
+      static_cast<uint16_t>((header.attributes & ~kCodecBits) | static_cast<uint16_t>(codec));
+  return FinishBatch(header, std::move(packed));
+}
+
 Buffer EmptyBatch(BatchHeader header) {
   header.attributes &= static_cast<uint16_t>(~kCodecBits);
   header.base_timestamp_ms = -1;

@@ -27,6 +27,11 @@ absl::Status VisitRecords(const Buffer& batch, const std::function<void(const Re
 absl::StatusOr<std::optional<Buffer>> FilterBatch(
     const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
 
+// Returns a checked batch with the same records in another codec. Returns MESSAGE_TOO_LARGE if the
+// result has more than `max_bytes`.
+absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
+                                       std::optional<int> level, size_t max_bytes);
+
 // Returns an empty batch with the offset range, leader epoch, producer and greatest timestamp of
 // `header`. Kafka's log cleaner writes the same form.
 Buffer EmptyBatch(BatchHeader header);

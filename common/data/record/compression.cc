@@ -28,9 +28,10 @@ absl::Status Unsupported(Compression codec) {
                    absl::StrCat("there is no codec with the number ", static_cast<int>(codec)));
 }
 
-absl::Status CompressLz4(std::string_view bytes, std::string& out) {
+absl::Status CompressLz4(std::string_view bytes, std::string& out, int level) {
   LZ4F_preferences_t preferences;
   std::memset(&preferences, 0, sizeof(preferences));
+  preferences.compressionLevel = level;
   preferences.frameInfo.blockMode = LZ4F_blockIndependent;
   preferences.frameInfo.blockSizeID = LZ4F_max64KB;
   const size_t start = out.size();
@@ -46,12 +47,11 @@ absl::Status CompressLz4(std::string_view bytes, std::string& out) {
   return absl::OkStatus();
 }
 
-absl::Status CompressZstd(std::string_view bytes, std::string& out) {
+absl::Status CompressZstd(std::string_view bytes, std::string& out, int level) {
   const size_t start = out.size();
   const size_t bound = ZSTD_compressBound(bytes.size());
   out.resize(start + bound);
-  const size_t size =
-      ZSTD_compress(out.data() + start, bound, bytes.data(), bytes.size(), kZstdLevel);
+  const size_t size = ZSTD_compress(out.data() + start, bound, bytes.data(), bytes.size(), level);
   if (ZSTD_isError(size) != 0) {
     return MakeError(v1::UNKNOWN_SERVER_ERROR,
                      absl::StrCat("zstd could not compress: ", ZSTD_getErrorName(size)));
@@ -154,20 +154,21 @@ absl::StatusOr<std::unique_ptr<Decompressor>> CreateDecompressor(Compression cod
 
 }  // namespace
 
-absl::Status Compress(Compression codec, std::string_view bytes, std::string& out) {
+absl::Status Compress(Compression codec, std::string_view bytes, std::string& out,
+                      std::optional<int> level) {
   switch (codec) {
     case Compression::kNone:
       out.append(bytes);
       return absl::OkStatus();
     case Compression::kGzip:
-      return CompressGzip(bytes, out);
+      return CompressGzip(bytes, out, level.value_or(Z_DEFAULT_COMPRESSION));
     case Compression::kSnappy:
       CompressSnappy(bytes, out);
       return absl::OkStatus();
     case Compression::kLz4:
-      return CompressLz4(bytes, out);
+      return CompressLz4(bytes, out, level.value_or(0));
     case Compression::kZstd:
-      return CompressZstd(bytes, out);
+      return CompressZstd(bytes, out, level.value_or(kZstdLevel));
     default:
       return Unsupported(codec);
   }

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,8 +16,9 @@
 // describe the other two formats.
 namespace conclave {
 
-// Appends the compressed bytes to `out`.
-absl::Status Compress(Compression codec, std::string_view bytes, std::string& out);
+// Appends the compressed bytes to `out`. `level` must be valid for the codec; snappy ignores it.
+absl::Status Compress(Compression codec, std::string_view bytes, std::string& out,
+                      std::optional<int> level = std::nullopt);
 
 // Decompresses one or more complete frames. Returns INVALID_RECORD if the input is malformed, and
 // MESSAGE_TOO_LARGE if the result exceeds `limit` bytes. The memory needed is at most twice `limit`

@@ -25,10 +25,10 @@ void SetBuffers(z_stream& stream, std::string_view in, char* out, size_t room) {
 
 }  // namespace
 
-absl::Status CompressGzip(std::string_view bytes, std::string& out) {
+absl::Status CompressGzip(std::string_view bytes, std::string& out, int level) {
   z_stream stream = {};
-  int result = deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, kWindowBits, kMemoryLevel,
-                            Z_DEFAULT_STRATEGY);
+  int result =
+      deflateInit2(&stream, level, Z_DEFLATED, kWindowBits, kMemoryLevel, Z_DEFAULT_STRATEGY);
   if (result == Z_OK) {
     const size_t start = out.size();
     out.resize(start + deflateBound(&stream, bytes.size()));

@@ -14,7 +14,8 @@
 namespace conclave {
 
 // Appends `bytes` to `out` as one gzip member (RFC 1952). `bytes` must be smaller than 2 GiB.
-absl::Status CompressGzip(std::string_view bytes, std::string& out);
+absl::Status CompressGzip(std::string_view bytes, std::string& out,
+                          int level = Z_DEFAULT_COMPRESSION);
 
 // Decompresses one or more gzip members.
 class GzipDecompressor : public Decompressor {

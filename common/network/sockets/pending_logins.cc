@@ -35,7 +35,8 @@ std::string SourceOf(const std::string& peer) {
 
 std::shared_ptr<PendingLogins> PendingLogins::For(const ServerOptions& options,
                                                   size_t connections) {
-  if (options.tls == nullptr || options.accepts_plain_text) return nullptr;
+  if (options.tls == nullptr ? !options.needs_login_without_tls : options.accepts_plain_text)
+    return nullptr;
   return std::make_shared<PendingLogins>(
       Limits{.connections_per_second = options.connections_per_second, .connections = connections});
 }

@@ -37,7 +37,7 @@ class PendingLogins {
     int refused_calls = 64;
   };
 
-  // Returns nullptr unless the listener has TLS and accepts no plain text.
+  // Returns nullptr if the listener serves clients without a login.
   static std::shared_ptr<PendingLogins> For(const ServerOptions& options, size_t connections);
 
   explicit PendingLogins(Limits limits);

@@ -33,6 +33,12 @@ FrameServer::FrameServer(const Options& options, const std::vector<Executor*>& e
     threads_.emplace_back(options, *executor, receiving, sending);
 }
 
+void FrameServer::SetLimits(size_t thread, size_t max_frame_bytes, size_t buffer_bytes) {
+  threads_[thread].shared.max_frame_bytes = max_frame_bytes;
+  threads_[thread].receiving.SetLimit(buffer_bytes);
+  threads_[thread].sending.SetLimit(buffer_bytes);
+}
+
 absl::StatusOr<Endpoint> FrameServer::Listen(const Endpoint& address, Accept accept,
                                              const ServerOptions& options) {
   ASSIGN_OR_RETURN(ListeningSockets listening, conclave::Listen(address));

@@ -50,6 +50,9 @@ class FrameServer {
   absl::StatusOr<Endpoint> Listen(const Endpoint& address, Accept accept,
                                   const ServerOptions& options = {});
 
+  // Changes the limits of Options for one executor. Call it on that executor.
+  void SetLimits(size_t thread, size_t max_frame_bytes, size_t buffer_bytes);
+
   // Return the memory that the connections of one executor use. Call them on that executor.
   size_t receiving_bytes(size_t thread) const { return threads_[thread].receiving.used_bytes(); }
   size_t sending_bytes(size_t thread) const { return threads_[thread].sending.used_bytes(); }
@@ -62,7 +65,7 @@ class FrameServer {
     SocketPoller poller;
     ReceiveBudget receiving;
     SendBudget sending;
-    const FrameConnection::Shared shared;
+    FrameConnection::Shared shared;
   };
 
   std::deque<Thread> threads_;

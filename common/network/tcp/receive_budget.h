@@ -47,6 +47,10 @@ class ReceiveBudget {
   // Ends the frame or the wait of a connection, if it has one.
   void Release(uint64_t connection);
 
+  void SetLimit(size_t bytes) {
+    memory_.SetLimit(bytes);
+    AdmitWaiting();
+  }
   size_t used_bytes() const { return memory_.used_bytes(); }
 
  private:

@@ -23,6 +23,7 @@ class SendBudget {
   void Report(uint64_t connection, size_t unsent_bytes, std::function<void()> give_up);
   void Remove(uint64_t connection);
 
+  void SetLimit(size_t bytes) { memory_.SetLimit(bytes); }
   size_t used_bytes() const { return memory_.used_bytes(); }
 
  private:

@@ -134,7 +134,10 @@ struct ServerOptions {
   std::shared_ptr<TlsFiles> tls = nullptr;
   // A server with `tls` also serves clients without TLS, on the same port.
   bool accepts_plain_text = false;
-  // The limit for new connections from one address, if there is `tls`.
+  // The clients of a server without `tls` must log in. Until then they have the same limits as
+  // those of a server with `tls`.
+  bool needs_login_without_tls = false;
+  // The limit for new connections from one address, if clients must log in.
   int connections_per_second = 200;
   // Returns an acceptor that passes only the streams of logged-in clients to `accept`, which runs
   // on the executor. The server uses it for reflection. Empty: the server refuses reflection.

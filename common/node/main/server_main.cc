@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/process/open_files.h"
+#include "common/base/process/server_log.h"
 #include "common/base/process/service_manager.h"
 #include "common/data/config/settings_file.h"
 #include "common/data/feature/release.h"
@@ -32,6 +33,16 @@ absl::Status LoadAndRun(const ServerProgram& program, const std::string& path,
   ASSIGN_OR_RETURN(const auto settings,
                    LoadSettings(program.schema, path, overrides, ProcessEnvironment()));
   return program.run(settings, signals);
+}
+
+absl::Status LoadAndCheck(const ServerProgram& program, const std::string& path,
+                          const std::vector<std::string>& overrides) {
+  ASSIGN_OR_RETURN(const auto settings,
+                   LoadSettings(program.schema, path, overrides, ProcessEnvironment()));
+  SetServerLogLevel("warning");
+  RETURN_IF_ERROR(program.check(settings));
+  std::cout << "The configuration of this " << program.schema.scope() << " is valid." << std::endl;
+  return absl::OkStatus();
 }
 
 // Returns the last part of `--help`: the required settings, an example, and the names of all
@@ -71,10 +82,15 @@ int ServerMain(int argc, char** argv, const ServerProgram& program) {
                  "Set a value as key=value; it replaces the value in the file (repeatable). An "
                  "environment variable such as CONCLAVE_SET_DATA_DIR also sets a value")
       ->allow_extra_args(false);
+  bool only_checks = false;
+  app.add_flag("--check", only_checks,
+               "Check the settings, the data directories and the certificates, and exit. This "
+               "changes nothing, and also works while the node runs");
   app.set_version_flag("--version", absl::StrCat(program.name, " ", ThisRelease().version));
   app.footer(SettingsHelp(program));
   CLI11_PARSE(app, argc, argv);
   InitLogging(argv[0]);
+  if (only_checks) return ExitCodeOf(LoadAndCheck(program, config, overrides));
   RaiseOpenFilesLimit();
   if (absl::Status enough = CheckOpenFilesLimit(); !enough.ok()) return ExitCodeOf(enough);
   return ExitCodeOf(LoadAndRun(program, config, overrides));

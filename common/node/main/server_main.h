@@ -23,14 +23,16 @@ struct ServerProgram {
   std::map<std::string, std::string> example;
   // The settings of the server. Must live as long as the process.
   const SettingsSchema& schema;
+  // Checks the settings and the files that they name, and changes nothing.
+  std::function<absl::Status(const Settings&)> check;
   // Runs the server until a signal arrives, or returns an error if it cannot start. All required
   // settings have values.
   std::function<absl::Status(const Settings&, const TerminationSignals&)> run;
 };
 
-// Parses the command line (`--config FILE`, `--set key=value`), loads the settings, also from the
-// environment, and runs the program. Returns the exit code: 0 after a normal end, 1 after an error,
-// which is printed to stderr, and CLI11's exit code if the command line is invalid.
+// Parses the command line (`--config FILE`, `--set key=value`, `--check`), loads the settings, also
+// from the environment, and runs the program. Returns the exit code: 0 after a normal end, 1 after
+// an error, which is printed to stderr, and CLI11's exit code if the command line is invalid.
 int ServerMain(int argc, char** argv, const ServerProgram& program);
 
 // Returns the address that other nodes and clients connect to: `configured` if it is set, otherwise

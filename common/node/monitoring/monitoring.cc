@@ -65,7 +65,8 @@ void Monitoring::AddPartitions(std::shared_ptr<std::set<std::string>> topics,
       });
 }
 
-void Monitoring::ServeMetrics(HttpServer::Respond respond) const {
+void Monitoring::CollectFromSources(
+    std::function<void(std::shared_ptr<MetricSamples>)> done) const {
   const auto samples = std::make_shared<MetricSamples>();
   VisitSources(
       0,
@@ -74,12 +75,23 @@ void Monitoring::ServeMetrics(HttpServer::Respond respond) const {
         if (!source.collect_later) return finished();
         source.collect_later(*samples, std::move(finished));
       },
-      [this, samples, respond = std::move(respond)] {
-        respond([this, samples] {
-          own_metrics_(*samples);
-          return PageOf(*samples);
-        });
-      });
+      [samples, done = std::move(done)] { done(samples); });
+}
+
+void Monitoring::ServeMetrics(HttpServer::Respond respond) const {
+  CollectFromSources([this, respond = std::move(respond)](std::shared_ptr<MetricSamples> samples) {
+    respond([this, samples] {
+      own_metrics_(*samples);
+      return PageOf(*samples);
+    });
+  });
+}
+
+void Monitoring::CollectMetrics(std::function<void(std::string)> done) const {
+  CollectFromSources([this, done = std::move(done)](std::shared_ptr<MetricSamples> samples) {
+    own_metrics_(*samples);
+    done(samples->ToText());
+  });
 }
 
 Monitoring::Protection Monitoring::Protection::AllowAll() {

@@ -64,12 +64,15 @@ class Monitoring {
   void Protect(Protection protection) { protection_ = std::move(protection); }
 
   void Handle(const HttpRequest& request, HttpServer::Respond respond) const;
+  // Calls `done` with the text of /metrics, on the executor of the last source.
+  void CollectMetrics(std::function<void(std::string)> done) const;
 
  private:
   // Must call the function when the visit is finished.
   using Visit = std::function<void(const Source&, std::function<void()>)>;
   // Calls `visit` for each source on its executor, one after the other, and then `done`.
   void VisitSources(size_t next, Visit visit, std::function<void()> done) const;
+  void CollectFromSources(std::function<void(std::shared_ptr<MetricSamples>)> done) const;
   void ServeMetrics(HttpServer::Respond respond) const;
   void ServePartitions(const HttpRequest& request, HttpServer::Respond respond) const;
   // Adds the partitions of the topics, one topic after the other, and then responds.

@@ -37,6 +37,26 @@ constexpr Metric kKeysFailing{
 constexpr const Metric* kSecurityMetrics[] = {&kInsecure,  &kFailedLogins, &kDenials,
                                               &kThrottled, &kLostAudit,    &kKeysFailing};
 
+// Passes the file to `verifier` if its text differs from `current`, which it then replaces.
+absl::Status ReadKeys(const std::string& path, TokenVerifier& verifier, std::string& current) {
+  std::ifstream file(path);
+  std::ostringstream text;
+  text << file.rdbuf();
+  absl::Status loaded;
+  if (!file.is_open()) {
+    loaded = absl::NotFoundError("the file is missing or cannot be read");
+  } else if (current.empty() || text.str() != current) {
+    loaded = verifier.SetKeys(text.str());
+    LOG_IF(INFO, loaded.ok()) << "loaded the keys of the OIDC provider from " << path;
+  }
+  if (!loaded.ok()) {
+    return MakeError(v1::INVALID_CONFIG,
+                     absl::StrCat("cannot use oidc.keys.file ", path, ": ", loaded.message()));
+  }
+  current = text.str();
+  return absl::OkStatus();
+}
+
 // Removes the access of other users, because the directory has records and the hashes of passwords.
 void CloseToOthers(const std::string& directory) {
   std::error_code error;
@@ -97,24 +117,14 @@ void SecurityRuntime::Stop() {
   files_.Stop();
 }
 
+absl::Status SecurityRuntime::CheckKeys(const OidcConfig& config) {
+  TokenVerifier verifier(config);
+  std::string loaded;
+  return ReadKeys(config.keys_file, verifier, loaded);
+}
+
 absl::Status SecurityRuntime::LoadKeys() {
-  const std::string& path = config_.oidc->keys_file;
-  std::ifstream file(path);
-  std::ostringstream text;
-  text << file.rdbuf();
-  absl::Status loaded;
-  if (!file.is_open()) {
-    loaded = absl::NotFoundError("the file is missing or cannot be read");
-  } else if (loaded_keys_.empty() || text.str() != loaded_keys_) {
-    loaded = tokens_->SetKeys(text.str());
-    LOG_IF(INFO, loaded.ok()) << "loaded the keys of the OIDC provider from " << path;
-  }
-  if (!loaded.ok()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("cannot use oidc.keys.file ", path, ": ", loaded.message()));
-  }
-  loaded_keys_ = text.str();
-  return absl::OkStatus();
+  return ReadKeys(config_.oidc->keys_file, *tokens_, loaded_keys_);
 }
 
 void SecurityRuntime::WatchKeys() {

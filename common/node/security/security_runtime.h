@@ -37,6 +37,8 @@ class SecurityRuntime {
   static absl::StatusOr<std::unique_ptr<SecurityRuntime>> Start(
       const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
       const Clock& clock);
+  // Returns the error that Start() would return for the keys of the OIDC provider.
+  static absl::Status CheckKeys(const OidcConfig& config);
   ~SecurityRuntime();
 
   // Ends the threads.

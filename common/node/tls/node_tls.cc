@@ -88,6 +88,7 @@ absl::StatusOr<std::unique_ptr<NodeTls>> NodeTls::Create(
 absl::Status NodeTls::Load(const NodeName& node, const std::vector<NodeListener>& listeners) {
   std::map<std::string, std::vector<NodeListener>> users;
   for (const NodeListener& listener : listeners) {
+    if (config_.sasl_plaintext_listeners.contains(listener.name)) continue;
     users[config_.listener_tls_dirs.contains(listener.name) ? listener.name : kDefaultListener]
         .push_back(listener);
   }
@@ -140,6 +141,10 @@ void NodeTls::ReloadEverySecond() {
 
 ServerOptions NodeTls::OptionsFor(const std::string& listener) const {
   if (files_.empty()) return {};
+  if (config_.sasl_plaintext_listeners.contains(listener)) {
+    return {.needs_login_without_tls = !config_.insecure,
+            .connections_per_second = config_.connections_per_second};
+  }
   return {.tls = files_.at(files_.contains(listener) ? listener : kDefaultListener),
           .accepts_plain_text = config_.insecure,
           .connections_per_second = config_.connections_per_second};
@@ -150,6 +155,8 @@ ClientSecurity NodeTls::client_security() const {
 }
 
 void NodeTls::Describe(v1::NodeSecurity& security) const {
+  for (const std::string& listener : config_.sasl_plaintext_listeners)
+    security.add_sasl_plaintext_listeners(listener);
   for (const auto& [path, certificate] : CertificatesInUse(files_)) {
     v1::CertificateExpiry& expiry = *security.add_certificates();
     expiry.set_path(path);

@@ -1,7 +1,10 @@
 #include "controller/core/base/broker_records.h"
 
+#include <utility>
+
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "controller/core/base/config_changes.h"
 
 namespace conclave::controller {
 namespace {
@@ -87,11 +90,14 @@ v1::MetadataRecord StoppingRecord(const Broker& broker) {
   return record;
 }
 
-v1::MetadataRecord UnregisterRecord(const Broker& broker) {
+void AddUnregistration(const MetadataImage& image, const Broker& broker, BatchBuilder& builder) {
+  for (auto& removal : ConfigRecords(v1::CONFIG_RESOURCE_BROKER, ToString(broker.id),
+                                     image.ConfigsOf(broker.id), {}))
+    builder.Add(std::move(removal));
   v1::MetadataRecord record;
   record.mutable_unregister_broker()->set_broker_id(broker.id.value());
   record.mutable_unregister_broker()->set_broker_epoch(broker.epoch.value());
-  return record;
+  builder.Add(std::move(record));
 }
 
 v1::MetadataRecord RecordOf(const BalanceState& balance) {

@@ -9,6 +9,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/metadata_records.pb.h"
+#include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {
 
@@ -37,7 +38,8 @@ v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced);
 // Returns the record that marks a broker as stopping.
 v1::MetadataRecord StoppingRecord(const Broker& broker);
 v1::MetadataRecord DirectoryRecord(const Broker& broker, const BrokerDirectory& changed);
-v1::MetadataRecord UnregisterRecord(const Broker& broker);
+// Adds the records that remove a broker. A later broker with its id does not inherit its settings.
+void AddUnregistration(const MetadataImage& image, const Broker& broker, BatchBuilder& builder);
 v1::MetadataRecord RecordOf(const BalanceState& balance);
 
 }  // namespace conclave::controller

@@ -87,6 +87,7 @@ class ReplicaReports {
   // Returns true if power_loss_wait() has passed since the broker first reported the log end of
   // this replica.
   bool HasWaited(BrokerId broker, const PartitionId& id) const;
+  void SetPowerLossWait(Duration wait) { power_loss_wait_ = wait; }
   Duration power_loss_wait() const { return power_loss_wait_; }
   const std::vector<SetAside>& SetAsideOn(BrokerId broker) const;
 

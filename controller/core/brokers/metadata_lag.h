@@ -21,6 +21,7 @@ class MetadataLag {
   // Handles a heartbeat of a broker that has applied metadata up to `at`. Returns true if the
   // broker has missed its mark for `limit` or longer.
   bool Observe(BrokerId broker, LogIndex at, LogIndex committed, MonotonicTime now);
+  void SetLimit(Duration limit) { limit_ = limit; }
   void Forget(BrokerId broker) { marks_.erase(broker); }
   void Clear() { marks_.clear(); }
 
@@ -30,7 +31,7 @@ class MetadataLag {
     MonotonicTime since;
   };
 
-  const Duration limit_;
+  Duration limit_;
   // The marks of all brokers whose metadata is behind the commit index.
   std::map<BrokerId, Mark> marks_;
 };

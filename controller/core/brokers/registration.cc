@@ -224,7 +224,7 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
             id.value(), "'"));
   }
   BatchBuilder builder(now.wall);
-  builder.Add(UnregisterRecord(*broker));
+  AddUnregistration(image, *broker, builder);
   // A later broker with this id must not inherit a decommission.
   BalanceState balance = image.balance();
   if (std::erase_if(balance.decommissions,

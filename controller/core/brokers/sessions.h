@@ -28,6 +28,12 @@ class Sessions {
  public:
   Sessions(Duration timeout, Duration grace) : timeout_(timeout), grace_(grace) {}
 
+  // A running session gets the new timeout with its next heartbeat.
+  void SetTimes(Duration timeout, Duration grace) {
+    timeout_ = timeout;
+    grace_ = grace;
+  }
+
   // Starts the session of a new incarnation, with the full timeout and without a stream.
   void Begin(BrokerId broker, BrokerEpoch epoch, MonotonicTime now);
   // Starts a session after a change of the active controller: it cannot end early before the full
@@ -90,8 +96,8 @@ class Sessions {
   // cancels the early ends of these brokers' sessions.
   bool IsBreakShared(BrokerId broker, MonotonicTime now);
 
-  const Duration timeout_;
-  const Duration grace_;
+  Duration timeout_;
+  Duration grace_;
   std::map<BrokerId, Session> sessions_;
 };
 

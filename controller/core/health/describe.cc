@@ -58,7 +58,8 @@ void FillPartition(const Topic& topic, PartitionIndex index, const Partition& pa
   out.set_problem(ProblemOf(topic, partition));
 }
 
-void FillTopic(const Topic& topic, const ReplicaReports& reports, v1::TopicDescription& out) {
+void FillTopic(const MetadataImage& image, const Topic& topic, const ReplicaReports& reports,
+               v1::TopicDescription& out) {
   out.set_name(topic.name);
   out.set_topic_id(topic.id.ToBytes());
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
@@ -67,14 +68,17 @@ void FillTopic(const Topic& topic, const ReplicaReports& reports, v1::TopicDescr
   }
   const size_t replicas =
       topic.partitions.empty() ? 1 : topic.partitions.front().ReplicasForMinIsr();
-  const ConfigMap configs = WithRequiredTopicConfigs(topic.name, topic.configs);
-  for (const EffectiveSetting& setting : DescribeTopicConfig(configs, replicas)) {
+  const ConfigMap configs = WithRequiredTopicConfigs(topic.name, topic.own_configs);
+  for (const EffectiveSetting& setting : DescribeTopicConfig(
+           configs, replicas, /*with_all_of_kafka=*/false, image.DefaultsOfTopic(topic.name))) {
     v1::ConfigEntry& entry = *out.add_configs();
     entry.set_key(setting.definition->key);
     entry.set_value(setting.value);
     entry.set_origin(setting.origin == SettingOrigin::kTopic ? v1::CONFIG_ORIGIN_TOPIC
+                     : setting.has_cluster_default           ? v1::CONFIG_ORIGIN_CLUSTER
                                                              : v1::CONFIG_ORIGIN_DEFAULT);
     entry.set_default_value(setting.default_value);
+    entry.set_has_cluster_default(setting.has_cluster_default);
     entry.set_documentation(setting.definition->documentation);
   }
 }
@@ -93,7 +97,8 @@ v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
   if (request.names().empty()) {
     std::map<std::string, const Topic*> by_name;
     for (const auto& [id, topic] : image.topics()) by_name.emplace(topic->name, &*topic);
-    for (const auto& [name, topic] : by_name) FillTopic(*topic, reports, *response.add_topics());
+    for (const auto& [name, topic] : by_name)
+      FillTopic(image, *topic, reports, *response.add_topics());
   }
   std::set<std::string> named;
   for (const std::string& name : request.names()) {
@@ -106,7 +111,7 @@ v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
       continue;
     }
     if (const Topic* topic = image.FindTopic(name); topic != nullptr) {
-      FillTopic(*topic, reports, out);
+      FillTopic(image, *topic, reports, out);
       continue;
     }
     out.set_name(name);

@@ -16,7 +16,7 @@ std::map<BrokerId, BrokerEpoch> EligibleIn(const MetadataImage& image) {
 }  // namespace
 
 void LeaderBalance::Begin(const MetadataImage& image, MonotonicTime now) {
-  if (interval_ == Duration()) return;
+  if (interval_ == Duration()) return End();
   next_check_ = now + interval_;
   up_ = EligibleIn(image);
 }

@@ -2,6 +2,7 @@
 #define CONCLAVE_CONTROLLER_CORE_LEADERSHIP_LEADER_BALANCE_H_
 
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "common/base/types/ids.h"
@@ -23,6 +24,8 @@ class LeaderBalance {
   // Call Begin() when the controller becomes active and End() when it no longer is.
   void Begin(const MetadataImage& image, MonotonicTime now);
   void End() { next_check_ = MonotonicTime::Never(); }
+  // Returns true if the interval has changed. An active controller must then call Begin() again.
+  bool SetInterval(Duration interval) { return std::exchange(interval_, interval) != interval; }
 
   MonotonicTime NextDeadline() const { return next_check_; }
   // Returns the partitions whose preferred replica is not the leader, although its broker was
@@ -31,7 +34,7 @@ class LeaderBalance {
   std::vector<PartitionId> FindDue(const MetadataImage& image, MonotonicTime now);
 
  private:
-  const Duration interval_;
+  Duration interval_;
   MonotonicTime next_check_ = MonotonicTime::Never();
   // The brokers that were active at the last check, with their epochs.
   std::map<BrokerId, BrokerEpoch> up_;

@@ -3,20 +3,13 @@
 
 #include <cstdint>
 
-#include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/admin.pb.h"
-#include "controller/core/base/change.h"
 
 namespace conclave::controller {
 
 // Kafka's reassignment tool stores a rate for each broker and a list of throttled replicas for each
 // topic before it starts its moves (KIP-73). A move takes its limit from them when it starts, so
 // the limit ends with the move even if nobody removes the settings.
-
-// Sets or removes the rates of one broker. Returns INVALID_REQUEST for any other setting.
-absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
-    const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now);
 
 // Returns the lowest rate of the leader and of the new replicas that the topic lists as throttled,
 // in bytes per second. Returns 0 if there is none.

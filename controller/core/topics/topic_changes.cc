@@ -9,9 +9,11 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/config/retention_changes.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
+#include "controller/core/base/config_changes.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/leadership/leadership_plan.h"
 
@@ -53,47 +55,6 @@ absl::StatusOr<TopicId> CheckDeletion(const MetadataImage& image,
                      absl::StrCat("the request contains topic ", name, " more than once"));
   }
   return id;
-}
-
-v1::MetadataRecord TopicConfigRecord(TopicId topic, const std::string& key) {
-  v1::MetadataRecord record;
-  record.mutable_config()->set_resource(v1::CONFIG_RESOURCE_TOPIC);
-  record.mutable_config()->set_resource_name(topic.ToString());
-  record.mutable_config()->set_key(key);
-  return record;
-}
-
-// Returns the topic's settings after the change.
-absl::StatusOr<ConfigMap> ApplyAlterations(const Topic& topic,
-                                           const v1::AlterConfigsRequest& request) {
-  auto configs = CheckTopicConfigs({request.set().begin(), request.set().end()});
-  if (!configs.ok()) return configs.status();
-  for (const std::string& key : request.unset()) {
-    if (TopicSettings().Find(key) == nullptr) return TopicSettings().UnknownKey(key);
-    if (configs->contains(key)) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat(key, " cannot be set and unset in the same request"));
-    }
-  }
-  for (const auto& [key, value] : topic.configs) {
-    const auto& unset = request.unset();
-    if (std::find(unset.begin(), unset.end(), key) == unset.end()) configs->emplace(key, value);
-  }
-  return configs;
-}
-
-// Adds the records in the order of the keys, because the maps of the request have no fixed order.
-void AddConfigRecords(const Topic& topic, const ConfigMap& after, BatchBuilder& builder) {
-  for (const auto& [key, value] : topic.configs) {
-    if (!after.contains(key)) builder.Add(TopicConfigRecord(topic.id, key));
-  }
-  for (const auto& [key, value] : after) {
-    const auto before = topic.configs.find(key);
-    if (before != topic.configs.end() && before->second == value) continue;
-    v1::MetadataRecord record = TopicConfigRecord(topic.id, key);
-    record.mutable_config()->set_value(value);
-    builder.Add(std::move(record));
-  }
 }
 
 absl::Status CheckKeepsRecords(const Topic& topic, const ConfigMap& after) {
@@ -149,15 +110,16 @@ Change<v1::DeleteTopicsResponse> DeleteTopics(const MetadataImage& image,
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
     const MetadataImage& image, const ReplicaReports& reports,
     const v1::AlterConfigsRequest& request, Now now) {
-  if (request.resource() != v1::CONFIG_RESOURCE_TOPIC) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        "only topic settings can be changed while the cluster is running. Broker settings are "
-        "in the broker's settings file and need a restart");
+  if (request.resource() != v1::CONFIG_RESOURCE_TOPIC || request.resets_others()) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "AlterConfigs changes only single settings of topics. Use AlterBrokerConfigs "
+                     "or AlterGroupConfigs for other resources");
   }
   const Topic* topic = image.FindTopic(request.name());
   if (topic == nullptr) return UnknownTopic(request.name());
-  ASSIGN_OR_RETURN(const auto after, ApplyAlterations(*topic, request));
+  ASSIGN_OR_RETURN(const auto own, ApplyAlterations(TopicSettings(), image.feature_level(),
+                                                    topic->own_configs, request));
+  const ConfigMap after = WithDefaults(own, image.DefaultsOfTopic(topic->name));
   RETURN_IF_ERROR(CheckRequiredTopicConfigs(topic->name, topic->configs, after));
   if (!request.allow_deletion()) {
     RETURN_IF_ERROR(CheckKeepsRecords(*topic, after));
@@ -165,20 +127,24 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
   Change<v1::AlterConfigsResponse> change;
   if (request.validate_only()) return change;
   BatchBuilder builder(now.wall);
-  AddConfigRecords(*topic, after, builder);
+  for (auto& record :
+       ConfigRecords(v1::CONFIG_RESOURCE_TOPIC, topic->id.ToString(), topic->own_configs, own))
+    builder.Add(std::move(record));
   LeadershipPlan plan(image, reports);
-  if (IsUncleanElectionEnabled(after) && !IsUncleanElectionEnabled(topic->configs)) {
-    plan.AllowUncleanElection(topic->id);
-  }
-  if (MinimumChanges(*topic, after)) plan.ClearElrs(topic->id);
-  // A change of flush.policy to `replicated` takes effect at once. A change to `fsync` takes effect
-  // later, when the leader of each partition reports that its ISR has synced everything.
-  if (IsUnsyncedAcknowledged(after)) {
-    plan.SetFlushPolicy(topic->id, v1::FLUSH_POLICY_REPLICATED);
-  }
+  PlanForSettings(*topic, after, plan);
   plan.AddRecords(builder);
   change.batches = builder.Take();
   return change;
+}
+
+void PlanForSettings(const Topic& topic, const ConfigMap& after, LeadershipPlan& plan) {
+  if (IsUncleanElectionEnabled(after) && !IsUncleanElectionEnabled(topic.configs)) {
+    plan.AllowUncleanElection(topic.id);
+  }
+  if (MinimumChanges(topic, after)) plan.ClearElrs(topic.id);
+  // A change of flush.policy to `replicated` takes effect at once. A change to `fsync` takes effect
+  // later, when the leader of each partition reports that its ISR has synced everything.
+  if (IsUnsyncedAcknowledged(after)) plan.SetFlushPolicy(topic.id, v1::FLUSH_POLICY_REPLICATED);
 }
 
 }  // namespace conclave::controller

@@ -11,7 +11,9 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/config/replication_factor.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/topic_name.h"
+#include "controller/core/base/config_changes.h"
 #include "controller/core/placement/placement.h"
 #include "controller/core/topics/creation_limits.h"
 #include "controller/core/topics/partition_creation.h"
@@ -174,14 +176,19 @@ class TopicCreation {
   }
 
   absl::StatusOr<Assignments> Place(const v1::NewTopic& topic) {
-    const int32_t partitions = topic.has_partitions() ? topic.partitions() : kDefaultPartitions;
+    const ConfigMap& cluster = image_.ClusterConfigs();
+    const int32_t partitions = topic.has_partitions()
+                                   ? topic.partitions()
+                                   : DefaultPartitionsOf(cluster).value_or(kDefaultPartitions);
     RETURN_IF_ERROR(CheckPartitionCount(partitions));
     // Brokers that are down count, too. Otherwise the topic would have too few replicas for good.
     const size_t registered = placement_.registered_count();
-    const int64_t replicas =
-        topic.has_replication_factor()
-            ? topic.replication_factor()
-            : static_cast<int64_t>(std::min<size_t>(kDefaultReplicationFactor, registered));
+    const std::optional<int32_t> of_cluster =
+        IsInternalTopicName(topic.name()) ? std::nullopt : DefaultReplicasOf(cluster);
+    const int32_t replicas = topic.has_replication_factor()
+                                 ? topic.replication_factor()
+                                 : of_cluster.value_or(static_cast<int32_t>(
+                                       std::min<size_t>(kDefaultReplicationFactor, registered)));
     if (placement_.broker_count() == 0) {
       return MakeError(v1::INVALID_REPLICATION_FACTOR, "no broker is active; start one and retry");
     }
@@ -189,8 +196,9 @@ class TopicCreation {
       return MakeError(
           v1::INVALID_REPLICATION_FACTOR,
           absl::StrCat(
-              "replication factor ", replicas, " must be between 1 and ", registered,
-              ", the number of registered brokers",
+              topic.has_replication_factor() ? "replication factor "
+                                             : "the cluster's default.replication.factor ",
+              replicas, " must be between 1 and ", registered, ", the number of registered brokers",
               image_.brokers().size() > registered ? " that are not being decommissioned" : "",
               ". Request fewer replicas or start more brokers"));
     }
@@ -228,17 +236,13 @@ class TopicCreation {
     v1::MetadataBatch records;
     records.add_records()->mutable_topic()->set_name(name);
     records.mutable_records(0)->mutable_topic()->set_topic_id(id.ToBytes());
-    for (const auto& [key, value] : configs) {
-      v1::ConfigRecord& config = *records.add_records()->mutable_config();
-      config.set_resource(v1::CONFIG_RESOURCE_TOPIC);
-      config.set_resource_name(id.ToString());
-      config.set_key(key);
-      config.set_value(value);
-    }
+    for (auto& record : ConfigRecords(v1::CONFIG_RESOURCE_TOPIC, id.ToString(), {}, configs))
+      *records.add_records() = std::move(record);
+    const ConfigMap in_effect = WithDefaults(configs, image_.DefaultsOfTopic(name));
     for (size_t i = 0; i < assignments.size(); ++i) {
       *records.add_records()->mutable_partition() =
           ToRecord({id, PartitionIndex(static_cast<int32_t>(i))},
-                   NewPartition(image_, assignments[i], !topic.assignments().empty(), configs,
+                   NewPartition(image_, assignments[i], !topic.assignments().empty(), in_effect,
                                 directories_));
     }
     const size_t bytes = records.ByteSizeLong();
@@ -281,6 +285,10 @@ Change<v1::CreateTopicsResponse> CreateTopics(const MetadataImage& image,
   for (const v1::NewTopic& topic : request.topics()) {
     *change.response.add_topics() = creation.Create(topic);
   }
+  for (const auto& [key, value] : TopicDefaultsOf(image.ClusterConfigs()))
+    (*change.response.mutable_topic_defaults())[key] = value;
+  change.response.set_default_replication_factor(
+      DefaultReplicasOf(image.ClusterConfigs()).value_or(0));
   v1::MetadataBatch batch = creation.TakeBatch();
   if (request.validate_only() || batch.records().empty()) return change;
   batch.set_appended_unix_ms(now.wall.unix_millis());

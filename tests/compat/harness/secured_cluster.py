@@ -7,6 +7,7 @@ from pathlib import Path
 
 import topics
 from clusters import ConclaveCluster
+from loopback import new_addresses
 from oidc_provider import Provider
 
 
@@ -14,7 +15,8 @@ class SecuredCluster(ConclaveCluster):
     """The cluster of 'conclave cluster start --secure', whose brokers also accept tokens.
 
     `nodes` has the description of each node by its name. `admin_properties` is a file with the
-    login of the user admin for Kafka's Java tools. After start(), the methods are thread-safe."""
+    login of the user admin for Kafka's Java tools. Each broker has a second Kafka listener with
+    SASL_PLAINTEXT. After start(), the methods are thread-safe."""
 
     def __init__(self, programs, directory, conclave):
         super().__init__(programs, directory, conclave)
@@ -22,6 +24,8 @@ class SecuredCluster(ConclaveCluster):
         self.nodes = {}
         self.ca_file = None
         self.admin_properties = None
+        self.sasl_plaintext_bootstrap = None
+        self._free_addresses = new_addresses()
 
     def _create(self, *options):
         it = super()._create("--secure", *options)
@@ -38,6 +42,11 @@ class SecuredCluster(ConclaveCluster):
         keys.write_text(self._provider.key_set(), encoding="ascii")
         super().start(brokers, {"oidc.issuer": "https://id.example", "oidc.audience": "conclave",
                                 "oidc.keys.file": str(keys), **settings})
+
+    def _configure(self, broker, settings):
+        self.sasl_plaintext_bootstrap = next(self._free_addresses)
+        super()._configure(broker, {"listeners": f"plain=kafka://{self.sasl_plaintext_bootstrap}",
+                                    "sasl.plaintext.listeners": "plain", **settings})
 
     def conclave(self, *arguments, config=None, text_input=""):
         """Runs the conclave command as admin, or with the file `config`, and returns its JSON."""

@@ -76,6 +76,15 @@ def kafka_configs(it):
 
 def kafka_configs_of_brokers(it):
     it.run("ConfigCommand", "--alter --broker 1 --add-config log.cleaner.threads=2", "Completed")
+    it.run("ConfigCommand", "--describe --broker 1", "^ +log.cleaner.threads=2")
+    it.run("ConfigCommand", "--alter --broker-defaults --add-config message.max.bytes=2000000", "Completed")
+    it.run("ConfigCommand", "--describe --broker-defaults", "^ +message.max.bytes=2000000")
+    it.run("ConfigCommand", f"--describe --all --topic {topics.create(it.cluster, 'inheriting')}",
+           "^ +max.message.bytes=2000000 .*DYNAMIC_DEFAULT_BROKER_CONFIG:message.max.bytes=2000000")
+    it.run("ConfigCommand", "--alter --broker-defaults --delete-config message.max.bytes", "Completed")
+    it.run("ConfigCommand", "--alter --broker-logger 1 --add-config root=DEBUG", "Completed")
+    it.run("ConfigCommand", "--describe --broker-logger 1", "^ +root=DEBUG")
+    it.run("ConfigCommand", "--alter --group timed --add-config consumer.session.timeout.ms=50000", "Completed")
 
 
 def kafka_consumer_groups(it):

@@ -250,6 +250,14 @@ class Operations : public Scenario {
     (*alter.mutable_set())["segment.ms"] = "3600000";
     Try(admin_methods::kAlterConfigs, alter);
     Try(admin_methods::kAlterBrokerConfigs, v1::AlterConfigsRequest());
+    EXPECT_GT(Try(admin_methods::kDescribeSettings, v1::DescribeSettingsRequest()).settings_size(),
+              0);
+    v1::AlterConfigsRequest of_group;
+    of_group.set_name("g");
+    Try(admin_methods::kAlterGroupConfigs, of_group);
+    EXPECT_EQ(
+        Try(admin_methods::kDescribeGroupConfigs, v1::DescribeGroupConfigsRequest()).configs_size(),
+        1);
     Try(admin_methods::kAlterBalance, v1::AlterBalanceRequest());
     EXPECT_EQ(Try(admin_methods::kGetBalance, v1::GetBalanceRequest()).brokers_size(), 3);
     v1::DecommissionBrokerRequest decommission;

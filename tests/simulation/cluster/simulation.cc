@@ -31,6 +31,7 @@
 #include "tests/simulation/cluster/reassignment_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
+#include "tests/simulation/cluster/settings_workload.h"
 #include "tests/simulation/cluster/transactions/transaction_workload.h"
 #include "tests/simulation/controllers/quorum_workload.h"
 #include "tests/simulation/controllers/upgrade_workload.h"
@@ -96,7 +97,10 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.upgrades) upgrade.Start();
       BalanceWorkload balance(cluster_, random_.Fork("balancer"), result_.coverage, kTopic);
       if (swarm_.balances) balance.Begin();
+      SettingsWorkload settings(cluster_, random_.Fork("settings"), result_.coverage);
+      if (swarm_.changes_settings) settings.Begin();
       cluster_.RunFor(swarm_.faults_for);
+      settings.End();
       directories.End();
       balance.End();
       if (order_) order_->Stop();

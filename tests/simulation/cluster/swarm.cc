@@ -159,6 +159,7 @@ Swarm Swarm::Draw(Random random) {
   swarm.cluster.has_kafka_listeners = random.Fork("kafka").Chance(0.35);
   DrawTransactions(random.Fork("transactions"), swarm);
   DrawBalance(random.Fork("balancer"), swarm);
+  swarm.changes_settings = random.Fork("settings").Chance(0.25);
   // Real brokers keep some disk space free (log.dir.free.bytes.min). Most seeds switch this off, so
   // that writes fail on a full disk.
   if (random.Fork("reserve").Chance(0.4)) swarm.cluster.free_bytes_min = 32 << 10;
@@ -191,6 +192,7 @@ std::map<std::string, bool> Swarm::Features() const {
       {"racks", cluster.racks > 0},
       {"real_levels", upgrades && new_release == ThisRelease()},
       {"retention", retention},
+      {"settings", changes_settings},
       {"shards", cluster.max_shards > 1},
       {"topic_changes", admin},
       {"transactions", has_transactions},
@@ -226,7 +228,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
   offsets = admin = upgrades = checks_order = changes_quorum = has_lasting_fault = false;
   cluster.has_kafka_listeners = has_transactions = false;
-  balances = false;
+  balances = changes_settings = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

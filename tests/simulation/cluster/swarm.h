@@ -56,6 +56,8 @@ struct Swarm {
   // Whether the balancer runs while brokers are added, lost and decommissioned; see
   // BalanceWorkload.
   bool balances = false;
+  // Whether an operator changes settings of the cluster; see SettingsWorkload.
+  bool changes_settings = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

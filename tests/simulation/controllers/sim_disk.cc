@@ -28,6 +28,7 @@ broker::DirectorySetup SimDisk::Start(int shards, const NewExecutor& fast,
                             add(fast),
                             {add(slow), add(slow), add(slow)},
                             {add(slow), add(slow), add(slow)}});
+    setup.shards.back().compressor = setup.shards.back().readers.back();
   }
   return setup;
 }

@@ -110,6 +110,15 @@ int FormatNode(const Globals& globals, const NodeArguments& arguments) {
   return kDone;
 }
 
+// Replaces this process by the server of the node. Returns only after an error.
+int ExecuteServer(const NodeFiles& node, const ProgramPaths& programs, const char* option) {
+  const std::string& program =
+      node.role == NodeRole::kBroker ? programs.broker : programs.controller;
+  execl(program.c_str(), program.c_str(), "--config", node.config_file.c_str(), option, nullptr);
+  return Report(MakeError(v1::UNKNOWN_SERVER_ERROR,
+                          absl::StrCat("cannot run ", program, ": ", std::strerror(errno))));
+}
+
 int RunNode(const Globals& globals, const NodeArguments& arguments) {
   const auto node = NodeFiles::Load(arguments.path, ProcessEnvironment());
   if (!node.ok()) return Report(node.status());
@@ -118,17 +127,22 @@ int RunNode(const Globals& globals, const NodeArguments& arguments) {
   if (!programs.ok()) return Report(programs.status());
   const auto formatted = FormatIfNew(globals, *node, arguments);
   if (!formatted.ok()) return Report(formatted.status());
-  const std::string& program =
-      node->role == NodeRole::kBroker ? programs->broker : programs->controller;
-  execl(program.c_str(), program.c_str(), "--config", node->config_file.c_str(), nullptr);
-  return Report(MakeError(v1::UNKNOWN_SERVER_ERROR,
-                          absl::StrCat("cannot run ", program, ": ", std::strerror(errno))));
+  return ExecuteServer(*node, *programs, nullptr);
+}
+
+int CheckNode(const Globals&, const NodeArguments& arguments) {
+  const auto node = NodeFiles::Load(arguments.path, ProcessEnvironment());
+  if (!node.ok()) return Report(node.status());
+  PosixFileSystem fs;
+  const auto programs = FindPrograms(fs);
+  return programs.ok() ? ExecuteServer(*node, *programs, "--check") : Report(programs.status());
 }
 
 }  // namespace
 
 void AddNodeCommands(Command& app, const Globals& globals, Run& run) {
-  Command* group = app.AddGroup("node", "Format and run one controller or broker on this machine");
+  Command* group =
+      app.AddGroup("node", "Check, format and run one controller or broker on this machine");
   auto arguments = std::make_shared<NodeArguments>();
   const auto add = [&](const char* name, const char* help,
                        int (*action)(const Globals&, const NodeArguments&)) {
@@ -155,6 +169,9 @@ void AddNodeCommands(Command& app, const Globals& globals, Run& run) {
       ->AddFlag("--replace-lost-disk", arguments->replaces_lost_disk,
                 "Format every empty data directory, although the node has run before. The "
                 "cluster gives up the data that was there");
+  add("check", "Check the settings, directories and certificates of the node without starting it",
+      CheckNode)
+      ->Footer("The command changes nothing, and also works while the node runs.");
 }
 
 }  // namespace conclave::tools

@@ -95,10 +95,12 @@ int ReportExisting(AdminSession& session, const Globals& globals, const std::str
 }
 
 void WarnOfNewTopic(const v1::CreateTopicResult& topic, const v1::NewTopic& wanted,
-                    const CreateArguments& arguments) {
-  const auto policy = wanted.configs().find("cleanup.policy");
-  PrintSettingWarnings(topic.name(), arguments.configs,
-                       policy == wanted.configs().end() ? "delete" : policy->second);
+                    const v1::CreateTopicsResponse& response, const CreateArguments& arguments) {
+  std::string policy = "delete";
+  for (const auto* configs : {&response.topic_defaults(), &wanted.configs()}) {
+    if (configs->contains("cleanup.policy")) policy = configs->at("cleanup.policy");
+  }
+  PrintSettingWarnings(topic.name(), arguments.configs, policy);
 }
 
 int Create(const Globals& globals, const CreateArguments& arguments) {
@@ -123,7 +125,7 @@ int Create(const Globals& globals, const CreateArguments& arguments) {
         exit_code = Report(StatusFromError(topic.error()));
         continue;
       }
-      if (!arguments.replication_factor_given &&
+      if (!arguments.replication_factor_given && response->default_replication_factor() == 0 &&
           topic.replication_factor() < kDefaultReplicationFactor) {
         std::cerr
             << "conclave: topic " << topic.name() << " has " << topic.replication_factor()
@@ -132,7 +134,7 @@ int Create(const Globals& globals, const CreateArguments& arguments) {
                "When more brokers are active, use 'conclave topic reassign "
             << topic.name() << " --replicas " << kDefaultReplicationFactor << "'" << std::endl;
       }
-      WarnOfNewTopic(topic, wanted, arguments);
+      WarnOfNewTopic(topic, wanted, *response, arguments);
       created.push_back(topic.name());
       topics.Add({{"name", topic.name()},
                   {"topic_id", IdText(topic.topic_id())},
@@ -188,12 +190,13 @@ void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<CreateArguments>();
   Command* create = topic->AddCommand("create", "Create topics");
   create->AddOption("name", arguments->names, "Names of the topics")->Required()->Check(Utf8Text());
-  Option* partitions = create->AddOption("--partitions", arguments->partitions,
-                                         "Number of partitions per topic (default: 1)");
-  Option* replicas =
-      create->AddOption("--replication-factor,--replicas", arguments->replication_factor,
-                        "Number of replicas per partition (default: 3, or the number of registered "
-                        "brokers if that is smaller)");
+  Option* partitions = create->AddOption(
+      "--partitions", arguments->partitions,
+      "Number of partitions per topic (default: the cluster's num.partitions, or 1)");
+  Option* replicas = create->AddOption(
+      "--replication-factor,--replicas", arguments->replication_factor,
+      "Number of replicas per partition (default: the cluster's default.replication.factor; "
+      "otherwise 3, or the number of registered brokers if that is smaller)");
   create
       ->AddOption("--config", arguments->configs,
                   "Topic setting, as key=value (repeatable). Durations and sizes may have a unit, "

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
+#include "common/data/config/topic_defaults.h"
 #include "common/data/config/units.h"
 #include "tools/cli/base/cli.h"
 
@@ -23,6 +24,13 @@ std::pair<std::string, std::string> SplitSetting(const std::string& text) {
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
+// The checks for a topic setting also apply to its default.
+std::pair<std::string, std::string> SplitAsTopicSetting(const std::string& text) {
+  auto [key, value] = SplitSetting(text);
+  const std::string topic_key = TopicKeyOf(key);
+  return {topic_key.empty() ? key : topic_key, value};
+}
+
 bool IsRetentionLimit(const std::string& key) {
   return key == "retention.ms" || key == "retention.bytes";
 }
@@ -36,7 +44,7 @@ bool IsCompactionSetting(const std::string& key) {
 
 ValueCheck PlausibleSetting() {
   return {[](const std::string& text) -> std::string {
-    const auto [key, value] = SplitSetting(text);
+    const auto [key, value] = SplitAsTopicSetting(text);
     int64_t number = 0;
     if (!absl::SimpleAtoi(value, &number) || number < 0 || number >= kLeastPlainNumber) return "";
     const bool is_lag = key == "delete.retention.ms" || key == "min.compaction.lag.ms";
@@ -53,7 +61,7 @@ std::vector<std::string> SettingWarnings(const std::vector<std::string>& given,
                                          const std::string& policy) {
   std::vector<std::string> warnings;
   for (const std::string& text : given) {
-    const auto [key, value] = SplitSetting(text);
+    const auto [key, value] = SplitAsTopicSetting(text);
     int64_t number = 0;
     if ((policy == "compact" && IsRetentionLimit(key) && value != "-1") ||
         (policy == "delete" && IsCompactionSetting(key))) {
@@ -99,9 +107,13 @@ const char* OriginName(v1::ConfigOrigin origin) {
     case v1::CONFIG_ORIGIN_TOPIC:
       return "topic";
     case v1::CONFIG_ORIGIN_BROKER_FILE:
-      return "broker-file";
+      return "file";
     case v1::CONFIG_ORIGIN_BROKER_DYNAMIC:
       return "broker";
+    case v1::CONFIG_ORIGIN_CLUSTER:
+      return "cluster";
+    case v1::CONFIG_ORIGIN_GROUP:
+      return "group";
     default:
       return "unknown";
   }

@@ -116,6 +116,9 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"GetBalance", From(kRead, &AdminClient::GetBalance)},
       {"AlterBalance", From(kChange, &AdminClient::AlterBalance)},
 
+      {"DescribeSettings", From(kRead, &AdminClient::DescribeSettings)},
+      {"AlterBrokerConfigs", From(kChange, &AdminClient::AlterBrokerConfigs)},
+
       {"GetTopicUsage", From(kRead, &GetTopicUsage)},
       {"DescribeTopics", From(kRead, &AdminClient::DescribeTopics)},
       {"CreateTopics", From(kChange, &AdminClient::CreateTopics)},

@@ -8,6 +8,7 @@ import { GroupsView } from "../groups/groups_view";
 import { Overview } from "../overview/overview";
 import { Empty, Notice } from "../parts/basics";
 import { Link, useUrl } from "../parts/router";
+import { SettingsView } from "../settings/settings_view";
 import { TopicView } from "../topics/topic_view";
 import { TopicsView } from "../topics/topics_view";
 
@@ -17,6 +18,7 @@ const LISTS = new Map([
   ["groups", GroupsView],
   ["transactions", TransactionsView],
   ["balancer", BalancerView],
+  ["settings", SettingsView],
   ["users", UsersView],
   ["acls", AclsView],
 ]);

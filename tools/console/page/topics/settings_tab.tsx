@@ -39,7 +39,7 @@ export function SettingsTab({ topic }: { topic: TopicSettings }) {
         own.includes(setting) ? (
           <Badge tone="accent">Changed from {settingText(setting.key, setting.defaultValue)}</Badge>
         ) : (
-          <span className="muted">Default</span>
+          <span className="muted">{setting.origin === "CONFIG_ORIGIN_CLUSTER" ? "Default of the cluster" : "Default"}</span>
         ),
     },
     {

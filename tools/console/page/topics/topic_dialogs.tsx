@@ -28,13 +28,13 @@ export function pairsOf(text: string): [string, string][] {
 
 export function CreateTopicDialog({ close }: Close) {
   const [name, setName] = useState("");
-  const [partitions, setPartitions] = useState("1");
+  const [partitions, setPartitions] = useState("");
   const [replicas, setReplicas] = useState("");
   const [settings, setSettings] = useState("");
   async function submit() {
     const topic = {
       name,
-      partitions: Number(partitions),
+      partitions: partitions ? Number(partitions) : undefined,
       replicationFactor: replicas ? Number(replicas) : undefined,
       configs: Object.fromEntries(pairsOf(settings)),
     };
@@ -53,10 +53,10 @@ export function CreateTopicDialog({ close }: Close) {
         <input className="form-control" required {...bind(name, setName)} />
       </Field>
       <div className="fields">
-        <Field label="Partitions" hint="You can add more later.">
-          <input type="number" min={1} className="form-control" required {...bind(partitions, setPartitions)} />
+        <Field label="Partitions" hint="Default: num.partitions, or 1. You can add more later.">
+          <input type="number" min={1} className="form-control" {...bind(partitions, setPartitions)} />
         </Field>
-        <Field label="Replicas" hint="Default: 3, if there are enough brokers.">
+        <Field label="Replicas" hint="Default: default.replication.factor, or up to 3.">
           <input type="number" min={1} className="form-control" {...bind(replicas, setReplicas)} />
         </Field>
       </div>

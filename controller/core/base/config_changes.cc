@@ -1,0 +1,55 @@
+#include "controller/core/base/config_changes.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+
+namespace conclave::controller {
+
+absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, FeatureLevel level,
+                                           const ConfigMap& stored,
+                                           const v1::AlterConfigsRequest& request) {
+  ConfigMap after = request.resets_others() ? ConfigMap() : stored;
+  // The map of the request has no fixed order, but the first error must always be the same.
+  for (const auto& [key, value] : ConfigMap(request.set().begin(), request.set().end())) {
+    ASSIGN_OR_RETURN(after[key], schema.Check(key, value));
+    if (const FeatureLevel needed = schema.Find(key)->level; needed > level) {
+      return MakeError(v1::UNSUPPORTED_VERSION,
+                       absl::StrCat("setting ", key, " while the cluster runs needs feature level ",
+                                    needed, ", but the cluster has level ", level,
+                                    ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+    }
+  }
+  for (const std::string& key : request.unset()) {
+    if (schema.Find(key) == nullptr) return schema.UnknownKey(key);
+    if (request.set().contains(key)) {
+      return MakeError(v1::INVALID_CONFIG,
+                       absl::StrCat(key, " cannot be set and unset in the same request"));
+    }
+    after.erase(key);
+  }
+  return after;
+}
+
+std::vector<v1::MetadataRecord> ConfigRecords(v1::ConfigResource resource, const std::string& name,
+                                              const ConfigMap& before, const ConfigMap& after) {
+  std::vector<v1::MetadataRecord> records;
+  const auto add = [&](const std::string& key) {
+    v1::ConfigRecord* record = records.emplace_back().mutable_config();
+    record->set_resource(resource);
+    record->set_resource_name(name);
+    record->set_key(key);
+    return record;
+  };
+  for (const auto& [key, value] : before) {
+    if (!after.contains(key)) add(key);
+  }
+  for (const auto& [key, value] : after) {
+    if (!before.contains(key) || before.at(key) != value) add(key)->set_value(value);
+  }
+  return records;
+}
+
+}  // namespace conclave::controller

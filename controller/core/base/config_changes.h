@@ -1,0 +1,27 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_BASE_CONFIG_CHANGES_H_
+#define CONCLAVE_CONTROLLER_CORE_BASE_CONFIG_CHANGES_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/data/config/setting.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/admin.pb.h"
+
+namespace conclave::controller {
+
+// Returns the stored settings of a resource after the request, with values in their canonical form.
+// Returns INVALID_CONFIG for a key or a value that `schema` does not accept, and
+// UNSUPPORTED_VERSION for a setting that needs a higher feature level than `level`.
+absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, FeatureLevel level,
+                                           const ConfigMap& stored,
+                                           const v1::AlterConfigsRequest& request);
+
+// Returns the records that change the stored settings of a resource from `before` to `after`.
+std::vector<v1::MetadataRecord> ConfigRecords(v1::ConfigResource resource, const std::string& name,
+                                              const ConfigMap& before, const ConfigMap& after);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_BASE_CONFIG_CHANGES_H_

@@ -1,0 +1,136 @@
+#include "controller/settings/cluster_changes.h"
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/config/cluster_settings.h"
+#include "common/data/config/retention_changes.h"
+#include "common/data/config/topic_defaults.h"
+#include "common/data/config/units.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/topic_name.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/config_changes.h"
+#include "controller/core/topics/topic_changes.h"
+
+namespace conclave::controller {
+namespace {
+
+absl::Status CheckScope(const std::string& key, bool is_for_cluster) {
+  const SettingScope scope = ClusterSettings().Find(key)->scope;
+  const char* why = nullptr;
+  if (is_for_cluster && scope == SettingScope::kOneBroker) {
+    why = " can be set only for one broker. Add --broker ID";
+  } else if (!is_for_cluster && scope == SettingScope::kTopicDefault) {
+    why =
+        " cannot be set for one broker, because all replicas of a partition need the same "
+        "settings. Set it for the cluster: leave out --broker, or give kafka-configs.sh the option "
+        "--entity-default";
+  } else if (!is_for_cluster && scope == SettingScope::kControllers) {
+    why = " is a setting of the controllers. Set it for the cluster: leave out --broker";
+  }
+  return why == nullptr ? absl::OkStatus() : MakeError(v1::INVALID_CONFIG, key + why);
+}
+
+// Kafka's reassignment tool also removes settings of brokers that are gone, so that is no error.
+absl::Status CheckTarget(const MetadataImage& image, const v1::AlterConfigsRequest& request) {
+  const std::string& name = request.name();
+  for (const auto& [key, value] : ConfigMap(request.set().begin(), request.set().end()))
+    RETURN_IF_ERROR(CheckScope(key, name.empty()));
+  int32_t id = 0;
+  if (name.empty() || request.set().empty() ||
+      (absl::SimpleAtoi(name, &id) && absl::StrCat(id) == name &&
+       image.FindBroker(BrokerId(id)) != nullptr))
+    return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   "no broker with this id is registered; 'conclave broker list' shows the ids");
+}
+
+void PlanForDefaults(const MetadataImage& image, const ConfigMap& defaults, LeadershipPlan& plan,
+                     v1::AlterConfigsResponse& response) {
+  if (defaults == TopicDefaultsOf(image.ClusterConfigs())) return;
+  // Most topics have the same settings, and a comparison takes long.
+  std::map<ConfigMap, std::string> effects;
+  std::map<std::string, const std::string*> deletions;
+  for (const auto& [id, topic] : image.topics()) {
+    if (IsInternalTopicName(topic->name)) continue;
+    const ConfigMap after = WithDefaults(topic->own_configs, defaults);
+    if (after == topic->configs) continue;
+    PlanForSettings(*topic, after, plan);
+    const auto [effect, is_new] = effects.try_emplace(topic->own_configs);
+    if (is_new) effect->second = DescribeAddedDeletion(topic->configs, after);
+    if (!effect->second.empty()) deletions[topic->name] = &effect->second;
+  }
+  for (const auto& [name, effect] : deletions) {
+    v1::AddedDeletion& deletion = *response.add_deletions();
+    deletion.set_topic(name);
+    deletion.set_effect(*effect);
+  }
+}
+
+// The controller does not know the files of the brokers. It assumes that they have the default.
+void AddDeletedOffsets(const MetadataImage& image, const ConfigMap& before, const ConfigMap& after,
+                       v1::AlterConfigsResponse& response) {
+  const Duration retention = WithLiveSettings(BrokerConfig(), after).offsets_retention;
+  if (image.FindTopic(kConsumerOffsetsTopic) == nullptr ||
+      retention >= WithLiveSettings(BrokerConfig(), before).offsets_retention)
+    return;
+  v1::AddedDeletion& deletion = *response.add_deletions();
+  deletion.set_topic(kConsumerOffsetsTopic);
+  deletion.set_effect(
+      absl::StrCat("The brokers would delete committed offsets that no group has used for ",
+                   DurationWithUnit(retention.milliseconds()), " (offsets.retention.minutes)"));
+}
+
+absl::Status CheckNoDeletions(const v1::AlterConfigsResponse& response) {
+  const int count = response.deletions_size();
+  if (count == 0) return absl::OkStatus();
+  return WithCause(
+      MakeError(v1::POLICY_VIOLATION,
+                absl::StrCat("this change can delete records of ", count,
+                             count == 1 ? " topic" : " topics",
+                             ". Nothing was changed. If you want this, repeat the command with "
+                             "--allow-deletion, or the request with allow_deletion")),
+      v1::Error::DELETION_NOT_ALLOWED);
+}
+
+}  // namespace
+
+absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::AlterConfigsRequest& request, Now now) {
+  const std::string& name = request.name();
+  const auto found = image.broker_configs().find(name);
+  const ConfigMap before = found == image.broker_configs().end() ? ConfigMap() : found->second;
+  ASSIGN_OR_RETURN(const ConfigMap after,
+                   ApplyAlterations(ClusterSettings(), image.feature_level(), before, request));
+  RETURN_IF_ERROR(CheckTarget(image, request));
+
+  Change<v1::AlterConfigsResponse> change;
+  LeadershipPlan plan(image, reports);
+  if (name.empty()) PlanForDefaults(image, TopicDefaultsOf(after), plan, change.response);
+  const ConfigMap inherited = name.empty() ? ConfigMap() : image.ClusterConfigs();
+  AddDeletedOffsets(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
+                    change.response);
+  if (!request.allow_deletion()) RETURN_IF_ERROR(CheckNoDeletions(change.response));
+  auto records = ConfigRecords(v1::CONFIG_RESOURCE_BROKER, name, before, after);
+  if (request.validate_only() || records.empty()) return change;
+
+  // The records for partitions may fill many batches, and the later ones may be lost. A new minimum
+  // must never apply while old ELRs exist, so all settings follow in the last batch.
+  BatchBuilder builder(now.wall);
+  plan.AddRecords(builder);
+  builder.Add(std::move(records.front()));
+  change.batches = builder.Take();
+  for (size_t i = 1; i < records.size(); ++i)
+    *change.batches.back().add_records() = std::move(records[i]);
+  return change;
+}
+
+}  // namespace conclave::controller

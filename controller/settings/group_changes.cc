@@ -1,0 +1,53 @@
+#include "controller/settings/group_changes.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/group_config.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/config_changes.h"
+
+namespace conclave::controller {
+
+absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
+    const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now) {
+  const std::string& group = request.name();
+  if (group.empty() || group.size() > kMaxNameBytesWithSettings) {
+    return MakeError(v1::INVALID_GROUP_ID,
+                     absl::StrCat("only a group whose name has 1 to ", kMaxNameBytesWithSettings,
+                                  " bytes can have settings"));
+  }
+  const ConfigMap& before = image.ConfigsOfGroup(group);
+  ASSIGN_OR_RETURN(const ConfigMap after,
+                   ApplyAlterations(GroupSettings(), image.feature_level(), before, request));
+  if (before.empty() && !after.empty() && image.group_configs().size() >= kMaxGroupsWithSettings) {
+    return MakeError(v1::POLICY_VIOLATION,
+                     absl::StrCat(kMaxGroupsWithSettings,
+                                  " groups have settings already, which is the limit. Unset those "
+                                  "of groups that you do not need any more"));
+  }
+  BatchBuilder builder(now.wall);
+  for (auto& record : ConfigRecords(v1::CONFIG_RESOURCE_GROUP, group, before, after))
+    builder.Add(std::move(record));
+  return Change<v1::AlterConfigsResponse>{request.validate_only() ? Batches() : builder.Take(), {}};
+}
+
+v1::DescribeGroupConfigsResponse DescribeGroupConfigs(
+    const MetadataImage& image, const v1::DescribeGroupConfigsRequest& request) {
+  v1::DescribeGroupConfigsResponse response;
+  const ConfigMap& stored = image.ConfigsOfGroup(request.group());
+  for (const SettingDefinition& definition : GroupSettings().definitions()) {
+    const bool is_set = stored.contains(definition.key);
+    v1::ConfigEntry& entry = *response.add_configs();
+    entry.set_key(definition.key);
+    entry.set_value(is_set ? stored.at(definition.key) : *definition.default_value);
+    entry.set_origin(is_set ? v1::CONFIG_ORIGIN_GROUP : v1::CONFIG_ORIGIN_DEFAULT);
+    entry.set_default_value(*definition.default_value);
+    entry.set_documentation(definition.documentation);
+  }
+  return response;
+}
+
+}  // namespace conclave::controller

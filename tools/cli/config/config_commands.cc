@@ -1,0 +1,203 @@
+#include <algorithm>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/cluster_settings.h"
+#include "common/data/config/group_config.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
+#include "tools/cli/config/commands.h"
+#include "tools/cli/config/deletion_text.h"
+#include "tools/cli/config/setting_report.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/cli/topic/topic_settings.h"
+
+namespace conclave::tools {
+namespace {
+
+using client::AdminClient;
+
+struct ConfigArguments {
+  // -1: the cluster, or the group.
+  int32_t broker = -1;
+  std::string group;
+  // The keys to show or to unset, and the settings to set as key=value.
+  std::vector<std::string> keys;
+  std::vector<std::string> values;
+  bool only_changed = false;
+  bool allow_deletion = false;
+  bool validate_only = false;
+};
+
+absl::StatusOr<SettingReport> Describe(AdminSession& session, const ConfigArguments& arguments) {
+  if (!arguments.group.empty()) {
+    v1::DescribeGroupConfigsRequest request;
+    request.set_group(arguments.group);
+    ASSIGN_OR_RETURN(const auto response,
+                     session.Call(&AdminClient::DescribeGroupConfigs, request));
+    return SettingReport(response);
+  }
+  ASSIGN_OR_RETURN(const auto response, session.Call(&AdminClient::DescribeSettings, {}));
+  SettingReport report(response);
+  if (arguments.broker >= 0 && !report.KeepBroker(arguments.broker)) {
+    return MakeError(v1::BROKER_ID_NOT_REGISTERED,
+                     absl::StrCat("broker ", arguments.broker,
+                                  " is not registered; 'conclave broker list' shows the ids"));
+  }
+  if (!response.silent_nodes().empty()) {
+    std::cerr << "conclave: the settings in the files of these nodes are missing, because they "
+                 "have not answered: "
+              << Printable(absl::StrJoin(response.silent_nodes(), ", ")) << std::endl;
+  }
+  return report;
+}
+
+void Print(const Globals& globals, const SettingReport& report) {
+  globals.json() ? PrintJson(report.ToJson())
+                 : PrintTable(SettingReport::Headings(), report.Rows());
+}
+
+int List(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
+  auto report = Describe(session, arguments);
+  if (!report.ok()) return Report(report.status());
+  if (arguments.only_changed) report->KeepChanged();
+  Print(globals, *report);
+  return kDone;
+}
+
+int Get(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
+  auto report = Describe(session, arguments);
+  if (!report.ok()) return Report(report.status());
+  report->KeepKeys(arguments.keys);
+  const SettingsSchema& schema = arguments.group.empty() ? ClusterSettings() : GroupSettings();
+  for (const std::string& key : arguments.keys) {
+    if (std::ranges::count(report->settings(), key, &v1::SettingDescription::key) > 0) continue;
+    const SettingDefinition* definition = schema.Find(key);
+    if (definition == nullptr) return Report(schema.UnknownKey(key));
+    return Report(MakeError(v1::INVALID_CONFIG,
+                            absl::StrCat(key, " has no value here. ", definition->documentation)));
+  }
+  Print(globals, *report);
+  if (!globals.json()) std::cout << report->Explanations() << std::flush;
+  return kDone;
+}
+
+v1::AlterConfigsRequest RequestOf(const Globals& globals, const ConfigArguments& arguments) {
+  v1::AlterConfigsRequest request;
+  request.set_resource(arguments.group.empty() ? v1::CONFIG_RESOURCE_BROKER
+                                               : v1::CONFIG_RESOURCE_GROUP);
+  request.set_name(arguments.broker >= 0 ? absl::StrCat(arguments.broker) : arguments.group);
+  request.set_validate_only(arguments.validate_only);
+  request.set_allow_deletion(arguments.allow_deletion);
+  request.set_timeout_ms(globals.timeout_seconds * 1000);
+  for (const std::string& key : arguments.keys) request.add_unset(key);
+  AddSettings(arguments.values, *request.mutable_set());
+  return request;
+}
+
+// The error of the controller names no topics, so this asks for them.
+int ReportRefusal(AdminSession& session, v1::AlterConfigsRequest request,
+                  const absl::Status& error) {
+  if (CauseOf(error) != v1::Error::DELETION_NOT_ALLOWED) return Report(error);
+  request.set_validate_only(true);
+  request.set_allow_deletion(true);
+  const auto listed = session.Call(&AdminClient::AlterBrokerConfigs, std::move(request));
+  if (listed.ok()) std::cerr << DeletionText(*listed);
+  return Report(error);
+}
+
+int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
+  const v1::AlterConfigsRequest request = RequestOf(globals, arguments);
+  const auto altered = session.Call(
+      arguments.group.empty() ? &AdminClient::AlterBrokerConfigs : &AdminClient::AlterGroupConfigs,
+      request);
+  if (!altered.ok()) return ReportRefusal(session, request, altered.status());
+  std::cerr << DeletionText(*altered);
+  for (const std::string& warning : SettingWarnings(arguments.values, ""))
+    std::cerr << "conclave: " << warning << std::endl;
+  std::vector<std::string> keys = arguments.keys;
+  for (const auto& [key, value] : request.set()) {
+    keys.push_back(key);
+    const SettingDefinition* definition = ClusterSettings().Find(key);
+    if (definition != nullptr && !definition->has_effect)
+      std::cerr << "conclave: " << key << ": " << definition->documentation << std::endl;
+  }
+  if (arguments.validate_only)
+    std::cerr << "conclave: the change is valid, and was not made. The present values are:"
+              << std::endl;
+  auto report = Describe(session, arguments);
+  if (!report.ok()) {
+    std::cerr << "conclave: the request has succeeded, but the values cannot be shown: "
+              << Printable(std::string(report.status().message())) << std::endl;
+    return kDone;
+  }
+  report->KeepKeys(keys);
+  Print(globals, *report);
+  return kDone;
+}
+
+}  // namespace
+
+void AddConfigCommands(Command& app, const Globals& globals, Run& run) {
+  Command* group = app.AddGroup(
+      "config", "Show and change the settings of the cluster, and its defaults for topics");
+  const auto arguments = std::make_shared<ConfigArguments>();
+  const auto add = [&](const char* name, const char* help,
+                       int (*action)(AdminSession&, const Globals&, const ConfigArguments&)) {
+    Command* command = group->AddCommand(name, help);
+    Option* broker = command
+                         ->AddOption("--broker", arguments->broker,
+                                     "Id of one broker, instead of the whole cluster")
+                         ->Check(Range(0, INT32_MAX));
+    command
+        ->AddOption("--group", arguments->group, "Name of a consumer group, instead of the cluster")
+        ->Check(GroupName())
+        ->Suggest(Suggestion::kGroups)
+        ->Excludes(broker);
+    command->OnParsed([&globals, &run, arguments, action] {
+      run = [&globals, arguments, action] {
+        return WithSession(
+            globals, [&](AdminSession& session) { return action(session, globals, *arguments); });
+      };
+    });
+    return command;
+  };
+  add("list", "List all settings, with the origin of each value", List)
+      ->AddFlag("--changed", arguments->only_changed, "List only the values that somebody has set");
+  add("get", "Show some settings, and explain them", Get)
+      ->AddOption("key", arguments->keys, "Names of the settings")
+      ->Required()
+      ->Check(Utf8Text());
+
+  Command* set = add("set", "Change settings while the cluster runs", Alter);
+  set->AddOption("setting", arguments->values,
+                 "Settings as key=value. Durations and sizes may have a unit, such as 30d or 1GiB")
+      ->Required()
+      ->Check(KeyValue())
+      ->Check(PlausibleSetting());
+  set->Footer(
+      "A value for one broker has priority over the value for the cluster, and that has priority\n"
+      "over the file of a node. A default for topics also changes the existing topics that have\n"
+      "no value of their own, except the internal ones.\n"
+      "Examples:\n"
+      "  conclave config set log.retention.ms=30d message.max.bytes=8MiB\n"
+      "  conclave config set --broker 2 log.level=debug");
+  Command* unset = add(
+      "unset", "Remove settings, so that the file of a node or the default applies again", Alter);
+  unset->AddOption("key", arguments->keys, "Names of the settings")->Required()->Check(Utf8Text());
+  for (Command* command : {set, unset}) {
+    command->AddFlag("--allow-deletion", arguments->allow_deletion,
+                     "Allow a change that can delete records, such as a shorter retention");
+    command->AddFlag("--validate-only", arguments->validate_only,
+                     "Check the request without changing anything");
+  }
+}
+
+}  // namespace conclave::tools
