@@ -28,6 +28,12 @@ bool RecordFilter::HasText(const RecordView& record) const {
 bool RecordFilter::Matches(const RecordView& record) const {
   if (key_ && record.key != *key_) return false;
   if (!text_.empty() && !HasText(record)) return false;
+  return MatchesHeaders(record) && std::ranges::all_of(fields_, [&](const FieldFilter& field) {
+           return record.value && field.Matches(*record.value);
+         });
+}
+
+bool RecordFilter::MatchesHeaders(const RecordView& record) const {
   return std::all_of(headers_.begin(), headers_.end(), [&](const Header& required) {
     return std::any_of(record.headers.begin(), record.headers.end(), [&](const HeaderView& header) {
       return header.key == required.name && (!required.value || header.value == *required.value);

@@ -8,10 +8,12 @@
 #include <vector>
 
 #include "common/data/record/record_view.h"
+#include "tools/inspect/field_filter.h"
 
 namespace conclave::tools {
 
-// Selects records by their key, their headers and their text. By default all records match.
+// Selects records by their key, their headers, their text and their fields. By default all records
+// match.
 class RecordFilter {
  public:
   // Selects only records with exactly this key.
@@ -24,8 +26,13 @@ class RecordFilter {
   // and lower case of ASCII letters count as equal.
   void RequireText(std::string_view text);
 
+  // Selects only records whose value is JSON with this field. FieldFilter explains the condition.
+  void RequireField(const std::string& condition) { fields_.emplace_back(condition); }
+
   // Returns true if the record matches all requirements.
   bool Matches(const RecordView& record) const;
+  // Checks only the requirements of RequireHeader(), for which a record need not be decoded.
+  bool MatchesHeaders(const RecordView& record) const;
 
  private:
   struct Header {
@@ -37,6 +44,7 @@ class RecordFilter {
 
   std::optional<std::string> key_;
   std::vector<Header> headers_;
+  std::vector<FieldFilter> fields_;
   // In lower case.
   std::string text_;
 };
