@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_TOOLS_SCHEMAS_DECODED_RECORD_H_
+#define CONCLAVE_TOOLS_SCHEMAS_DECODED_RECORD_H_
+
+#include <optional>
+#include <string>
+
+#include "absl/status/status.h"
+#include "common/data/record/record_view.h"
+#include "tools/inspect/record_filter.h"
+
+namespace conclave::tools::schemas {
+
+// The result for a key or a value that has a schema id.
+struct DecodedPart {
+  std::string schema_id;
+  // Why the bytes could not be decoded. The other members are set only if it is OK.
+  absl::Status status = {};
+  // AVRO, PROTOBUF or JSON.
+  std::string format = {};
+  // Valid JSON in one line.
+  std::string json = {};
+};
+
+// Returns true if an error concerns only one record or one schema. Other errors, such as a registry
+// that does not answer, say nothing about the record.
+bool IsFaultOfRecord(const absl::Status& error);
+
+struct DecodedRecord {
+  // Nullopt if the part has no schema id.
+  std::optional<DecodedPart> key;
+  std::optional<DecodedPart> value;
+
+  // Returns the record with JSON in the place of each decoded part. The result refers to this
+  // object.
+  RecordView AppliedTo(const RecordView& record) const;
+  // Applies the filter to that JSON. A key that is a JSON string also matches without its quotes.
+  bool Matches(const RecordFilter& filter, const RecordView& record) const;
+};
+
+}  // namespace conclave::tools::schemas
+
+#endif  // CONCLAVE_TOOLS_SCHEMAS_DECODED_RECORD_H_
