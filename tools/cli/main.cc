@@ -20,6 +20,7 @@
 #include "tools/cli/node/commands.h"
 #include "tools/cli/produce/commands.h"
 #include "tools/cli/quorum/commands.h"
+#include "tools/cli/schemas/commands.h"
 #include "tools/cli/security/commands.h"
 #include "tools/cli/storage/commands.h"
 #include "tools/cli/topic/commands.h"
@@ -86,6 +87,7 @@ int main(int argc, char** argv) {
   AddDumpCommands(root, globals, run);
   AddBenchCommands(root, globals, run);
   AddCompletionCommand(root, globals, run);
+  AddDecoderCommand(root, run);
 
   if (const auto ended = line.Parse(argc, argv)) return FinishOutput(*ended);
   globals.timeout_given = timeout->count() > 0;

@@ -9,6 +9,7 @@
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/base/warnings.h"
 #include "tools/cli/console/commands.h"
+#include "tools/cli/schemas/registry_options.h"
 #include "tools/cli/session/cluster_access.h"
 #include "tools/console/server/console_server.h"
 
@@ -18,6 +19,7 @@ namespace {
 
 struct ConsoleArguments {
   std::string listen = "127.0.0.1:7500";
+  RegistryOptions registry;
   console::ConsoleOptions options;
 };
 
@@ -34,7 +36,12 @@ std::string ToCanonicalHost(std::string& text) {
   return "";
 }
 
-int ServeConsole(const Globals& globals, console::ConsoleOptions options) {
+int ServeConsole(const Globals& globals, const ConsoleArguments& arguments) {
+  console::ConsoleOptions options = arguments.options;
+  auto decoder = NewRecordDecoder(arguments.registry);
+  if (!decoder.ok()) return Report(decoder.status());
+  options.decoder = *std::move(decoder);
+  options.schema_registry = arguments.registry.url;
   auto cluster = FindClusterWithoutLogin(globals);
   if (!cluster.ok()) return ReportNoCluster(cluster.status());
   options.cluster = *std::move(cluster);
@@ -81,6 +88,7 @@ void AddConsoleCommand(Command& root, const Globals& globals, Run& run) {
       ->ValueName("NAME")
       ->OneValuePerUse()
       ->Transform(ToCanonicalHost);
+  AddRegistryOptions(*command, arguments->registry);
   command->Footer(
       "If the cluster has TLS, each user logs in with their own password or token, and has their "
       "own permissions. The console uses only the addresses and ca.file of the credentials file, "
@@ -90,7 +98,7 @@ void AddConsoleCommand(Command& root, const Globals& globals, Run& run) {
       "console --client-config console.toml --listen 0.0.0.0:7500 --tls-dir console-tls");
   command->OnParsed([&globals, &run, arguments] {
     arguments->options.listen = *ParseEndpoint(arguments->listen);
-    run = [&globals, arguments] { return ServeConsole(globals, arguments->options); };
+    run = [&globals, arguments] { return ServeConsole(globals, *arguments); };
   });
 }
 

@@ -2,6 +2,7 @@
 #define CONCLAVE_TOOLS_CLI_CONSUME_CONSUME_ARGUMENTS_H_
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "tools/cli/consume/topic_pattern.h"
 #include "tools/cli/records/record_template.h"
 #include "tools/inspect/record_filter.h"
+#include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools {
 
@@ -42,6 +44,8 @@ struct ConsumeArguments {
   std::string rack;
 
   RecordFilter filter;
+  // Nullptr without a schema registry.
+  std::shared_ptr<schemas::RecordDecoder> decoder;
   // Nullopt for JSON.
   std::optional<RecordTemplate> text;
 

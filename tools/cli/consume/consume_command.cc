@@ -13,6 +13,7 @@
 #include "tools/cli/consume/consume_group.h"
 #include "tools/cli/consume/consume_partitions.h"
 #include "tools/cli/consume/rack_check.h"
+#include "tools/cli/schemas/registry_options.h"
 
 namespace conclave::tools {
 namespace {
@@ -25,6 +26,8 @@ struct Given {
   std::optional<std::string> key;
   std::string contains;
   std::vector<std::string> headers;
+  std::vector<std::string> fields;
+  RegistryOptions registry;
   std::string format = "lines";
   std::optional<std::string> text;
 };
@@ -91,6 +94,7 @@ void Complete(Given& given) {
   if (given.key) arguments.filter.RequireKey(*given.key);
   arguments.filter.RequireText(given.contains);
   for (const std::string& header : given.headers) arguments.filter.RequireHeader(header);
+  for (const std::string& field : given.fields) arguments.filter.RequireField(field);
   arguments.text = TemplateOf(given);
 }
 
@@ -136,7 +140,7 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
   Option* tail = consume
                      .AddOption("--tail", arguments.tail,
                                 "Print the last N records of each partition and exit. --key, "
-                                "--header and --contains select from these records")
+                                "--header, --field and --contains select from these records")
                      ->Check(WholeNumber(0))
                      ->ValueName("N");
   beginning->Excludes(offset)->Excludes(since)->Excludes(tail);
@@ -181,6 +185,14 @@ void AddFilterOptions(Command& consume, Given& given) {
                  "must match)")
       ->OneValuePerUse()
       ->ValueName("NAME[=VALUE]");
+  consume
+      .AddOption("--field", given.fields,
+                 "Print only records whose value is JSON with this field, such as "
+                 "customer.city=Paris. In an array, one element must match. Records with schemas "
+                 "need --schema-registry (repeatable; all must match)")
+      ->OneValuePerUse()
+      ->Check(NotEmpty())
+      ->ValueName("PATH[=VALUE]");
 }
 
 void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
@@ -191,7 +203,8 @@ void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
                      "Read as a member of this consumer group, from the group's committed "
                      "offsets. The offsets of printed records are committed every 5 seconds and "
                      "at the end, so a command that was killed may print some records again. "
-                     "Records that --key, --header or --contains leave out are committed, too. In "
+                     "Records that --key, --header, --field or --contains leave out are committed, "
+                     "too. In "
                      "a partition "
                      "without a committed offset, reading starts at the end, or with "
                      "--from-beginning at the earliest record")
@@ -272,11 +285,15 @@ void AddConsumeCommand(Command& app, const Globals& globals, Run& run) {
   AddFilterOptions(*consume, *given);
   AddGroupOptions(*consume, given->arguments, range);
   Option* format = AddFormatOptions(*consume, *given);
+  AddRegistryOptions(*consume, given->registry);
   consume->OnParsed([&globals, &run, given, format] {
     if (format->count() == 0 && globals.json()) given->format = "json";
     Complete(*given);
     run = [&globals, given] {
-      const ConsumeArguments& arguments = given->arguments;
+      ConsumeArguments& arguments = given->arguments;
+      auto decoder = NewRecordDecoder(given->registry);
+      if (!decoder.ok()) return Report(decoder.status());
+      arguments.decoder = *std::move(decoder);
       if (!arguments.rack.empty()) WarnIfRackIsUnknown(globals, arguments.rack);
       return arguments.group.empty() ? ConsumePartitions(globals, arguments)
                                      : ConsumeAsMember(globals, arguments);

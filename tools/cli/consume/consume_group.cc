@@ -66,7 +66,7 @@ class MemberCommand {
         topics_(std::move(topics)),
         stop_(stop),
         events_(events),
-        output_(arguments.text),
+        output_(arguments.text, arguments.filter, arguments.decoder.get()),
         left_(arguments.count.value_or(INT64_MAX)) {
     // With --exit-at-end the group reads only what exists now.
     if (arguments.pattern && !arguments.exit_at_end) {
@@ -150,9 +150,7 @@ class MemberCommand {
       }
       for (const client::PartitionRecords& part : *records) {
         for (const RecordView& record : part.records) {
-          if (!arguments_.filter.Matches(record)) continue;
-          output_.Write(part.partition, record);
-          --left_;
+          if (output_.WriteIfMatching(part.partition, record)) --left_;
         }
       }
       output_.Flush();

@@ -59,7 +59,7 @@ class ConsumeRun {
         consumer_(consumer),
         arguments_(arguments),
         partitions_(std::move(partitions)),
-        output_(arguments.text),
+        output_(arguments.text, arguments.filter, arguments.decoder.get()),
         left_(arguments.count.value_or(INT64_MAX)) {
     for (const client::TopicPartition& partition : partitions_) ++topics_[partition.topic];
     // With --exit-at-end the command reads only what exists now.
@@ -189,9 +189,7 @@ class ConsumeRun {
       for (const RecordView& record : part.records) {
         if (left_ <= 0) return;
         if (end != ends_.end() && record.offset >= end->second) break;
-        if (!arguments_.filter.Matches(record)) continue;
-        output_.Write(part.partition, record);
-        --left_;
+        if (output_.WriteIfMatching(part.partition, record)) --left_;
       }
     }
   }

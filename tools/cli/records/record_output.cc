@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <iostream>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -20,8 +21,12 @@
 
 namespace conclave::tools {
 
-RecordOutput::RecordOutput(std::optional<RecordTemplate> text)
-    : template_(std::move(text)), is_terminal_(isatty(STDOUT_FILENO) == 1) {
+RecordOutput::RecordOutput(std::optional<RecordTemplate> text, RecordFilter filter,
+                           schemas::RecordDecoder* decoder)
+    : template_(std::move(text)),
+      filter_(std::move(filter)),
+      decoder_(decoder),
+      is_terminal_(isatty(STDOUT_FILENO) == 1) {
   std::signal(SIGPIPE, SIG_IGN);
   std::setvbuf(stdout, nullptr, _IOFBF, size_t{1} << 16);
   progress_.emplace(STDOUT_FILENO, [this] {
@@ -29,12 +34,52 @@ RecordOutput::RecordOutput(std::optional<RecordTemplate> text)
   });
 }
 
-void RecordOutput::Write(const client::TopicPartition& partition, const RecordView& record) {
+bool RecordOutput::WriteIfMatching(const client::TopicPartition& partition,
+                                   const RecordView& record) {
+  if (decoder_ == nullptr || partition.topic == kConsumerOffsetsTopic) {
+    if (!filter_.Matches(record)) return false;
+    Write(partition, record, {});
+    return true;
+  }
+  if (!decoder_error_.ok() || !filter_.MatchesHeaders(record)) return false;
+  const schemas::DecodedRecord decoded = decoder_->Decode(record);
+  ReportIfUndecoded(partition, record.offset, "key", decoded.key);
+  ReportIfUndecoded(partition, record.offset, "value", decoded.value);
+  if (!decoder_error_.ok() || !decoded.Matches(filter_, record)) return false;
+  Write(partition, decoded.AppliedTo(record), decoded);
+  return true;
+}
+
+void RecordOutput::ReportIfUndecoded(const client::TopicPartition& partition, Offset offset,
+                                     const char* name,
+                                     const std::optional<schemas::DecodedPart>& part) {
+  constexpr int64_t kMaxWarnings = 10;
+  if (!part || part->status.ok()) return;
+  if (!schemas::IsFaultOfRecord(part->status)) {
+    Flush();
+    decoder_error_ = part->status;
+    failed_ = has_failed_write_ = true;
+    return;
+  }
+  if (++undecoded_parts_ > kMaxWarnings) return;
+  EndProgress();
+  std::cerr << Printable(absl::StrCat("warning: the ", name, " at offset ", offset.value(), " of ",
+                                      partition.topic, "-", partition.partition.value(),
+                                      " is not decoded: ", part->status.message()))
+            << "\n";
+  if (undecoded_parts_ == kMaxWarnings) {
+    std::cerr << "warning: further records that are not decoded get no warning; --format json "
+                 "shows the error of each\n";
+  }
+}
+
+void RecordOutput::Write(const client::TopicPartition& partition, const RecordView& record,
+                         const schemas::DecodedRecord& decoded) {
   ++records_;
   if (!template_) {
     Put(PrintableJson(partition.topic == kConsumerOffsetsTopic
                           ? GroupRecordToJson(partition, record)
-                          : RecordToJson(partition, record)));
+                          : RecordToJson(partition, record, decoded)));
     Put("\n");
     return;
   }
@@ -61,6 +106,7 @@ bool RecordOutput::HasLostRecords() const {
 }
 
 int RecordOutput::ExitCode() const {
+  if (!decoder_error_.ok()) return Report(decoder_error_);
   if (error_ == EPIPE) return kDone;
   return Report(MakeError(v1::INVALID_REQUEST,
                           absl::StrCat("cannot write to stdout: ", std::strerror(error_))));

@@ -7,10 +7,14 @@
 #include <string>
 #include <string_view>
 
+#include "absl/status/status.h"
 #include "client/base/topic_partition.h"
+#include "common/base/types/ids.h"
 #include "common/data/record/record_view.h"
 #include "tools/cli/records/record_template.h"
 #include "tools/cli/session/progress.h"
+#include "tools/inspect/record_filter.h"
+#include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools {
 
@@ -19,10 +23,15 @@ namespace conclave::tools {
 class RecordOutput {
  public:
   // Prints the text of the template for each record. Without a template, prints one JSON object per
-  // line, and decodes records of __consumer_offsets.
-  explicit RecordOutput(std::optional<RecordTemplate> text);
+  // line, and decodes records of __consumer_offsets. `decoder` is nullptr without a schema
+  // registry; otherwise it must outlive this object.
+  RecordOutput(std::optional<RecordTemplate> text, RecordFilter filter,
+               schemas::RecordDecoder* decoder);
 
-  void Write(const client::TopicPartition& partition, const RecordView& record);
+  // Prints the record and returns true if it matches the filter. A record that does not fit its
+  // schema keeps its bytes, and causes a warning. If the registry cannot be used, the output fails
+  // like after a write error, so that a group does not commit the record.
+  bool WriteIfMatching(const client::TopicPartition& partition, const RecordView& record);
   // Flushes the output. Afterwards failed() returns true if something could not be written, or if
   // the reader has closed the output.
   void Flush();
@@ -31,20 +40,28 @@ class RecordOutput {
   bool HasLostRecords() const;
   // Removes the progress line. Call it before anything is printed on stderr.
   void EndProgress() { progress_.reset(); }
-  // Reports the write error and returns the exit code for it.
+  // Reports why the output has failed, and returns the exit code for it.
   int ExitCode() const;
 
  private:
+  void Write(const client::TopicPartition& partition, const RecordView& record,
+             const schemas::DecodedRecord& decoded);
+  void ReportIfUndecoded(const client::TopicPartition& partition, Offset offset, const char* name,
+                         const std::optional<schemas::DecodedPart>& part);
   void Put(std::string_view bytes);
   void Fail();
 
   const std::optional<RecordTemplate> template_;
+  const RecordFilter filter_;
+  schemas::RecordDecoder* const decoder_;
   const bool is_terminal_;
   // The text of the current record. It is a member so that its memory is used again.
   std::string text_;
   bool failed_ = false;
   bool has_failed_write_ = false;
   int error_ = 0;
+  absl::Status decoder_error_;
+  int64_t undecoded_parts_ = 0;
   // Written by the command's thread and read by the thread of the progress line.
   std::atomic<uint64_t> records_{0};
   std::atomic<uint64_t> bytes_{0};

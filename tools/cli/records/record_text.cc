@@ -28,6 +28,20 @@ Document BytesToJson(const std::optional<std::string_view>& bytes) {
   return Document{{"base64", absl::Base64Escape(absl::string_view(bytes->data(), bytes->size()))}};
 }
 
+// Returns the members for the key or the value, each after a comma.
+std::string PartToJson(const char* name, const std::optional<std::string_view>& bytes,
+                       const std::optional<schemas::DecodedPart>& part) {
+  const std::string start = absl::StrCat(",\"", name);
+  if (part && part->status.ok())
+    return absl::StrCat(start, "\":", part->json, start, "_schema_id\":\"", part->schema_id, "\"");
+  std::string members = absl::StrCat(start, "\":", BytesToJson(bytes).dump());
+  if (part) {
+    absl::StrAppend(&members, start,
+                    "_error\":", Document(ToValidUtf8(std::string(part->status.message()))).dump());
+  }
+  return members;
+}
+
 absl::StatusOr<std::optional<std::string>> BytesFromJson(const std::string& name,
                                                          const Document& json) {
   if (json.is_null()) return std::optional<std::string>();
@@ -215,19 +229,18 @@ absl::StatusOr<client::ProducerRecord> RecordFromJson(const std::string& line) {
   return record;
 }
 
-std::string RecordToJson(const client::TopicPartition& partition, const RecordView& record) {
+std::string RecordToJson(const client::TopicPartition& partition, const RecordView& record,
+                         const schemas::DecodedRecord& decoded) {
   Document headers = Document::array();
   for (const HeaderView& header : record.headers) {
     headers.push_back({{"key", BytesToJson(header.key)}, {"value", BytesToJson(header.value)}});
   }
-  const Document json = {{"topic", partition.topic},
-                         {"partition", partition.partition.value()},
-                         {"offset", record.offset.value()},
-                         {"timestamp", record.timestamp_ms},
-                         {"key", BytesToJson(record.key)},
-                         {"value", BytesToJson(record.value)},
-                         {"headers", headers}};
-  return json.dump();
+  // Decoded JSON is copied as text, because a parser would round its large numbers.
+  return absl::StrCat(
+      "{\"topic\":", Document(partition.topic).dump(),
+      ",\"partition\":", partition.partition.value(), ",\"offset\":", record.offset.value(),
+      ",\"timestamp\":", record.timestamp_ms, PartToJson("key", record.key, decoded.key),
+      PartToJson("value", record.value, decoded.value), ",\"headers\":", headers.dump(), "}");
 }
 
 }  // namespace conclave::tools

@@ -10,6 +10,7 @@
 #include "client/base/topic_partition.h"
 #include "client/producer/producer_record.h"
 #include "common/data/record/record_view.h"
+#include "tools/schemas/decoded_record.h"
 
 // Conversion of records from and to text, for `produce` and `consume`.
 namespace conclave::tools {
@@ -34,8 +35,10 @@ absl::StatusOr<client::ProducerRecord> RecordFromJson(const std::string& line);
 
 // Returns a JSON object without a newline, with the members topic, partition, offset, timestamp,
 // key, value and headers. Bytes that are not UTF-8 become {"base64": "…"}. An absent key or value
-// is null.
-std::string RecordToJson(const client::TopicPartition& partition, const RecordView& record);
+// is null. A decoded key or value is its JSON, and has the further member key_schema_id or
+// value_schema_id. If it could not be decoded, key_error or value_error says why.
+std::string RecordToJson(const client::TopicPartition& partition, const RecordView& record,
+                         const schemas::DecodedRecord& decoded = {});
 
 }  // namespace conclave::tools
 

@@ -25,7 +25,7 @@ enum Effect { kRead, kChange };
 template <class Request, class Function>
 ApiMethod WithJson(Effect effect, Function function) {
   return {effect == kChange,
-          [function](ClusterConnection& cluster,
+          [function](ClusterConnection& cluster, schemas::RecordDecoder*,
                      const std::string& json) -> absl::StatusOr<std::string> {
             Request request;
             RETURN_IF_ERROR(ParseJson(json, request));
@@ -47,6 +47,15 @@ ApiMethod From(Effect effect, void (AdminClient::*method)(Request, AdminClient::
     return cluster.Await<Response>(
         [&](auto done) { ((*admin).*method)(request, std::move(done)); });
   });
+}
+
+absl::StatusOr<std::string> ReadRecordsAsJson(ClusterConnection& cluster,
+                                              schemas::RecordDecoder* decoder,
+                                              const std::string& json) {
+  v1::console::ReadRecordsRequest request;
+  RETURN_IF_ERROR(ParseJson(json, request));
+  ASSIGN_OR_RETURN(const auto response, ReadRecords(cluster, decoder, request));
+  return ToJson(response);
 }
 
 GroupAdmin::Options OptionsFor(Effect effect) {
@@ -124,7 +133,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"DeleteTopics", From(kChange, &AdminClient::DeleteTopics)},
 
       {"ListOffsets", From(kRead, &ListOffsets)},
-      {"ReadRecords", From(kRead, &ReadRecords)},
+      {"ReadRecords", {false, &ReadRecordsAsJson}},
       {"SendRecord", From(kChange, &SendRecord)},
 
       {"ListGroups", From(kRead, &ListGroupSummaries)},

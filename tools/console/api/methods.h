@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools::console {
 
@@ -16,8 +17,10 @@ struct ApiMethod {
   // True if the method changes the cluster, so that --read-only forbids it.
   bool is_change = false;
   // Takes the request and returns the response, both in JSON. It waits for the cluster, which alone
-  // decides about the user's permissions.
-  std::function<absl::StatusOr<std::string>(ClusterConnection&, const std::string&)> call;
+  // decides about the user's permissions. The decoder is nullptr without a schema registry.
+  std::function<absl::StatusOr<std::string>(ClusterConnection&, schemas::RecordDecoder*,
+                                            const std::string&)>
+      call;
 };
 
 // Returns all methods by their names.

@@ -16,9 +16,33 @@ namespace {
 
 // A window must not grow without a limit in a part of the log that compaction has emptied.
 constexpr int64_t kMaxWindow = int64_t{1} << 40;
+// The decoder needs less than a second for this number of ordinary records.
+constexpr int64_t kDecodedRecordsOfStep = 10'000;
 
-v1::console::FoundRecord Shorten(const RecordView& view, size_t limit) {
+// Returns true if it has shortened the JSON.
+bool CopyDecoded(const schemas::DecodedPart& part, size_t limit, v1::console::DecodedPart& copy) {
+  copy.set_schema_id(part.schema_id);
+  copy.set_problem(std::string(part.status.message()));
+  copy.set_format(part.format);
+  copy.set_json(part.json.substr(0, limit));
+  return part.json.size() > limit;
+}
+
+// Returns the error because of which a filter may have missed the record, or OK. A binary key can
+// look as if it had a schema id, so its own faults do not count.
+absl::Status SearchProblem(const schemas::DecodedRecord& decoded) {
+  if (decoded.value && !decoded.value->status.ok()) return decoded.value->status;
+  if (decoded.key && !schemas::IsFaultOfRecord(decoded.key->status)) return decoded.key->status;
+  return absl::OkStatus();
+}
+
+v1::console::FoundRecord Shorten(const RecordView& view, const schemas::DecodedRecord& decoded,
+                                 size_t limit) {
   v1::console::FoundRecord found;
+  if (decoded.key && CopyDecoded(*decoded.key, limit, *found.mutable_decoded_key()))
+    found.set_is_shortened(true);
+  if (decoded.value && CopyDecoded(*decoded.value, limit, *found.mutable_decoded_value()))
+    found.set_is_shortened(true);
   const auto cut = [&](std::string_view bytes, size_t size) {
     if (bytes.size() > size) found.set_is_shortened(true);
     return std::string(bytes.substr(0, size));
@@ -56,13 +80,18 @@ struct RangeScanner::Pass {
   // The matches in the order of their offsets. A backward step keeps only the last ones.
   std::deque<v1::console::FoundRecord> matches = {};
   bool is_full = false;
+  bool has_schemas = false;
+  bool is_out_of_time = false;
   std::optional<int64_t> first_timestamp = {};
   std::optional<int64_t> last_timestamp = {};
 };
 
-RangeScanner::RangeScanner(const v1::console::ReadRecordsRequest& request) : request_(request) {
+RangeScanner::RangeScanner(const v1::console::ReadRecordsRequest& request,
+                           schemas::RecordDecoder* decoder, const Clock& clock)
+    : request_(request), decoder_(decoder), clock_(clock) {
   if (!request.key().empty()) filter_.RequireKey(request.key());
   if (!request.header().empty()) filter_.RequireHeader(request.header());
+  if (!request.field().empty()) filter_.RequireField(request.field());
   filter_.RequireText(request.contains());
 }
 
@@ -84,9 +113,13 @@ v1::console::RangeResult RangeScanner::Scan(const v1::console::OffsetRange& rang
     *pass.result.mutable_error() = ErrorFromStatus(run.status());
     return pass.result;
   }
-  // The first batch may begin before the window. Its records are needed next anyway.
+  // The first batch may begin before the window. Its records are needed next anyway. But a step
+  // that decodes them must be able to shrink to one record.
+  const int64_t earliest = decoder_ == nullptr || !request_.backward()
+                               ? range.begin()
+                               : std::max(range.begin(), pass.next - (range.end() - pass.next - 1));
   if (!run->empty())
-    pass.next = std::clamp(run->front().header.base_offset.value(), range.begin(), pass.next);
+    pass.next = std::clamp(run->front().header.base_offset.value(), earliest, pass.next);
   const int64_t fetched_from = pass.next;
   bool has_scanned_all = true;
   for (const PlacedBatch& placed : *run) {
@@ -101,9 +134,10 @@ v1::console::RangeResult RangeScanner::Scan(const v1::console::OffsetRange& rang
     const auto size = static_cast<size_t>(placed.header.size_bytes());
     if (!placed.header.is_control()) ScanBatch(batches.Sub(placed.position, size), pass);
     pass.scanned_bytes += size;
+    if (pass.is_out_of_time) break;
     if (request_.backward() || !pass.is_full) pass.next = placed.header.next_offset().value();
   }
-  if (has_scanned_all && (request_.backward() || !pass.is_full))
+  if (has_scanned_all && !pass.is_out_of_time && (request_.backward() || !pass.is_full))
     pass.next = std::max(pass.next, next_offset);
   if (request_.backward()) {
     FinishBackward(fetched_from, pass);
@@ -123,7 +157,10 @@ void RangeScanner::ScanBatch(const Buffer& batch, Pass& pass) {
   for (; has_record.ok() && *has_record; has_record = reader->Next(record)) {
     const int64_t offset = record.offset.value();
     if (offset >= pass.result.rest().end() || (pass.is_full && !request_.backward())) return;
-    if (offset >= pass.next) AddRecord(record, pass);
+    if (offset < pass.next) continue;
+    pass.is_out_of_time = !HasTimeForRecord();
+    if (pass.is_out_of_time) return;
+    AddRecord(record, pass);
   }
   if (!has_record.ok()) {
     pass.result.set_unreadable(absl::StrCat(
@@ -132,20 +169,34 @@ void RangeScanner::ScanBatch(const Buffer& batch, Pass& pass) {
   }
 }
 
-void RangeScanner::AddRecord(const RecordView& record, Pass& pass) const {
+bool RangeScanner::HasTimeForRecord() {
+  if (decoder_ == nullptr) return true;
+  const MonotonicTime now = clock_.Now();
+  if (!decoding_deadline_) decoding_deadline_ = now + kDecodingTimeOfStep;
+  return now < *decoding_deadline_;
+}
+
+void RangeScanner::AddRecord(const RecordView& record, Pass& pass) {
   pass.next = record.offset.value() + 1;
   pass.last_timestamp = record.timestamp_ms;
   if (!pass.first_timestamp) pass.first_timestamp = record.timestamp_ms;
-  if (!filter_.Matches(record)) return;
+  if (!filter_.MatchesHeaders(record)) return;
+  const auto decoded = decoder_ != nullptr ? decoder_->Decode(record) : schemas::DecodedRecord();
+  if (decoded.key || decoded.value) pass.has_schemas = true;
+  if (!decoded.Matches(filter_, record)) {
+    if (const absl::Status problem = SearchProblem(decoded); !problem.ok()) {
+      pass.result.set_unreadable(absl::StrCat(
+          "The console could not search offset ", record.offset.value(), " of partition ",
+          pass.result.rest().partition(), ": ", problem.message(), "."));
+    }
+    return;
+  }
   if (pass.is_full) pass.matches.pop_front();
-  pass.matches.push_back(Shorten(record, static_cast<size_t>(request_.max_field_bytes())));
+  pass.matches.push_back(Shorten(record, decoded, static_cast<size_t>(request_.max_field_bytes())));
   pass.is_full = std::ssize(pass.matches) >= request_.max_records();
 }
 
-void RangeScanner::FinishBackward(int64_t fetched_from, Pass& pass) const {
-  v1::console::OffsetRange& rest = *pass.result.mutable_rest();
-  const int64_t scanned = std::min(pass.next, rest.end()) - fetched_from;
-  if (scanned <= 0) return;
+int64_t RangeScanner::NextWindow(int64_t fetched_from, int64_t scanned, const Pass& pass) const {
   // The next window should fill most of a fetch, if its records are like these.
   const auto offsets = static_cast<double>(pass.next - fetched_from);
   const double fitting = pass.scanned_bytes == 0 ? 4.0 * static_cast<double>(scanned)
@@ -153,6 +204,16 @@ void RangeScanner::FinishBackward(int64_t fetched_from, Pass& pass) const {
                                                        static_cast<double>(pass.scanned_bytes);
   const auto window =
       static_cast<int64_t>(std::clamp(fitting, 1.0, static_cast<double>(kMaxWindow)));
+  if (!pass.has_schemas) return window;
+  // It should also fit into the time for decoding.
+  return std::min({window, 4 * scanned, kDecodedRecordsOfStep / request_.ranges_size()});
+}
+
+void RangeScanner::FinishBackward(int64_t fetched_from, Pass& pass) const {
+  v1::console::OffsetRange& rest = *pass.result.mutable_rest();
+  const int64_t scanned = std::min(pass.next, rest.end()) - fetched_from;
+  if (scanned <= 0) return;
+  const int64_t window = NextWindow(fetched_from, scanned, pass);
   if (pass.next < rest.end()) {
     // One large batch says little about the others, so the window shrinks by a limited factor.
     const int64_t missed = rest.end() - FetchOffset(rest);

@@ -3,10 +3,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "common/base/buffer/buffer.h"
+#include "common/base/clock/clock.h"
 #include "conclave/console/console.pb.h"
 #include "tools/inspect/record_filter.h"
+#include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools::console {
 
@@ -15,14 +18,21 @@ namespace conclave::tools::console {
 // A broker can only read forward. A backward step therefore fetches a window at the end of the
 // range. If the fetch does not reach that end, the step finds nothing and makes the window smaller.
 //
-// It does no I/O. The request must be valid and must outlive it. Not thread-safe.
+// Only its decoder does I/O. The request must be valid, and all arguments must outlive it. Not
+// thread-safe.
 class RangeScanner {
  public:
   // The limit for the decompressed size of one batch. A step also opens no further batch once it
   // has decompressed this much.
   static constexpr size_t kMaxUnpackedBytesOfStep = size_t{64} << 20;
 
-  explicit RangeScanner(const v1::console::ReadRecordsRequest& request);
+  // A step begins no further record this long after its first one, so that slow records or a slow
+  // registry do not block the searches of other users.
+  static constexpr Duration kDecodingTimeOfStep = Duration::Seconds(2);
+
+  // `decoder` is nullptr without a schema registry.
+  RangeScanner(const v1::console::ReadRecordsRequest& request, schemas::RecordDecoder* decoder,
+               const Clock& clock);
 
   // The offset and the number of bytes to fetch for a range.
   int64_t FetchOffset(const v1::console::OffsetRange& range) const;
@@ -36,11 +46,16 @@ class RangeScanner {
   struct Pass;
 
   void ScanBatch(const Buffer& batch, Pass& pass);
-  void AddRecord(const RecordView& record, Pass& pass) const;
+  bool HasTimeForRecord();
+  void AddRecord(const RecordView& record, Pass& pass);
+  int64_t NextWindow(int64_t fetched_from, int64_t scanned, const Pass& pass) const;
   void FinishBackward(int64_t fetched_from, Pass& pass) const;
 
   const v1::console::ReadRecordsRequest& request_;
+  schemas::RecordDecoder* const decoder_;
+  const Clock& clock_;
   RecordFilter filter_;
+  std::optional<MonotonicTime> decoding_deadline_;
   size_t unpacked_bytes_ = 0;
 };
 

@@ -6,9 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "common/base/clock/system_clock.h"
 #include "common/base/random/random.h"
 #include "common/data/record/batch_builder.h"
 #include "common/data/record/batch_header.h"
+#include "conclave/console/decoder.pb.h"
 
 namespace conclave::tools::console {
 
@@ -35,8 +37,10 @@ class Log {
     batches_.emplace_back(end_, batch);
   }
 
-  v1::console::RangeResult Step(const v1::console::ReadRecordsRequest& request) const {
-    RangeScanner scanner(request);
+  v1::console::RangeResult Step(const v1::console::ReadRecordsRequest& request,
+                                schemas::RecordDecoder* decoder = nullptr,
+                                const Clock& clock = SystemClock()) const {
+    RangeScanner scanner(request, decoder, clock);
     int64_t next = scanner.FetchOffset(request.ranges(0));
     Buffer fetched;
     for (const auto& [end, batch] : batches_) {
@@ -74,6 +78,59 @@ Offsets OffsetsOf(const v1::console::RangeResult& result) {
   Offsets offsets;
   for (const auto& found : result.records()) offsets.push_back(found.record().offset());
   return offsets;
+}
+
+// Takes three seconds for each record, and returns its data as the JSON.
+struct SlowDecoding : SystemClock {
+  MonotonicTime Now() const override { return now; }
+
+  MonotonicTime now;
+  schemas::RecordDecoder decoder{nullptr,
+                                 [this](const v1::decoder::Request& request) {
+                                   now = now + Duration::Seconds(3);
+                                   v1::decoder::Response response;
+                                   response.set_json(request.decode());
+                                   if (request.decode().empty())
+                                     response.set_problem("it is empty");
+                                   return response;
+                                 },
+                                 *this};
+};
+
+std::string WithSchemaId(const std::string& data) { return std::string("\0\0\0\0\7", 5) + data; }
+
+TEST(RangeScannerTest, SlowRecordsEndAStepAndTheSearchStillFindsAll) {
+  Log log;
+  const std::string yes = WithSchemaId(R"({"a":1})");
+  const std::string no = WithSchemaId(R"({"a":2})");
+  log.Add({yes, no, yes, no, no, yes});
+  log.Add({no, yes}, 3);
+  for (const bool backward : {false, true}) {
+    SlowDecoding slow;
+    auto request = Search(0, log.end(), backward, 10);
+    request.set_field("a=1");
+    Offsets found;
+    for (int step = 0; request.ranges(0).begin() < request.ranges(0).end(); ++step) {
+      ASSERT_LT(step, 100);
+      const MonotonicTime start = slow.now;
+      const auto result = log.Step(request, &slow.decoder, slow);
+      EXPECT_LE(slow.now - start, Duration::Seconds(3));
+      for (const int64_t offset : OffsetsOf(result)) found.push_back(offset);
+      *request.mutable_ranges(0) = result.rest();
+    }
+    EXPECT_EQ(found, backward ? Offsets({10, 5, 2, 0}) : Offsets({0, 2, 5, 10}));
+  }
+}
+
+TEST(RangeScannerTest, ASearchReportsARecordThatItCannotDecode) {
+  Log log;
+  log.Add({WithSchemaId("")});
+  SlowDecoding slow;
+  auto request = Search(0, 1, false, 10);
+  EXPECT_NE(log.Step(request, &slow.decoder, slow).records(0).decoded_value().problem(), "");
+  request.set_field("a=1");
+  EXPECT_NE(log.Step(request, &slow.decoder, slow).unreadable().find("it is empty"),
+            std::string::npos);
 }
 
 TEST(RangeScannerTest, AFullStepStopsAtItsLastRecord) {
@@ -136,7 +193,8 @@ TEST(RangeScannerTest, ShortensALargeValue) {
 TEST(RangeScannerTest, NoBytesOrDamagedBytesLeaveTheRangeUnchanged) {
   for (const bool backward : {false, true}) {
     const auto request = Search(5, 90, backward, 10);
-    RangeScanner scanner(request);
+    const SystemClock clock{};
+    RangeScanner scanner(request, nullptr, clock);
     const auto empty =
         scanner.Scan(request.ranges(0), Buffer(), scanner.FetchOffset(request.ranges(0)));
     const auto damaged = scanner.Scan(request.ranges(0), Buffer(std::string(200, 'x')), 90);

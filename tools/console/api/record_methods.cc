@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "client/producer/producer.h"
+#include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/mutex.h"
@@ -77,13 +78,15 @@ client::ProducerRecord RecordToSend(const v1::console::SendRecordRequest& reques
 }  // namespace
 
 absl::StatusOr<v1::console::ReadRecordsResponse> ReadRecords(
-    ClusterConnection& cluster, const v1::console::ReadRecordsRequest& request) {
+    ClusterConnection& cluster, schemas::RecordDecoder* decoder,
+    const v1::console::ReadRecordsRequest& request) {
   RETURN_IF_ERROR(CheckLimits(request));
   ASSIGN_OR_RETURN(const auto metadata, cluster.MetadataOf({request.topic()}));
-  RangeScanner scanner(request);
+  const SystemClock clock{};
+  RangeScanner scanner(request, decoder, clock);
   auto fetched = CallLeaders(cluster, *metadata, fetch_methods::kFetch, FetchFor(request, scanner));
 
-  // All searches together use one core, and the memory for one decompressed batch.
+  // All searches together use one core, one decoder, and the memory for one decompressed batch.
   static Mutex scanning;
   const MutexLock lock(scanning);
   v1::console::ReadRecordsResponse response;

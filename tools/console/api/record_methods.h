@@ -4,13 +4,15 @@
 #include "absl/status/statusor.h"
 #include "conclave/console/console.pb.h"
 #include "tools/console/api/cluster_connection.h"
+#include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools::console {
 
 // Takes one step of a search; see console.proto. Returns INVALID_REQUEST if the request exceeds a
-// limit.
+// limit. `decoder` may be nullptr. Concurrent calls may share it, because they take turns.
 absl::StatusOr<v1::console::ReadRecordsResponse> ReadRecords(
-    ClusterConnection& cluster, const v1::console::ReadRecordsRequest& request);
+    ClusterConnection& cluster, schemas::RecordDecoder* decoder,
+    const v1::console::ReadRecordsRequest& request);
 
 // Returns after all in-sync replicas have stored the record. An error says whether the record may
 // be stored nevertheless.

@@ -238,7 +238,7 @@ HttpResponse ConsoleServer::AnswerCall(const HttpRequest& request, const Session
                                    "use the conclave command for changes"));
   }
   const MonotonicTime start = clock_.Now();
-  auto response = method->second.call(*session.cluster, request.body);
+  auto response = method->second.call(*session.cluster, options_.decoder.get(), request.body);
   metrics_.CountCall(method->first, clock_.Now() - start, response.status());
   return response.ok() ? JsonResponse(*std::move(response)) : ErrorResponse(response.status());
 }
@@ -252,6 +252,7 @@ std::string ConsoleServer::StateJson(const Session* session, bool with_proof) co
     state.set_user(session->user);
     if (with_proof) state.set_proof(session->proof);
     state.set_version(ThisRelease().version);
+    state.set_schema_registry(options_.schema_registry);
     state.set_bootstrap(absl::StrJoin(options_.cluster.bootstrap, ","));
   }
   return ToJson(state);

@@ -17,6 +17,7 @@
 #include "tools/console/server/request_check.h"
 #include "tools/console/server/request_threads.h"
 #include "tools/console/server/session_table.h"
+#include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools::console {
 
@@ -29,6 +30,9 @@ struct ConsoleOptions {
   bool is_read_only = false;
   // The addresses of the cluster, and its authority. If it uses TLS, each user must log in.
   client::ClientConfig cluster = {};
+  // The URL of the schema registry, and the decoder that uses it. Without one, both are empty.
+  std::string schema_registry = {};
+  std::shared_ptr<schemas::RecordDecoder> decoder = {};
 };
 
 // Serves the page of the web console and its API. It has no permissions of its own: it calls the
