@@ -18,7 +18,7 @@ MARKUP = "<img src=x onerror=window.hacked=1></script><script>window.hacked=1</s
 VIEWS = {"overview": "/", "topics": "/topics", "records": "/topics/orders", "partitions": "/topics/orders/partitions",
          "settings": "/topics/orders/settings", "readers": "/topics/orders/groups", "groups": "/groups",
          "group": "/groups/archive", "transactions": "/transactions", "balancer": "/balancer", "users": "/users",
-         "acls": "/acls"}
+         "acls": "/acls", "broker": "/brokers/1"}
 
 
 def real_log_lines(cluster):
@@ -138,6 +138,14 @@ class ViewsTest(BrowserTest):
         self.page.expect("Start offset")
 
     # --- Records
+
+    def test_a_broker_has_a_page_with_its_replicas(self):
+        self.visit("/")
+        self.page.click("Broker 2")
+        self.page.expect("Data directories", "Settings of this broker")
+        self.page.expect_row("orders", "Leader")
+        self.visit("/brokers/99")
+        self.page.expect("This broker does not exist")
 
     def test_records_come_newest_first_across_partitions(self):
         self.visit("/topics/orders")

@@ -83,31 +83,40 @@ function acknowledgementTimes(pairs: [Description, Description][]) {
   return { mean: sum(counts) > 0 ? (seconds * 1000) / sum(counts) : undefined, slow: quantile(0.99, bounds, counts) };
 }
 
+/** Adds the present traffic of all brokers, or of one, to the history. */
+async function readTraffic(previous?: TrafficHistory, onlyBroker?: number): Promise<TrafficHistory> {
+  const all = await call<{ brokers: BrokerState[] }>("GetBrokerStates");
+  const states = all.brokers.filter(({ brokerId }) => onlyBroker === undefined || brokerId === onlyBroker);
+  const at = Date.now();
+  if (!previous) return { at, brokers: states };
+  const pairs = states.flatMap(({ brokerId, description }): [Description, Description][] => {
+    const before = previous.brokers.find((broker) => broker.brokerId === brokerId)?.description;
+    return before && description ? [[before, description]] : [];
+  });
+  const extend = (counter: "receivedBytes" | "receivedRecords" | "sentBytes") => {
+    const rates = pairs.map(([before, after]) =>
+      rate(before.traffic[0][counter], after.traffic[0][counter], at - previous.at),
+    );
+    return withPoint(previous[counter], at, rates.some((each) => each !== undefined) ? sum(rates) : null);
+  };
+  const times = acknowledgementTimes(pairs);
+  return {
+    at,
+    brokers: states,
+    receivedBytes: extend("receivedBytes"),
+    receivedRecords: extend("receivedRecords"),
+    sentBytes: extend("sentBytes"),
+    meanAcknowledgement: withPoint(previous.meanAcknowledgement, at, times.mean),
+    slowAcknowledgement: withPoint(previous.slowAcknowledgement, at, times.slow),
+  };
+}
+
 export const traffic = new Source<TrafficHistory>(
-  async (previous) => {
-    const answer = await call<{ brokers: BrokerState[] }>("GetBrokerStates");
-    const at = Date.now();
-    if (!previous) return { at, brokers: answer.brokers };
-    const pairs = answer.brokers.flatMap(({ brokerId, description }): [Description, Description][] => {
-      const before = previous.brokers.find((broker) => broker.brokerId === brokerId)?.description;
-      return before && description ? [[before, description]] : [];
-    });
-    const extend = (counter: "receivedBytes" | "receivedRecords" | "sentBytes") => {
-      const rates = pairs.map(([before, after]) =>
-        rate(before.traffic[0][counter], after.traffic[0][counter], at - previous.at),
-      );
-      return withPoint(previous[counter], at, rates.some((each) => each !== undefined) ? sum(rates) : null);
-    };
-    const times = acknowledgementTimes(pairs);
-    return {
-      at,
-      brokers: answer.brokers,
-      receivedBytes: extend("receivedBytes"),
-      receivedRecords: extend("receivedRecords"),
-      sentBytes: extend("sentBytes"),
-      meanAcknowledgement: withPoint(previous.meanAcknowledgement, at, times.mean),
-      slowAcknowledgement: withPoint(previous.slowAcknowledgement, at, times.slow),
-    };
-  },
+  (previous) => readTraffic(previous),
   () => 2000,
 );
+export const brokerTraffic = (id: number) =>
+  new Source<TrafficHistory>(
+    (previous) => readTraffic(previous, id),
+    () => 2000,
+  );

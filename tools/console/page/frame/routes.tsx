@@ -5,6 +5,7 @@ import { TransactionsView } from "../administration/transactions_view";
 import { UsersView } from "../administration/users_view";
 import { GroupView } from "../groups/group_view";
 import { GroupsView } from "../groups/groups_view";
+import { BrokerView } from "../overview/broker_view";
 import { Overview } from "../overview/overview";
 import { Empty, Notice } from "../parts/basics";
 import { Link, useUrl } from "../parts/router";
@@ -32,6 +33,7 @@ function decoded(part: string) {
 function viewFor(url: URL) {
   const [section, name = "", tab = ""] = url.pathname.split("/").slice(1).map(decoded);
   if (section === "topics" && name) return <TopicView key={name} name={name} tab={tab} />;
+  if (section === "brokers" && /^\d{1,10}$/.test(name)) return <BrokerView key={name} id={Number(name)} />;
   const group = url.searchParams.get("name") ?? name;
   if (section === "groups" && name) return <GroupView key={group} name={group} />;
   const List = LISTS.get(section);

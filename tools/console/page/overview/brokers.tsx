@@ -31,7 +31,7 @@ function Disk({ directory }: { directory: Directory }) {
   );
 }
 
-function BrokerBadge({ broker, isActive, state }: { broker: Broker; isActive: boolean; state?: BrokerState }) {
+export function BrokerBadge({ broker, isActive, state }: { broker: Broker; isActive: boolean; state?: BrokerState }) {
   if (broker.state === "BROKER_LIFECYCLE_STOPPING") return <Badge tone="warning">Stopping</Badge>;
   if (!isActive) return <Badge tone="bad">Down</Badge>;
   if (state?.error) return <Badge tone="bad">No answer</Badge>;
@@ -52,7 +52,9 @@ function BrokerCard(props: {
     <div className={`node ${isActive ? "" : "down"}`} data-broker={broker.brokerId}>
       <header>
         <Icon name="broker" />
-        <h3>Broker {broker.brokerId}</h3>
+        <h3>
+          <Link href={`/brokers/${broker.brokerId}`}>Broker {broker.brokerId}</Link>
+        </h3>
         <BrokerBadge {...props} />
       </header>
       <div className="muted">

@@ -1,7 +1,6 @@
 import { health, placement, quorum, traffic } from "../data/cluster";
 import { allGroups } from "../data/groups";
 import type { Finding, Health, QuorumMember } from "../data/messages";
-import { lastValue } from "../data/series";
 import { useSource } from "../data/source";
 import { isInternal } from "../data/topics";
 import { Badge, Card, ClusterText, Icon, Loaded, Notice } from "../parts/basics";
@@ -9,18 +8,9 @@ import { LiveChart } from "../parts/chart";
 import { Link, topicUrl } from "../parts/router";
 import { View } from "../parts/view";
 import { command } from "../text/command";
-import {
-  byteRate,
-  capitalized,
-  compactNumber,
-  counted,
-  duration,
-  enumWords,
-  number,
-  ranges,
-  sentence,
-} from "../text/format";
+import { capitalized, compactNumber, counted, enumWords, number, ranges, sentence } from "../text/format";
 import { Brokers } from "./brokers";
+import { TrafficCharts } from "./traffic_charts";
 
 const MAX_TOPICS_OF_FINDING = 4;
 
@@ -96,28 +86,9 @@ function Charts() {
   const { data, error } = useSource(traffic);
   const groups = useSource(allGroups).data;
   if (error?.isDenial) return null;
-  const recordRate = lastValue(data?.receivedRecords);
   return (
     <div className={`charts ${error ? "old" : ""}`}>
-      <LiveChart
-        title="Throughput"
-        note={recordRate !== undefined && `${number(recordRate)} records/s`}
-        lines={[
-          { label: "Produced", points: data?.receivedBytes },
-          { label: "Consumed", points: data?.sentBytes },
-        ]}
-        format={byteRate}
-        base={1024}
-      />
-      <LiveChart
-        title="Acknowledgement time"
-        lines={[
-          { label: "Mean", points: data?.meanAcknowledgement },
-          { label: "99th percentile", points: data?.slowAcknowledgement },
-        ]}
-        format={duration}
-        emptyText={data?.meanAcknowledgement && "No producer is sending records."}
-      />
+      <TrafficCharts data={data} />
       <LiveChart
         title="Consumer lag"
         note={groups && <Link href="/groups">{counted(groups.groups.length, "group")}</Link>}
