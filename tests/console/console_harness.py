@@ -74,10 +74,10 @@ class BrowserTest(unittest.TestCase):
     """A subclass calls start() in setUpClass(). A test fails if a script of the page has an error."""
 
     @classmethod
-    def start(cls, cluster, *browser_flags):
+    def start(cls, cluster, *browser_flags, console_options=()):
         cls.cluster = cluster
         cls.addClassCleanup(cluster.close)
-        cls.console = Console(cluster)
+        cls.console = Console(cluster, *console_options)
         cls.addClassCleanup(cls.console.close)
         cls.page = Browser(*browser_flags)
         cls.addClassCleanup(cls.page.close)

@@ -14,6 +14,7 @@ export interface SessionState {
   proof: string;
   version: string;
   bootstrap: string;
+  schemaRegistry: string;
 }
 
 export type Partition = { partition: number; leader: number; replicas: number[]; isr: number[] };
@@ -106,6 +107,7 @@ export interface OffsetResult {
   lastStableOffset?: Int64;
 }
 
+export type DecodedPart = { schemaId: string; problem: string; format: string; json: Base64 };
 export interface FoundRecord {
   record: {
     key?: Base64;
@@ -116,6 +118,8 @@ export interface FoundRecord {
   };
   valueBytes: Int64;
   isShortened: boolean;
+  decodedKey?: DecodedPart;
+  decodedValue?: DecodedPart;
 }
 export type OffsetRange = { partition: number; begin: Int64; end: Int64; window: Int64 };
 export interface RangeResult {

@@ -19,6 +19,7 @@ export type Query = {
   key: string;
   header: string;
   contains: string;
+  field: string;
   uncommitted: string;
 };
 
@@ -34,15 +35,16 @@ export function queryOf(parameters: URLSearchParams): Query {
     key: text("key"),
     header: text("header"),
     contains: text("contains"),
+    field: text("field"),
     uncommitted: text("uncommitted"),
   };
 }
 
-export const hasFilter = (query: Pick<Query, "key" | "header" | "contains">) =>
-  !!(query.key || query.header || query.contains);
+export const hasFilter = (query: Pick<Query, "key" | "header" | "contains" | "field">) =>
+  !!(query.key || query.header || query.contains || query.field);
 
-export function consumeCommand(topic: string, query: Query) {
-  const { partition, key, header, contains } = query;
+export function consumeCommand(topic: string, query: Query, schemaRegistry: string) {
+  const { partition, key, header, contains, field } = query;
   const whole = { "from-beginning": true, "exit-at-end": true };
   const start = {
     // --tail would search only the last records.
@@ -52,5 +54,14 @@ export function consumeCommand(topic: string, query: Query) {
     time: { since: new Date(Number(query.at)).toISOString().replace(".000Z", "Z"), "exit-at-end": true },
     offset: { offset: query.at, "exit-at-end": true },
   }[query.start];
-  return command("consume", [topic], { partition, ...start, key, header, contains, uncommitted: !!query.uncommitted });
+  return command("consume", [topic], {
+    partition,
+    ...start,
+    key,
+    header,
+    contains,
+    field,
+    uncommitted: !!query.uncommitted,
+    "schema-registry": schemaRegistry,
+  });
 }

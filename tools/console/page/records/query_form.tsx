@@ -84,8 +84,10 @@ function QueryOptions({ topic, draft, applyWith, time, offset }: OptionsProps) {
   );
 }
 
+type FormProps = { topic: Topic; query: Query; hasKeys: boolean; apply: (query: Query) => void };
+
 /** A choice from a list applies at once. Typed texts apply with Enter or with the button. */
-export function QueryForm({ topic, query, apply }: { topic: Topic; query: Query; apply: (query: Query) => void }) {
+export function QueryForm({ topic, query, hasKeys, apply }: FormProps) {
   const [draft, setDraft] = useState(query);
   const [time, setTime] = useState("");
   useEffect(() => {
@@ -103,10 +105,23 @@ export function QueryForm({ topic, query, apply }: { topic: Topic; query: Query;
     <form className="query" role="search" onSubmit={submit}>
       <div className="fields">
         <Field label="Key">
-          <input className="form-control" placeholder="Exactly this key" data-search {...text("key")} />
+          <input
+            className="form-control"
+            placeholder="Exactly this key"
+            data-search={hasKeys || undefined}
+            {...text("key")}
+          />
         </Field>
         <Field label="Text">
-          <input className="form-control" placeholder="Part of a key, value or header" {...text("contains")} />
+          <input
+            className="form-control"
+            placeholder="Any part of a record"
+            data-search={!hasKeys || undefined}
+            {...text("contains")}
+          />
+        </Field>
+        <Field label="Field">
+          <input className="form-control" placeholder="customer.city=Paris" {...text("field")} />
         </Field>
         <Field label="Header">
           <input className="form-control" placeholder="name or name=value" {...text("header")} />
@@ -119,7 +134,7 @@ export function QueryForm({ topic, query, apply }: { topic: Topic; query: Query;
           <button
             type="button"
             className="btn btn-plain"
-            onClick={() => applyWith({ key: "", header: "", contains: "" })}
+            onClick={() => applyWith({ key: "", header: "", contains: "", field: "" })}
           >
             Clear
           </button>

@@ -40,13 +40,14 @@ export async function findRanges(topic: string, partitions: number[], query: Que
 /** `signal` returns the signal of the present run, because a search can be stopped and continued. */
 export function newSearch(topic: string, ranges: OffsetRange[], query: Query, signal: () => AbortSignal) {
   const backward = query.start === "newest" || query.start === "live";
-  const { key, header, contains } = query;
+  const { key, header, contains, field } = query;
   const request = {
     topic,
     backward,
     key,
     header,
     contains,
+    field,
     uncommitted: !!query.uncommitted,
     maxFieldBytes: PREVIEW_BYTES,
   };
@@ -86,6 +87,9 @@ export async function readWholeRecord(topic: string, row: Row, signal: AbortSign
   const [{ error, records }] = (await call<ReadResponse>("ReadRecords", request, signal)).ranges;
   if (hasFailed(error)) throw new ApiError(error.code, error.message);
   if (records.length === 0)
-    throw new ApiError("RESOURCE_NOT_FOUND", "the record has been deleted meanwhile, so only its beginning is shown");
+    throw new ApiError(
+      "RESOURCE_NOT_FOUND",
+      "the record has been deleted meanwhile, so the page has only its beginning",
+    );
   return { ...row, ...records[0] };
 }

@@ -1,9 +1,20 @@
-import { useEffect, useMemo, useState } from "react";
+import { useContext, useEffect, useMemo, useState } from "react";
 import { ApiError, toApiError } from "../data/api";
-import { Badge, CopyButton, ErrorNotice, Loading, Notice } from "../parts/basics";
+import type { DecodedPart } from "../data/messages";
+import { Badge, CopyButton, ErrorNotice, Loading, Notice, SessionContext } from "../parts/basics";
 import { Link, topicUrl } from "../parts/router";
-import { asText, fromBase64, hex, hexDump, layOutJson, visible, visibleText } from "../text/bytes";
-import { dateTime, size } from "../text/format";
+import {
+  asInteger,
+  asText,
+  fromBase64,
+  hex,
+  hexDump,
+  layOutJson,
+  schemaIdOf,
+  visible,
+  visibleText,
+} from "../text/bytes";
+import { dateTime, sentence, size } from "../text/format";
 import { readWholeRecord } from "./reading";
 import type { Row } from "./record_search";
 
@@ -39,7 +50,7 @@ function Excerpt({ text, sought, limit }: { text: string; sought: string; limit:
 type BytesProps = { base64?: string; isShortened: boolean; limit?: number; sought?: string };
 
 /** Shows a key, a header or a part of a value in one line. */
-export function BytesText({ base64, isShortened, limit = 300, sought = "" }: BytesProps) {
+function BytesText({ base64, isShortened, limit = 300, sought = "" }: BytesProps) {
   if (base64 === undefined || base64 === "")
     return <span className="absent">{base64 === undefined ? "null" : "empty"}</span>;
   const bytes = fromBase64(base64);
@@ -56,13 +67,72 @@ export function BytesText({ base64, isShortened, limit = 300, sought = "" }: Byt
   );
 }
 
+const FORMAT_NAMES: Record<string, string> = { AVRO: "Avro", PROTOBUF: "Protobuf", JSON: "JSON Schema" };
+
+/** Returns the JSON of a part in Base64, or undefined if the part was not decoded. */
+const jsonOf = (part?: DecodedPart) => (part && !part.problem ? part.json : undefined);
+
+type PartProps = { row: Row; limit?: number; sought?: string };
+
+export function KeyText({ row, ...options }: PartProps) {
+  const base64 = jsonOf(row.decodedKey) ?? row.record.key;
+  // In hexadecimal, all small numbers would begin with the same zeros.
+  const integer = asInteger(fromBase64(base64 ?? ""));
+  if (integer)
+    return (
+      <>
+        {integer.digits} <Badge tone="neutral">{integer.type}</Badge>
+      </>
+    );
+  return <BytesText base64={base64} isShortened={row.isShortened} {...options} />;
+}
+
+export const ValueText = ({ row, ...options }: PartProps) => (
+  <>
+    {row.decodedValue?.problem && (
+      <>
+        <Badge tone="warning">not decoded</Badge>{" "}
+      </>
+    )}
+    <BytesText base64={jsonOf(row.decodedValue) ?? row.record.value} isShortened={row.isShortened} {...options} />
+  </>
+);
+
+function SchemaTerm({ title, part }: { title: string; part?: DecodedPart }) {
+  if (!part) return null;
+  return (
+    <>
+      <dt>{title}</dt>
+      <dd>
+        {part.problem
+          ? `Not decoded. ${visible(sentence(part.problem))}`
+          : `${FORMAT_NAMES[part.format]}, id ${part.schemaId}`}
+      </dd>
+    </>
+  );
+}
+
+function RegistryHint({ row }: { row: Row }) {
+  const id = schemaIdOf(fromBase64(row.record.value?.slice(0, 8) ?? ""));
+  if (useContext(SessionContext).schemaRegistry || id === undefined) return null;
+  return (
+    <>
+      <dt>Schema</dt>
+      <dd>The value may have the schema {id}. To decode it, start the console with --schema-registry.</dd>
+    </>
+  );
+}
+
 function Value({ row }: { row: Row }) {
   const { value } = row.record;
+  const decoded = jsonOf(row.decodedValue);
   const { bytes, text, json } = useMemo(() => {
     const bytes = fromBase64(value ?? "");
-    const text = asText(bytes, bytes.length < Number(row.valueBytes));
+    const text = decoded
+      ? asText(fromBase64(decoded), row.isShortened)
+      : asText(bytes, bytes.length < Number(row.valueBytes));
     return { bytes, text, json: text === undefined ? undefined : layOutJson(text, MAX_JSON_PIECES) };
-  }, [value]);
+  }, [value, decoded]);
   const forms = [...(json ? ["JSON"] : []), ...(text === undefined ? [] : ["Text"]), "Hex"];
   const [chosen, choose] = useState("");
   const form = forms.includes(chosen) ? chosen : forms[0];
@@ -74,7 +144,7 @@ function Value({ row }: { row: Row }) {
       : form === "JSON"
         ? json!.length === MAX_JSON_PIECES
         : shownText.length < wholeText.length;
-  if (!value)
+  if (!value && !decoded)
     return (
       <p className="muted">
         {value === undefined ? "The value is null. In a compacted topic, this deletes the key." : "The value is empty."}
@@ -94,7 +164,7 @@ function Value({ row }: { row: Row }) {
           {isCut && "Only the beginning of "}
           {size(row.valueBytes)}
         </span>
-        <CopyButton text={text ?? value} label={text === undefined ? "Copy the value in Base64" : "Copy the value"} />
+        <CopyButton text={text ?? value!} label={text === undefined ? "Copy the value in Base64" : "Copy the value"} />
       </div>
       <pre tabIndex={0} className={form === "Hex" ? "dump" : ""}>
         {form === "Hex" && hexDump(bytes.subarray(0, MAX_DUMP_BYTES))}
@@ -121,7 +191,7 @@ export function RecordDetails({ topic, preview }: { topic: string; preview: Row 
   }, []);
   if (!whole && !error) return <Loading />;
   const row = whole ?? preview;
-  const { key, headers, offset, timestampMs } = row.record;
+  const { headers, offset, timestampMs } = row.record;
   return (
     <div className="record-details">
       {error && <ErrorNotice error={error} />}
@@ -134,8 +204,11 @@ export function RecordDetails({ topic, preview }: { topic: string; preview: Row 
       <dl>
         <dt>Key</dt>
         <dd className="mono">
-          <BytesText base64={key} isShortened={row.isShortened} limit={4096} />
+          <KeyText row={row} limit={4096} />
         </dd>
+        <SchemaTerm title="Key schema" part={row.decodedKey} />
+        <SchemaTerm title="Schema" part={row.decodedValue} />
+        <RegistryHint row={row} />
         <dt>Headers</dt>
         <dd className="mono">
           {headers.length === 0 && <span className="absent">none</span>}

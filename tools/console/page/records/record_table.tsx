@@ -1,7 +1,7 @@
-import { memo, useState } from "react";
+import { memo, useEffect, useState } from "react";
 import { Icon } from "../parts/basics";
 import { dateTime } from "../text/format";
-import { BytesText, RecordDetails } from "./record_details";
+import { KeyText, RecordDetails, ValueText } from "./record_details";
 import type { Row } from "./record_search";
 
 /** `sought` is the text of the search. */
@@ -15,7 +15,7 @@ const RecordRow = memo(function RecordRow({
   onOpen,
 }: CommonProps & { row: Row; hasKeys: boolean }) {
   const [isOpen, setOpen] = useState(false);
-  const { key, value, offset, timestampMs } = row.record;
+  const { offset, timestampMs } = row.record;
   function toggle() {
     if (!isOpen) onOpen?.();
     setOpen(!isOpen);
@@ -37,11 +37,11 @@ const RecordRow = memo(function RecordRow({
         <td className="number minor">{offset}</td>
         {hasKeys && (
           <td className="key mono">
-            <BytesText base64={key} isShortened={row.isShortened} sought={sought} />
+            <KeyText row={row} sought={sought} />
           </td>
         )}
         <td className="preview mono">
-          <BytesText base64={value} isShortened={row.isShortened} sought={sought} />
+          <ValueText row={row} sought={sought} />
         </td>
       </tr>
       {isOpen && (
@@ -55,9 +55,14 @@ const RecordRow = memo(function RecordRow({
   );
 });
 
-export function RecordTable({ rows, ...common }: CommonProps & { rows: Row[] }) {
+export function RecordTable({
+  rows,
+  onKeys,
+  ...common
+}: CommonProps & { rows: Row[]; onKeys: (hasKeys: boolean) => void }) {
   // Log lines usually have no keys, and need the room.
   const hasKeys = rows.some((row) => row.record.key !== undefined);
+  useEffect(() => onKeys(hasKeys), [hasKeys]);
   return (
     <table className="table records">
       <thead>

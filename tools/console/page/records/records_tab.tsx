@@ -1,8 +1,9 @@
-import { useCallback, useState } from "react";
+import { useCallback, useContext, useState } from "react";
 import type { Topic } from "../data/messages";
-import { Badge, Card, Empty, ErrorNotice, Loading, Meter, Notice } from "../parts/basics";
+import { Badge, Card, Empty, ErrorNotice, Loading, Meter, Notice, SessionContext } from "../parts/basics";
 import { navigate, topicUrl, withQuery } from "../parts/router";
 import { counted, duration, number, ranges, sentence, size } from "../text/format";
+import { DownloadButton } from "./download_button";
 import { hasFilter, Query, queryOf } from "./query";
 import { QueryForm } from "./query_form";
 import { Failure, RUN_LIMITS } from "./reading";
@@ -10,7 +11,7 @@ import { RecordTable } from "./record_table";
 import { useLive } from "./use_live";
 import { useSearch } from "./use_search";
 
-type ResultProps = { topic: string; partitions: number[]; query: Query };
+type ResultProps = { topic: string; partitions: number[]; query: Query; onKeys: (hasKeys: boolean) => void };
 
 function Failures({ failures }: { failures: Failure[] }) {
   if (failures.length === 0) return null;
@@ -23,6 +24,14 @@ function Failures({ failures }: { failures: Failure[] }) {
 }
 
 function NoRecords({ query }: { query: Query }) {
+  const { schemaRegistry } = useContext(SessionContext);
+  if (query.field)
+    return (
+      <Empty icon="search" title="No record matches">
+        The whole value of the field must be equal, without quotes.
+        {!schemaRegistry && " To search records with schemas, start the console with --schema-registry."}
+      </Empty>
+    );
   if (query.key)
     return (
       <Empty icon="search" title="No record has this key">
@@ -39,7 +48,7 @@ function NoRecords({ query }: { query: Query }) {
   );
 }
 
-function SearchResult({ topic, partitions, query }: ResultProps) {
+function SearchResult({ topic, partitions, query, onKeys }: ResultProps) {
   const { search, rows, failures, error, isRunning, isComplete, hasMore, stop, more } = useSearch(
     topic,
     partitions,
@@ -82,6 +91,7 @@ function SearchResult({ topic, partitions, query }: ResultProps) {
               Continue
             </button>
           )}
+          {!isRunning && <DownloadButton topic={topic} rows={rows} />}
         </div>
       )}
       {error && <ErrorNotice error={error} />}
@@ -91,7 +101,7 @@ function SearchResult({ topic, partitions, query }: ResultProps) {
           {[...search.unreadable][0]}
         </Notice>
       )}
-      {rows.length > 0 && <RecordTable topic={topic} sought={query.contains} rows={rows} />}
+      {rows.length > 0 && <RecordTable topic={topic} sought={query.contains} rows={rows} onKeys={onKeys} />}
       {rows.length === 0 && !isRunning && isComplete && failures.length === 0 && <NoRecords query={query} />}
       {isComplete && hasMore && (
         <div className="more">
@@ -104,7 +114,7 @@ function SearchResult({ topic, partitions, query }: ResultProps) {
   );
 }
 
-function LiveResult({ topic, partitions, query }: ResultProps) {
+function LiveResult({ topic, partitions, query, onKeys }: ResultProps) {
   const [isPaused, setPaused] = useState(false);
   const { rows, skipped, failures, error } = useLive(topic, partitions, query, isPaused);
   // New records would push an open one away.
@@ -119,6 +129,7 @@ function LiveResult({ topic, partitions, query }: ResultProps) {
           {isPaused ? "Resume" : "Pause"}
         </button>
         {skipped > 0 && <span>Skipped {counted(skipped, "offset")} to keep up.</span>}
+        <DownloadButton topic={topic} rows={rows ?? []} />
       </div>
       {error && <ErrorNotice error={error} />}
       <Failures failures={failures} />
@@ -126,13 +137,16 @@ function LiveResult({ topic, partitions, query }: ResultProps) {
       {rows?.length === 0 && (
         <Empty icon="records" title={hasFilter(query) ? "Waiting for a matching record" : "Waiting for records"} />
       )}
-      {!!rows?.length && <RecordTable topic={topic} sought={query.contains} rows={rows} onOpen={pause} />}
+      {!!rows?.length && (
+        <RecordTable topic={topic} sought={query.contains} rows={rows} onOpen={pause} onKeys={onKeys} />
+      )}
     </>
   );
 }
 
 export function RecordsTab({ topic, query }: { topic: Topic; query: Query }) {
   const [repetitions, setRepetitions] = useState(0);
+  const [hasKeys, setHasKeys] = useState(true);
   function apply(next: Query) {
     const url = withQuery(topicUrl(topic.name), { ...next, start: next.start === "newest" ? "" : next.start });
     const isSame = JSON.stringify(queryOf(new URL(url, location.href).searchParams)) === JSON.stringify(query);
@@ -142,8 +156,14 @@ export function RecordsTab({ topic, query }: { topic: Topic; query: Query }) {
   const Result = query.start === "live" ? LiveResult : SearchResult;
   return (
     <Card>
-      <QueryForm topic={topic} query={query} apply={apply} />
-      <Result key={JSON.stringify([query, repetitions])} topic={topic.name} partitions={partitions} query={query} />
+      <QueryForm topic={topic} query={query} hasKeys={hasKeys} apply={apply} />
+      <Result
+        key={JSON.stringify([query, repetitions])}
+        topic={topic.name}
+        partitions={partitions}
+        query={query}
+        onKeys={setHasKeys}
+      />
     </Card>
   );
 }

@@ -20,6 +20,21 @@ export function asText(bytes: Uint8Array, isShortened = false) {
   }
 }
 
+/** Reads binary data of 4 or 8 bytes as Kafka's IntegerSerializer and LongSerializer write it. */
+export function asInteger(bytes: Uint8Array) {
+  if ((bytes.length !== 4 && bytes.length !== 8) || asText(bytes) !== undefined) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset);
+  return bytes.length === 4
+    ? { type: "int32", digits: String(view.getInt32(0)) }
+    : { type: "int64", digits: String(view.getBigInt64(0)) };
+}
+
+/** Returns the schema id with which the bytes seem to begin, or undefined. */
+export function schemaIdOf(bytes: Uint8Array) {
+  const id = bytes.length >= 5 && bytes[0] === 0 ? new DataView(bytes.buffer, bytes.byteOffset).getInt32(1) : 0;
+  return id > 0 ? id : undefined;
+}
+
 const escaped = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /** Writes control characters, and characters that reverse the direction of text, as escape sequences. Lines stay lines. */
@@ -58,7 +73,9 @@ export function layOutJson(text: string, maxPieces = Infinity): JsonPiece[] | un
       if (token === "}" || token === "]") return { kind: "layout", text: (depth--, lineBreak()) + token };
       if (token === "," || token === ":") return { kind: "layout", text: token === "," ? "," + lineBreak() : ": " };
       if (token[0] !== '"') return { kind: "literal", text: token.replace(/\s/g, "") };
-      return { kind: tokens[index + 1] === ":" ? "name" : "string", text: visibleText(token) };
+      // Many producers write all letters beyond ASCII as escape sequences.
+      const letters = token.includes("\\u") ? JSON.stringify(JSON.parse(token)) : token;
+      return { kind: tokens[index + 1] === ":" ? "name" : "string", text: visibleText(letters) };
     });
   } catch {
     return undefined;

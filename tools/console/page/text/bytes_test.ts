@@ -1,6 +1,6 @@
 import assert from "assert";
 import test from "node:test";
-import { asText, fromBase64, hexDump, layOutJson, toBase64, visible, visibleText } from "./bytes";
+import { asInteger, asText, fromBase64, hexDump, layOutJson, toBase64, visible, visibleText } from "./bytes";
 
 const laidOut = (text: string) =>
   layOutJson(text)
@@ -35,6 +35,14 @@ test("JSON keeps its numbers and repeated names", () => {
   );
   assert.equal(laidOut("{broken"), undefined);
   assert.equal(laidOut("17"), undefined);
+});
+
+test("JSON shows letters instead of their escape sequences, unless they are invisible", () =>
+  assert.equal(laidOut('["Z\\u00fcrich\\u202e"]'), '[\n  "Zürich\\u202e"\n]'));
+
+test("binary keys of 8 bytes are numbers", () => {
+  assert.deepEqual(asInteger(Uint8Array.of(0, 32, 0, 0, 0, 0, 0, 1)), { type: "int64", digits: "9007199254740993" });
+  assert.equal(asInteger(fromBase64(toBase64("order-17"))), undefined);
 });
 
 test("deep JSON does not grow with the square of its depth", () =>

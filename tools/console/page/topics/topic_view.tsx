@@ -1,10 +1,10 @@
-import { useMemo, useState } from "react";
+import { useContext, useMemo, useState } from "react";
 import { placement } from "../data/cluster";
 import type { Move, Topic } from "../data/messages";
 import { useSource } from "../data/source";
 import { isCompacted, isInternal, settingsSource, usageSource } from "../data/topics";
 import { GroupsOfTopic } from "../groups/groups_view";
-import { ChangeButton, Empty, Figures, Loaded } from "../parts/basics";
+import { ChangeButton, Empty, Figures, Loaded, SessionContext } from "../parts/basics";
 import { Link, topicUrl, useUrl } from "../parts/router";
 import { View } from "../parts/view";
 import { consumeCommand, queryOf } from "../records/query";
@@ -31,6 +31,7 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
   const usage = useSource(useMemo(() => usageSource(name), [name])).data?.topics.get(name);
   const settings = useSource(useMemo(() => settingsSource([name]), [name]));
   const query = queryOf(useUrl().searchParams);
+  const { schemaRegistry } = useContext(SessionContext);
   const [sentRecords, setSentRecords] = useState(0);
   const actions = !isInternal(name) && (
     <>
@@ -48,7 +49,7 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
   );
   const commandOfTab =
     tab === ""
-      ? consumeCommand(name, query)
+      ? consumeCommand(name, query, schemaRegistry)
       : tab === "groups"
         ? command("group list")
         : command("topic describe", [name]);
