@@ -71,10 +71,13 @@ class ConclaveCluster(_Cluster):
         self._description = json.loads(self._run("start", "--no-console", *options))
         return self._description
 
-    def pause_balancer(self):
+    def conclave_command(self):
+        """Returns the program `conclave` with the options for this cluster."""
         login = ["--client-config", self._description["client_config_file"]] if self.tls else []
-        self._programs.output([self._conclave, "--bootstrap", self._description["bootstrap"], *login,
-                               "balance", "pause"])
+        return [self._conclave, "--bootstrap", self._description["bootstrap"], *login]
+
+    def pause_balancer(self):
+        self._programs.output([*self.conclave_command(), "balance", "pause"])
 
     def start(self, brokers, settings):
         nodes = self._create("--host", new_host(), "--brokers", brokers,

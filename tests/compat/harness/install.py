@@ -25,6 +25,8 @@ NODE_RDKAFKA = "3.6.1"
 # kafka-acls.sh. The judge's kafka-acls.sh has credentials, so the installation removes that check.
 LIBRDKAFKA_ACL_TESTS = ["0109", "0115", "0119"]
 PROTOCOL_PACKAGES = ["kio==0.6.5", "confluent-kafka==2.16.1"]
+SERIALIZER_PACKAGES = ["confluent-kafka[avro,json,protobuf]==2.16.1", "fastavro==1.14.0",
+                       "googleapis-common-protos==1.76.0", "protobuf==7.37.1"]
 KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout==2.4.0",
                          "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
                          "zstandard==0.25.0"]
@@ -99,6 +101,12 @@ def protocol_packages():
     return _cached(
         "python", (PROTOCOL_PACKAGES, sys.version_info[:2]),
         lambda it: _pip(it, "install", "--no-compile", "--target", it, *PROTOCOL_PACKAGES))
+
+
+def serializer_packages():
+    """Returns a directory for Python's search path with confluent-kafka and its serializers."""
+    return _cached("serializers", (SERIALIZER_PACKAGES, sys.version_info[:2]),
+                   lambda it: _pip(it, "install", "--target", it, *SERIALIZER_PACKAGES))
 
 
 def kafka_python():
