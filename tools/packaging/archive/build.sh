@@ -12,7 +12,9 @@ build_archive() {
   done
   # The C library may load the machine's modules for name resolution. Those must not load parts of
   # the machine's C library beside ours, so the archive also has the parts that they commonly use.
-  libraries="$(libraries_of "$programs"/*) $(echo /lib/x86_64-linux-gnu/lib{dl.so.2,resolv.so.2,rt.so.1})"
+  # libcurl needs one of them anyway.
+  libraries=$(libraries_of "$programs"/*)
+  libraries=$(printf '%s\n' "$libraries" /lib/x86_64-linux-gnu/lib{dl.so.2,resolv.so.2,rt.so.1} | sort -u)
   # shellcheck disable=SC2086
   {
     install -m 644 $libraries "$top/lib"
