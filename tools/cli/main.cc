@@ -4,6 +4,7 @@
 
 #include "common/data/feature/release.h"
 #include "common/network/grpc/grpc_log.h"
+#include "tools/cli/apply/commands.h"
 #include "tools/cli/balance/commands.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -80,6 +81,8 @@ int main(int argc, char** argv) {
   AddUserCommands(root, globals, run);
   AddAclCommands(root, globals, run);
   AddQuotaCommands(root, globals, run);
+  AddExportCommand(root, globals, run);
+  AddApplyCommand(root, globals, run);
   AddCertCommands(root, globals, run);
   AddNodeCommands(root, globals, run);
   AddStorageCommands(root, globals, run);

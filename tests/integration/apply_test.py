@@ -1,0 +1,98 @@
+"""Checks 'conclave export' and 'conclave apply' on a real cluster."""
+
+import json
+import os
+import tomllib
+import unittest
+
+import test_main
+from conclave_cluster import Cluster
+
+
+class ApplyTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = Cluster(controllers=1, brokers=2, secure=True, shards=None)
+        cls.addClassCleanup(cls.cluster.close)
+        cls.empty = cls.cluster.must("export")
+
+    def tearDown(self):
+        self.apply(self.empty, "--delete-topics")
+
+    def apply(self, text, *options, exit_code=0):
+        result = self.cluster.cli("apply", "-", *options, stdin=text)
+        self.assertEqual(result.returncode, exit_code, result.stdout + result.stderr)
+        return result
+
+    def exported(self, section):
+        return self.cluster.json("export")[section]
+
+    def test_an_export_has_no_difference_and_restores_everything(self):
+        self.cluster.must("topic", "create", "orders", "--partitions", 2, "--config", "retention.ms=30d",
+                          "--config", "min.cleanable.dirty.ratio=0.25")
+        self.cluster.must("acl", "add", "--user", "shop", "--consumer", "--topic", "orders",
+                          "--group-prefix", "shop-")
+        self.cluster.must("quota", "set", "--default-user", "--client-id", "ü", "--fetch", "10MiB")
+        text = self.cluster.must("export")
+        self.assertEqual(tomllib.loads(text), self.cluster.json("export"))
+        self.assertEqual(self.exported("topic"), [
+            {"name": "orders", "partitions": 2, "replicas": 2,
+             "config": {"retention.ms": "30d", "min.cleanable.dirty.ratio": "0.25"}}])
+        path = os.path.join(self.cluster.dir, "cluster.toml")
+        with open(path, "w", encoding="utf-8") as file:
+            file.write(text)
+        self.assertEqual(self.cluster.must("apply", path, "--dry-run"), "There is no difference.\n")
+
+        self.apply(self.empty, "--delete-topics")
+        self.assertIn("+ topic orders", self.apply(text, "--dry-run", exit_code=1).stdout)
+        self.assertEqual(self.cluster.must("export"), self.empty)
+        changes = json.loads(self.apply(text, "--output", "json").stdout)["changes"]
+        self.assertEqual([(change["kind"], change["applied"]) for change in changes],
+                         [("topic", True), ("quota", True)] + 3 * [("acl", True)])
+        self.assertEqual(self.cluster.must("export"), text)
+
+    def test_changes_partitions_replicas_and_settings(self):
+        self.apply("topic = [{name = 't', replicas = 1, config = {segment.ms = '1h'}}]")
+        wanted = "topic = [{name = 't', partitions = 3, replicas = 2, config = {retention.ms = -1}}]"
+        self.assertIn("segment.ms: 1h -> (default)", self.apply(wanted).stdout)
+        self.assertEqual(self.exported("topic"),
+                         [{"name": "t", "partitions": 3, "replicas": 2, "config": {"retention.ms": -1}}])
+        self.apply(wanted, "--dry-run")
+
+    def test_deletes_nothing_without_a_flag(self):
+        self.apply("topic = [{name = 'long', config = {retention.ms = '30d'}}, {name = 'other'}]")
+        before = self.cluster.must("export")
+        # Without its own retention, the topic would keep records for only seven days.
+        shorter = "topic = [{name = 'long'}, {name = 'new'}]"
+        self.assertIn("--allow-deletion", self.apply(shorter, exit_code=1).stderr)
+        self.assertIn("--allow-admin-removal", self.apply("acl = []", exit_code=1).stderr)
+        self.assertIn("topic = []", self.apply("quota = []", "--delete-topics", exit_code=1).stderr)
+        self.apply("topic = []", "--delete-topics", "--dry-run", exit_code=1)
+        self.assertEqual(self.cluster.must("export"), before)
+
+        self.assertIn("are kept: other.", self.apply(shorter, "--allow-deletion").stdout)
+        self.assertEqual(set(self.cluster.topics()), {"long", "new", "other"})
+        self.apply(shorter, "--delete-topics")
+        self.assertEqual(set(self.cluster.topics()), {"long", "new"})
+
+    def test_one_mistake_prevents_all_changes(self):
+        self.assertIn("stdin:3: ", self.apply("[[topic]]\nname = 'a'\nreplica = 1\n", exit_code=1).stderr)
+        refused = self.apply("topic = [{name = 'a'}, {name = 'b', replicas = 9}]", exit_code=1)
+        self.assertIn("cannot add topic b", refused.stderr)
+        self.assertEqual(self.cluster.must("export"), self.empty)
+
+    def test_a_missing_permission_is_found_before_the_first_change(self):
+        login = ("--client-config", self.cluster.add_user("team", "--topic", "*", "--operation", "all"))
+        denied = self.cluster.cli("export", *login)
+        self.assertEqual((denied.returncode, denied.stdout), (1, ""))
+        self.assertEqual(tomllib.loads(self.cluster.must("export", "--only", "topic", *login)), {"topic": []})
+
+        self.cluster.must("acl", "add", "--user", "team", "--cluster", "--operation", "describe")
+        text = self.cluster.must("export", "--only", "acl") + (
+            "[[acl]]\nuser = 'x'\ntopic = 'a'\nproducer = true\n[[topic]]\nname = 'a'\n")
+        self.assertIn("cannot add acl", self.apply(text, *login, exit_code=1).stderr)
+        self.assertEqual(self.cluster.topics(), {})
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)

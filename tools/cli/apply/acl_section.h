@@ -1,0 +1,34 @@
+#ifndef CONCLAVE_TOOLS_CLI_APPLY_ACL_SECTION_H_
+#define CONCLAVE_TOOLS_CLI_APPLY_ACL_SECTION_H_
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "conclave/v1/security_records.pb.h"
+#include "tools/cli/apply/section.h"
+
+namespace conclave::tools {
+
+// All ACLs of the cluster. A plan adds ACLs before it removes any, so that a client whose ACL is
+// replaced keeps its permission.
+class AclSection : public Section {
+ public:
+  std::string key() const override { return "acl"; }
+  absl::Status Read(const FileTable& file) override;
+  absl::Status Load(AdminSession& session) override;
+  absl::StatusOr<std::string> Export() const override;
+  absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
+                         Plan& plan) const override;
+
+  // Stores the state that Load() has received.
+  void SetCurrent(std::vector<v1::Acl> acls) { current_ = std::move(acls); }
+
+ private:
+  std::vector<v1::Acl> wanted_;
+  std::vector<v1::Acl> current_;
+};
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_APPLY_ACL_SECTION_H_

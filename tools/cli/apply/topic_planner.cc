@@ -1,0 +1,171 @@
+#include "tools/cli/apply/topic_planner.h"
+
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/inspect/described_settings.h"
+
+namespace conclave::tools {
+namespace {
+
+// The controller accepts 10,000 partitions and 2 MiB of metadata in one request. These limits leave
+// room for many replicas, and for topics that get the default number of partitions.
+constexpr size_t kTopicsPerRequest = 50;
+constexpr int64_t kPartitionsPerRequest = 2000;
+
+// Returns the function that sends a request with one change and the field `validate_only`.
+template <class Method, class Request>
+Plan::Send SendOne(AdminSession* session, Method method, Request request) {
+  return [session, method, request](bool validate_only) mutable -> Plan::Results {
+    request.set_validate_only(validate_only);
+    return std::vector<absl::Status>{session->Call(method, request).status()};
+  };
+}
+
+std::string NumberOrDefault(const std::optional<int32_t>& number) {
+  return number ? absl::StrCat(*number) : "(default)";
+}
+
+PlannedChange CreationOf(const TopicSpec& topic) {
+  PlannedChange change{PlannedChange::Action::kAdd, "topic", topic.name};
+  change.details = SettingDifference::Between(TopicSettings(), {}, topic.config).lines;
+  change.details.insert(change.details.begin(), {"partitions: " + NumberOrDefault(topic.partitions),
+                                                 "replicas: " + NumberOrDefault(topic.replicas)});
+  return change;
+}
+
+}  // namespace
+
+void TopicPlanner::Create(const std::vector<TopicSpec>& topics) {
+  std::span<const TopicSpec> rest = topics;
+  while (!rest.empty()) {
+    size_t count = 1;
+    int64_t partitions = rest[0].partitions.value_or(1);
+    for (; count < rest.size() && count < kTopicsPerRequest; ++count) {
+      partitions += rest[count].partitions.value_or(1);
+      if (partitions > kPartitionsPerRequest) break;
+    }
+    CreateInOneRequest(rest.first(count));
+    rest = rest.subspan(count);
+  }
+}
+
+void TopicPlanner::CreateInOneRequest(std::span<const TopicSpec> topics) {
+  v1::CreateTopicsRequest request;
+  request.set_timeout_ms(options_.timeout_ms);
+  std::vector<PlannedChange> changes;
+  for (const TopicSpec& spec : topics) {
+    v1::NewTopic& topic = *request.add_topics();
+    topic.set_name(spec.name);
+    if (spec.partitions) topic.set_partitions(*spec.partitions);
+    if (spec.replicas) topic.set_replication_factor(*spec.replicas);
+    topic.mutable_configs()->insert(spec.config.begin(), spec.config.end());
+    changes.push_back(CreationOf(spec));
+    plan_.AddGrowingTopic(spec.name);
+  }
+  plan_.AddRequest(std::move(changes),
+                   [session = session_, request](bool validate_only) mutable -> Plan::Results {
+                     request.set_validate_only(validate_only);
+                     ASSIGN_OR_RETURN(const auto response,
+                                      session->Call(&client::AdminClient::CreateTopics, request));
+                     std::vector<absl::Status> results;
+                     for (const v1::CreateTopicResult& topic : response.topics()) {
+                       results.push_back(StatusFromError(topic.error()));
+                     }
+                     return results;
+                   });
+}
+
+absl::Status TopicPlanner::Alter(const v1::TopicDescription& topic, const TopicSpec& wanted) {
+  ASSIGN_OR_RETURN(const TopicSpec current, TopicSpec::FromDescription(topic));
+  AlterSettings(current, wanted);
+  if (wanted.partitions && wanted.partitions != current.partitions) {
+    AlterPartitions(current, *wanted.partitions);
+  }
+  if (wanted.partitions > current.partitions && IsCompacted(topic)) {
+    plan_.AddNote(absl::StrCat("Topic ", topic.name(),
+                               " is compacted. With more partitions, keys move to other "
+                               "partitions, and their old values stay behind."));
+  }
+  // This follows the new partitions, so that they get the wanted number of replicas, too.
+  if (wanted.replicas && wanted.replicas != current.replicas) {
+    AlterReplicas(current, *wanted.replicas);
+  }
+  return absl::OkStatus();
+}
+
+void TopicPlanner::AlterSettings(const TopicSpec& current, const TopicSpec& wanted) {
+  const auto difference =
+      SettingDifference::Between(TopicSettings(), current.config, wanted.config);
+  if (difference.lines.empty()) return;
+  v1::AlterConfigsRequest request;
+  request.set_resource(v1::CONFIG_RESOURCE_TOPIC);
+  request.set_name(current.name);
+  request.mutable_set()->insert(difference.set.begin(), difference.set.end());
+  request.mutable_unset()->Assign(difference.unset.begin(), difference.unset.end());
+  // The controller decides whether the change can delete records.
+  request.set_allow_deletion(options_.allow_deletion);
+  request.set_timeout_ms(options_.timeout_ms);
+  plan_.AddRequest({{PlannedChange::Action::kChange, "topic", current.name, difference.lines}},
+                   SendOne(session_, &client::AdminClient::AlterConfigs, request));
+}
+
+void TopicPlanner::AlterPartitions(const TopicSpec& current, int32_t partitions) {
+  PlannedChange change{PlannedChange::Action::kChange, "topic", current.name};
+  change.details = {absl::StrCat("partitions: ", *current.partitions, " -> ", partitions)};
+  if (partitions < *current.partitions) {
+    change.error = MakeError(v1::INVALID_PARTITIONS,
+                             absl::StrCat("a topic cannot lose partitions; write partitions = ",
+                                          *current.partitions, " in the file"));
+  }
+  v1::CreatePartitionsRequest request;
+  request.set_topic(current.name);
+  request.set_partitions(partitions);
+  request.set_timeout_ms(options_.timeout_ms);
+  plan_.AddRequest({change}, SendOne(session_, &client::AdminClient::CreatePartitions, request));
+  plan_.AddGrowingTopic(current.name);
+}
+
+void TopicPlanner::AlterReplicas(const TopicSpec& current, int32_t replicas) {
+  PlannedChange change{PlannedChange::Action::kChange, "topic", current.name};
+  change.details = {absl::StrCat(
+      "replicas: ", current.replicas ? absl::StrCat(*current.replicas) : "(different numbers)",
+      " -> ", replicas)};
+  v1::ReassignPartitionsRequest request;
+  request.set_topic(current.name);
+  request.set_replication_factor(replicas);
+  request.set_timeout_ms(options_.timeout_ms);
+  plan_.AddRequest({change}, SendOne(session_, &client::AdminClient::ReassignPartitions, request));
+  plan_.AddNote(absl::StrCat("The replicas of topic ", current.name,
+                             " change in the background. 'conclave topic describe ", current.name,
+                             "' shows the progress."));
+}
+
+void TopicPlanner::Delete(const v1::TopicDescription& topic) {
+  PlannedChange change{PlannedChange::Action::kRemove, "topic", topic.name()};
+  change.details = {"All its records are deleted."};
+  // A description with an error has no id.
+  change.error = StatusFromError(topic.error());
+  v1::DeleteTopicsRequest request;
+  request.add_names(topic.name());
+  request.add_topic_ids(topic.topic_id());
+  request.set_timeout_ms(options_.timeout_ms);
+  plan_.AddRequest({change}, [session = session_, request](bool validate_only) -> Plan::Results {
+    // The controller cannot validate a deletion without making it.
+    if (validate_only) return std::vector<absl::Status>(1);
+    ASSIGN_OR_RETURN(const auto response,
+                     session->Call(&client::AdminClient::DeleteTopics, request));
+    std::vector<absl::Status> results;
+    for (const v1::DeleteTopicResult& result : response.topics()) {
+      results.push_back(StatusFromError(result.error()));
+    }
+    return results;
+  });
+}
+
+}  // namespace conclave::tools
