@@ -96,7 +96,8 @@ class Cluster:
     def cli(self, *arguments, stdin=""):
         """Runs a command for this cluster and returns the result for any exit code."""
         extra = []
-        local = arguments[0] in ("cluster", "storage", "dump") and arguments[1:2] not in (("health",), ("upgrade",))
+        remote = (("health",), ("upgrade",), ("bundle",), ("rolling-restart",))
+        local = arguments[0] in ("cluster", "storage", "dump") and arguments[1:2] not in remote
         if not local and "--bootstrap" not in arguments:
             extra = ["--bootstrap", self.bootstrap]
         if not local and "--client-config" not in arguments and self.description["secure"]:

@@ -12,6 +12,7 @@
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/base/warnings.h"
 #include "tools/cli/bench/commands.h"
+#include "tools/cli/bundle/commands.h"
 #include "tools/cli/cert/commands.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/completion/commands.h"
@@ -68,7 +69,8 @@ int main(int argc, char** argv) {
           ->Check(Range(1, 3600))
           ->ShowDefault();
   Run run;
-  AddClusterCommands(root, globals, run);
+  Command& cluster = AddClusterCommands(root, globals, run);
+  AddBundleCommand(cluster, globals, run);
   AddConsoleCommand(root, globals, run);
   AddTopicCommands(root, globals, run);
   AddProduceCommand(root, globals, run);

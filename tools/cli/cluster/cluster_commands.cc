@@ -16,10 +16,10 @@ Command* AddLocalCommand(Command& cluster, const char* name, const char* help, s
   return command;
 }
 
-void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
+Command& AddClusterCommands(Command& app, const Globals& globals, Run& run) {
   Command* cluster = app.AddGroup(
       "cluster",
-      "Check, prepare or upgrade a cluster, or run a whole cluster on this machine, for "
+      "Check, prepare, restart or upgrade a cluster, or run a whole cluster on this machine, for "
       "trials and tests");
   AddHealthCommand(*cluster, globals, run);
   AddPrepareCommand(*cluster, globals, run);
@@ -27,6 +27,7 @@ void AddClusterCommands(Command& app, const Globals& globals, Run& run) {
   AddStartCommand(*cluster, globals, run);
   AddAddBrokerCommand(*cluster, globals, run);
   AddProcessCommands(*cluster, globals, run);
+  return *cluster;
 }
 
 }  // namespace conclave::tools

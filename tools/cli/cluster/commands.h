@@ -8,8 +8,9 @@
 
 namespace conclave::tools {
 
-// These functions add the command groups 'cluster' and 'broker' to the program.
-void AddClusterCommands(Command& app, const Globals& globals, Run& run);
+// Adds the command group 'cluster' to the program. Returns it, so that other folders can add to it.
+Command& AddClusterCommands(Command& app, const Globals& globals, Run& run);
+// Adds the command group 'broker' to the program.
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run);
 
 // Adds 'list-stray' and 'delete-stray' to the group `broker`.

@@ -1,0 +1,51 @@
+#ifndef CONCLAVE_TOOLS_CLI_BUNDLE_NODE_DIRECTORY_H_
+#define CONCLAVE_TOOLS_CLI_BUNDLE_NODE_DIRECTORY_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/types/node_name.h"
+
+namespace conclave::tools {
+
+// A broker or a controller, as far as it is known.
+struct KnownNode {
+  // Returns a name for a directory, such as "broker-1". Without an id, it contains the address.
+  std::string Name() const;
+  // Returns the node's NodeLabel(); empty if its id is unknown.
+  std::string Label() const;
+
+  std::string address;
+  // Both are unknown for a bootstrap address that does not answer. Only the id is unknown for a
+  // controller that nothing but the settings of a broker names.
+  std::optional<NodeRole> role = {};
+  std::optional<int32_t> id = {};
+  // True if the node has answered a request, even with a refusal.
+  bool has_answered = false;
+};
+
+// Merges what several nodes report about the nodes of a cluster.
+class NodeDirectory {
+ public:
+  // Adds an address, or adds knowledge about it. The first role and the first id of an address
+  // stay, unless the node at the address has answered with others.
+  void Add(const KnownNode& node);
+
+  // Returns the addresses that were added since the last call.
+  std::vector<std::string> TakeNewAddresses();
+
+  // Returns each node once: first the controllers and then the brokers, each by id. If a node has
+  // several addresses, the result has one at which it has answered.
+  std::vector<KnownNode> Nodes() const;
+
+ private:
+  std::map<std::string, KnownNode> by_address_;
+  std::vector<std::string> new_addresses_;
+};
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_BUNDLE_NODE_DIRECTORY_H_
