@@ -22,6 +22,7 @@
 #include "tools/cli/node/commands.h"
 #include "tools/cli/produce/commands.h"
 #include "tools/cli/quorum/commands.h"
+#include "tools/cli/restart/commands.h"
 #include "tools/cli/security/commands.h"
 #include "tools/cli/storage/commands.h"
 #include "tools/cli/topic/commands.h"
@@ -71,6 +72,7 @@ int main(int argc, char** argv) {
   Run run;
   Command& cluster = AddClusterCommands(root, globals, run);
   AddBundleCommand(cluster, globals, run);
+  AddRollingRestartCommand(cluster, globals, run);
   AddConsoleCommand(root, globals, run);
   AddTopicCommands(root, globals, run);
   AddProduceCommand(root, globals, run);

@@ -1,0 +1,29 @@
+#ifndef CONCLAVE_TOOLS_CLI_RESTART_RESTART_CHECKS_H_
+#define CONCLAVE_TOOLS_CLI_RESTART_RESTART_CHECKS_H_
+
+#include <cstdint>
+#include <string>
+
+#include "common/base/types/time.h"
+#include "conclave/v1/admin.pb.h"
+
+// These functions decide whether a node is back after its restart. Each one returns what the node
+// still lacks, as a clause for operators; empty if it lacks nothing.
+namespace conclave::tools {
+
+// Checks that the broker is active with a greater epoch than `old_epoch`.
+std::string WhyBrokerIsNotBack(const v1::DescribeClusterResponse& cluster, int32_t id,
+                               int64_t old_epoch);
+
+// Checks that the broker is in the ISR of all its partitions. Replicas that a reassignment adds or
+// removes do not count.
+std::string WhyBrokerIsNotInSync(const v1::DescribeTopicsResponse& topics, int32_t id);
+
+// Checks that the controller is in sync, and has answered the leader within `running_for`. That is
+// the time for which its new process is known to run. An older answer may come from the old one.
+std::string WhyControllerIsNotInSync(const v1::DescribeQuorumResponse& quorum, int32_t id,
+                                     Duration running_for);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_RESTART_RESTART_CHECKS_H_
