@@ -4,6 +4,7 @@
 
 #include "common/data/feature/release.h"
 #include "common/network/grpc/grpc_log.h"
+#include "tools/cli/apply/commands.h"
 #include "tools/cli/balance/commands.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -11,6 +12,7 @@
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/base/warnings.h"
 #include "tools/cli/bench/commands.h"
+#include "tools/cli/bundle/commands.h"
 #include "tools/cli/cert/commands.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/completion/commands.h"
@@ -21,6 +23,7 @@
 #include "tools/cli/node/commands.h"
 #include "tools/cli/produce/commands.h"
 #include "tools/cli/quorum/commands.h"
+#include "tools/cli/restart/commands.h"
 #include "tools/cli/schemas/commands.h"
 #include "tools/cli/security/commands.h"
 #include "tools/cli/storage/commands.h"
@@ -69,7 +72,9 @@ int main(int argc, char** argv) {
           ->Check(Range(1, 3600))
           ->ShowDefault();
   Run run;
-  AddClusterCommands(root, globals, run);
+  Command& cluster = AddClusterCommands(root, globals, run);
+  AddBundleCommand(cluster, globals, run);
+  AddRollingRestartCommand(cluster, globals, run);
   AddConsoleCommand(root, globals, run);
   AddTopicCommands(root, globals, run);
   AddProduceCommand(root, globals, run);
@@ -83,6 +88,8 @@ int main(int argc, char** argv) {
   AddUserCommands(root, globals, run);
   AddAclCommands(root, globals, run);
   AddQuotaCommands(root, globals, run);
+  AddExportCommand(root, globals, run);
+  AddApplyCommand(root, globals, run);
   AddCertCommands(root, globals, run);
   AddNodeCommands(root, globals, run);
   AddStorageCommands(root, globals, run);
