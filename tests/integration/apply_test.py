@@ -75,6 +75,22 @@ class ApplyTest(unittest.TestCase):
         self.apply(shorter, "--delete-topics")
         self.assertEqual(set(self.cluster.topics()), {"long", "new"})
 
+    def test_settings_of_the_cluster(self):
+        def apply(text, *options):
+            return self.cluster.cli("apply", "-", *options, stdin=text)
+
+        topic = '[[topic]]\nname = "t"\n'
+        self.assertEqual(apply('[settings]\nlog.retention.ms = "30d"\nnum.partitions = 2\n' + topic).returncode, 0)
+        self.assertEqual(self.exported("settings"), {"log.retention.ms": "30d", "num.partitions": 2})
+        self.assertEqual(self.exported("topic")[0]["partitions"], 2)
+        shorter = apply("[settings]\n")
+        self.assertEqual(shorter.returncode, 1)
+        self.assertRegex(shorter.stdout, r"older than 7d.*\n +t\n")
+        both = apply("[settings]\n" + topic + '[topic.config]\n"retention.ms" = "30d"\n', "--allow-deletion")
+        self.assertIn("one after the other", both.stderr)
+        self.assertEqual(apply("[settings]\n", "--allow-deletion").returncode, 0)
+        self.assertEqual(self.exported("settings"), {})
+
     def test_one_mistake_prevents_all_changes(self):
         self.assertIn("stdin:3: ", self.apply("[[topic]]\nname = 'a'\nreplica = 1\n", exit_code=1).stderr)
         refused = self.apply("topic = [{name = 'a'}, {name = 'b', replicas = 9}]", exit_code=1)

@@ -43,6 +43,10 @@ class HealthyClusterTest(unittest.TestCase):
             self.assertIn('"orders"', files["cluster/topics.json"])
             self.assertIn('"shop"', files["nodes/broker-1/groups.json"])
             self.assertIn('"broker.id"', files["nodes/broker-1/settings.json"])
+            self.assertIn('"node.id"', files["nodes/controller-1/settings.json"])
+            self.assertIn('"log.retention.ms"', files["cluster/settings.json"])
+            self.assertIn("orders-0: this broker is the leader", files["nodes/broker-1/log.txt"])
+            self.assertIn("\nconclave_controller_active 1\n", files["nodes/controller-1/metrics.txt"])
             with open(cluster.description["admin_password_file"], encoding="utf-8") as file:
                 password = file.read().strip()
             for secret in (password, "PRIVATE KEY", "a-private-record"):
@@ -70,6 +74,7 @@ class ClusterInTroubleTest(unittest.TestCase):
             self.assertEqual((exit_code, node_names(files)), (0, everyone))
             self.assertIn('"orders"', files["nodes/broker-2/metadata.json"])
             self.assertIn("nodes/controller-3/quorum.json", files)
+            self.assertIn("Term ", files["nodes/controller-3/log.txt"])
             self.assertLess({"cluster/health.json", "nodes/broker-1/state.json", "nodes/controller-1/quorum.json",
                              "nodes/controller-2/quorum.json"}, missing_parts(files))
             self.assertRegex(files["missing.txt"], "nodes/broker-1/state.json: (NETWORK_EXCEPTION|REQUEST_TIMED_OUT)")

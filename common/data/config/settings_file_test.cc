@@ -156,8 +156,10 @@ TEST(RelatedSchemaTest, ATopicSettingInABrokerFileIsExplained) {
   const absl::Status status = BrokerSettings().UnknownKey("retention.ms");
   EXPECT_EQ(ErrorCodeOf(status), v1::INVALID_CONFIG);
   const std::string message(status.message());
-  EXPECT_NE(message.find("is a topic setting"), std::string::npos) << message;
-  EXPECT_NE(message.find("conclave topic alter"), std::string::npos) << message;
+  EXPECT_NE(message.find("conclave config set log.retention.ms="), std::string::npos) << message;
+  const std::string other(BrokerSettings().UnknownKey("preallocate").message());
+  EXPECT_NE(other.find("is a topic setting"), std::string::npos) << other;
+  EXPECT_NE(other.find("conclave topic alter"), std::string::npos) << other;
 }
 
 }  // namespace

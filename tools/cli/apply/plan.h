@@ -44,6 +44,10 @@ class Plan {
   // Adds a topic that gets new partitions, for which the command waits at the end.
   void AddGrowingTopic(std::string topic);
 
+  // Records that the plan changes a default that decides when records are deleted.
+  void MarkDeletionDefaultChanged() { changes_deletion_default_ = true; }
+  bool changes_deletion_default() const { return changes_deletion_default_; }
+
   // Lets the cluster check the requests, and stores all refusals in the changes. Stops early only
   // if the cluster does not answer. Returns true if no change has an error.
   bool Validate(const OnProgress& on_progress);
@@ -76,6 +80,7 @@ class Plan {
   std::vector<Request> requests_;
   std::vector<std::string> notes_;
   std::vector<std::string> growing_topics_;
+  bool changes_deletion_default_ = false;
 };
 
 }  // namespace conclave::tools

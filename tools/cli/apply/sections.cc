@@ -6,12 +6,15 @@
 #include "common/base/error/status_macros.h"
 #include "tools/cli/apply/acl_section.h"
 #include "tools/cli/apply/quota_section.h"
+#include "tools/cli/apply/settings_section.h"
 #include "tools/cli/apply/topic_section.h"
 
 namespace conclave::tools {
 
 Sections AllSections() {
   Sections sections;
+  // New topics need the new defaults.
+  sections.push_back(std::make_unique<SettingsSection>());
   sections.push_back(std::make_unique<TopicSection>());
   sections.push_back(std::make_unique<QuotaSection>());
   // ACLs are last, because they can take away the permissions that the other changes need.

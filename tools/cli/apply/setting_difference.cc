@@ -51,6 +51,18 @@ SettingDifference SettingDifference::Between(const SettingsSchema& schema,
   return difference;
 }
 
+std::vector<std::string> SettingDifference::Keys() const {
+  std::vector<std::string> keys = unset;
+  for (const auto& [key, value] : set) keys.push_back(key);
+  return keys;
+}
+
+bool DecidesDeletion(const std::string& topic_key) {
+  return topic_key == "cleanup.policy" || topic_key == "retention.ms" ||
+         topic_key == "retention.bytes" || topic_key == "delete.retention.ms" ||
+         topic_key == "min.compaction.lag.ms";
+}
+
 std::string SettingsToToml(const SettingsSchema& schema, const SettingValues& values) {
   std::string text;
   for (const auto& [key, value] : values) {

@@ -17,11 +17,17 @@ struct SettingDifference {
   static SettingDifference Between(const SettingsSchema& schema, const SettingValues& current,
                                    const SettingValues& wanted);
 
+  // Returns the keys that are set or unset.
+  std::vector<std::string> Keys() const;
+
   SettingValues set;
   std::vector<std::string> unset;
   // One line for each change, such as "retention.ms: 7d -> 30d". It is empty if nothing changes.
   std::vector<std::string> lines;
 };
+
+// Returns true for the topic settings that decide when records are deleted.
+bool DecidesDeletion(const std::string& topic_key);
 
 // Returns one line of TOML for each setting. Durations and sizes have a unit.
 std::string SettingsToToml(const SettingsSchema& schema, const SettingValues& values);

@@ -1,5 +1,6 @@
 #include "tools/cli/apply/topic_planner.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -111,8 +112,15 @@ void TopicPlanner::AlterSettings(const TopicSpec& current, const TopicSpec& want
   // The controller decides whether the change can delete records.
   request.set_allow_deletion(options_.allow_deletion);
   request.set_timeout_ms(options_.timeout_ms);
-  plan_.AddRequest({{PlannedChange::Action::kChange, "topic", current.name, difference.lines}},
-                   SendOne(session_, &client::AdminClient::AlterConfigs, request));
+  PlannedChange change{PlannedChange::Action::kChange, "topic", current.name, difference.lines};
+  // In either order of the two requests, the topic could lose records between them.
+  if (plan_.changes_deletion_default() && std::ranges::any_of(difference.Keys(), DecidesDeletion)) {
+    change.error = MakeError(
+        v1::POLICY_VIOLATION,
+        "the file changes the retention of this topic together with the default of the cluster. "
+        "Apply the two changes one after the other, the one that keeps more records first");
+  }
+  plan_.AddRequest({change}, SendOne(session_, &client::AdminClient::AlterConfigs, request));
 }
 
 void TopicPlanner::AlterPartitions(const TopicSpec& current, int32_t partitions) {

@@ -72,11 +72,6 @@ void AddBrokerParts(const KnownNode& node, NodeCaller& caller, Collector& collec
   state.set_with_logs(true);
   state.set_with_traffic(true);
   add("state.json", admin_methods::kDescribeBroker, state);
-  // The settings need another permission than the state. They name the files that hold secrets,
-  // and never the secrets themselves.
-  v1::DescribeBrokerRequest settings;
-  settings.set_with_settings(true);
-  add("settings.json", admin_methods::kDescribeBroker, settings);
   v1::GetMetadataRequest metadata;
   metadata.set_all_topics(true);
   add("metadata.json", metadata_methods::kGetMetadata, metadata);
@@ -98,6 +93,28 @@ void AddControllerParts(const KnownNode& node, NodeCaller& caller, Collector& co
   });
 }
 
+void AddInspectionParts(const KnownNode& node, NodeCaller& caller, Collector& collector) {
+  const auto inspect = [&caller, node](bool with_metrics) {
+    v1::InspectNodeRequest request;
+    request.set_with_log(!with_metrics);
+    request.set_with_metrics(with_metrics);
+    return caller.Start(node.address, admin_methods::kInspectNode, request, node.Label()).get();
+  };
+  // Settings name the files that hold secrets, and never the secrets themselves.
+  collector.Add(PathOf(node, "log.txt"), [inspect, node](BundleFiles& files) -> absl::Status {
+    ASSIGN_OR_RETURN(auto response, inspect(false));
+    files[PathOf(node, "log.txt")] = PrintableLines(response.log());
+    response.clear_log();
+    return AddAsJson(PathOf(node, "settings.json"), response, files);
+  });
+  // This is a part of its own, because a disk that hangs can delay the metrics.
+  collector.Add(PathOf(node, "metrics.txt"), [inspect, node](BundleFiles& files) -> absl::Status {
+    ASSIGN_OR_RETURN(const auto response, inspect(true));
+    files[PathOf(node, "metrics.txt")] = PrintableLines(response.metrics());
+    return absl::OkStatus();
+  });
+}
+
 }  // namespace
 
 void AddClusterParts(AdminSession& session, Collector& collector) {
@@ -112,10 +129,12 @@ void AddClusterParts(AdminSession& session, Collector& collector) {
   add("quorum.json", &client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
   add("topics.json", &client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
   add("balancer.json", &client::AdminClient::GetBalance, v1::GetBalanceRequest());
+  add("settings.json", &client::AdminClient::DescribeSettings, v1::DescribeSettingsRequest());
   add("quotas.json", &client::AdminClient::DescribeQuotas, v1::DescribeQuotasRequest());
 }
 
 void AddNodeParts(const KnownNode& node, NodeCaller& caller, Collector& collector) {
+  AddInspectionParts(node, caller, collector);
   // A node with an unknown role gets both kinds of parts, whose errors say why it does not answer.
   if (node.role != NodeRole::kController) AddBrokerParts(node, caller, collector);
   if (node.role != NodeRole::kBroker) AddControllerParts(node, caller, collector);

@@ -102,6 +102,10 @@ v1::AlterConfigsRequest RequestOf(const Globals& globals, const ConfigArguments&
   return request;
 }
 
+void PrintDeletions(const v1::AlterConfigsResponse& response) {
+  for (const std::string& line : DeletionLines(response)) std::cerr << line << std::endl;
+}
+
 // The error of the controller names no topics, so this asks for them.
 int ReportRefusal(AdminSession& session, v1::AlterConfigsRequest request,
                   const absl::Status& error) {
@@ -109,7 +113,7 @@ int ReportRefusal(AdminSession& session, v1::AlterConfigsRequest request,
   request.set_validate_only(true);
   request.set_allow_deletion(true);
   const auto listed = session.Call(&AdminClient::AlterBrokerConfigs, std::move(request));
-  if (listed.ok()) std::cerr << DeletionText(*listed);
+  if (listed.ok()) PrintDeletions(*listed);
   return Report(error);
 }
 
@@ -119,7 +123,7 @@ int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& 
       arguments.group.empty() ? &AdminClient::AlterBrokerConfigs : &AdminClient::AlterGroupConfigs,
       request);
   if (!altered.ok()) return ReportRefusal(session, request, altered.status());
-  std::cerr << DeletionText(*altered);
+  PrintDeletions(*altered);
   for (const std::string& warning : SettingWarnings(arguments.values, ""))
     std::cerr << "conclave: " << warning << std::endl;
   std::vector<std::string> keys = arguments.keys;

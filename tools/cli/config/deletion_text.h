@@ -2,6 +2,7 @@
 #define CONCLAVE_TOOLS_CLI_CONFIG_DELETION_TEXT_H_
 
 #include <string>
+#include <vector>
 
 #include "conclave/v1/admin.pb.h"
 
@@ -9,7 +10,7 @@ namespace conclave::tools {
 
 // Returns lines that name the topics that can lose records, grouped by the effect. The result is
 // empty if there is no such topic.
-std::string DeletionText(const v1::AlterConfigsResponse& response);
+std::vector<std::string> DeletionLines(const v1::AlterConfigsResponse& response);
 
 }  // namespace conclave::tools
 

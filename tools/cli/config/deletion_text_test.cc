@@ -8,16 +8,16 @@ namespace {
 
 TEST(DeletionTextTest, GroupsTopicsByTheEffect) {
   v1::AlterConfigsResponse response;
-  EXPECT_EQ(DeletionText(response), "");
+  EXPECT_TRUE(DeletionLines(response).empty());
   for (const char* topic : {"a", "b"}) {
     v1::AddedDeletion& deletion = *response.add_deletions();
     deletion.set_topic(topic);
     deletion.set_effect("X");
   }
   response.set_unlisted_deletions(2);
-  EXPECT_EQ(DeletionText(response),
-            "conclave: X. This affects:\n  a\n  b\nconclave: further topics can lose records, but "
-            "are not listed: 2\n");
+  EXPECT_THAT(DeletionLines(response),
+              testing::ElementsAre("X. This affects:", "  a", "  b",
+                                   "Further topics can lose records, but are not listed: 2"));
 }
 
 }  // namespace
