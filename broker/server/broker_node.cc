@@ -21,6 +21,7 @@
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/replication_payloads.h"
 #include "common/network/rpc/routes.h"
+#include "common/security/clients/client_listing.h"
 
 namespace conclave::broker {
 namespace {
@@ -63,6 +64,17 @@ void UseListener(const std::string& name, v1::DescribeClusterResponse& response)
     const auto found = std::ranges::find(broker.listeners(), name, &v1::BrokerListener::name);
     broker.set_endpoint(found == broker.listeners().end() ? "" : found->endpoint());
   }
+}
+
+// Implements security::VisibleTopicName.
+std::string NameIfVisible(const MetadataImage& image, Permissions& permissions,
+                          const security::ClientActivity::Topic& used) {
+  const auto id = used.is_id ? TopicId::FromBytes(used.key) : std::nullopt;
+  const Topic* topic = id ? image.FindTopic(*id) : image.FindTopic(used.key);
+  const bool is_visible =
+      topic != nullptr &&
+      permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic->name);
+  return is_visible ? topic->name : "";
 }
 
 // Returns Caller.broker_history.
@@ -163,6 +175,7 @@ BrokerNode::~BrokerNode() = default;
 void BrokerNode::AddMethods(MethodTable& table) {
   gate_->request_memory().SetLimit(config_.request_memory_bytes);
   CHECK(&table.gate() == gate_.get()) << "the table must have the gate of the node";
+  gate_->StartCountingClients();
   AddAdminMethods(table);
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
@@ -311,6 +324,16 @@ void BrokerNode::AddAdminMethods(MethodTable& table) {
               [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
                      Responder<v1::DescribeBrokerResponse> respond) {
                 DescribeSelf(request, *caller.guard, std::move(respond));
+              });
+  table.Unary(admin_methods::kListClients, executor_,
+              [this](const v1::ListClientsRequest& request, const RequestContext& caller,
+                     Responder<v1::ListClientsResponse> respond) {
+                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+                  return respond(ours);
+                respond(security::ListClients(gate_->clients(), request, executor_.clock().Now(),
+                                              [&](const auto& topic) {
+                                                return NameIfVisible(image(), *caller.guard, topic);
+                                              }));
               });
   table.Unary(admin_methods::kDeleteStrayLog, executor_,
               [this](const v1::DeleteStrayLogRequest& request, const RequestContext&,

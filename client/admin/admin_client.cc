@@ -6,10 +6,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "client/admin/client_merge.h"
 #include "client/admin/leader_offsets.h"
 #include "client/admin/record_deletion.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/security_methods.h"
 
@@ -168,6 +170,21 @@ void AdminClient::DescribeBrokers(v1::DescribeBrokerRequest request, Done<Broker
     AskBrokers(*cluster, std::move(request),
                executor_.clock().Now() + std::min(timeout_, attempt_timeout_), transport_,
                executor_, std::move(done));
+  });
+}
+
+void AdminClient::ListClients(v1::ListClientsRequest request, Done<v1::ListClientsResponse> done) {
+  FindBrokers([this, request = std::move(request), done = std::move(done)](
+                  absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+    if (!cluster.ok()) return done(cluster.status());
+    request.set_cluster_id(cluster->cluster_id());
+    CallNodes(
+        transport_, UnfencedBrokers(*cluster), admin_methods::kListClients,
+        [&](BrokerId) { return request; },
+        executor_.clock().Now() + std::min(timeout_, attempt_timeout_), executor_)
+        .Then([done = std::move(done)](ClientsByBroker answers) mutable {
+          done(MergeClients(answers));
+        });
   });
 }
 

@@ -19,6 +19,7 @@
 #include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/balance.pb.h"
+#include "conclave/v1/clients.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/security.pb.h"
 
@@ -95,6 +96,9 @@ class AdminClient {
   // Asks all active brokers about themselves; see health.proto. A broker that does not answer has
   // an error in the result.
   void DescribeBrokers(v1::DescribeBrokerRequest request, Done<BrokerAnswers> done);
+  // Asks all active brokers for their clients, and merges the answers; see clients.proto. It fails
+  // only if no broker answers.
+  void ListClients(v1::ListClientsRequest request, Done<v1::ListClientsResponse> done);
   // Deletes a log in stray/ of an active broker. The client does not repeat the request.
   void DeleteStrayLog(v1::DeleteStrayLogRequest request, Done<v1::DeleteStrayLogResponse> done);
   // Asks the node at a bootstrap endpoint about itself, so the client should have only one.

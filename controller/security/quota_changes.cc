@@ -1,10 +1,12 @@
 #include "controller/security/quota_changes.h"
 
 #include <set>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/data/config/ip_address.h"
 #include "common/data/metadata/certificate_subject.h"
 #include "controller/core/base/batch_builder.h"
 
@@ -13,6 +15,22 @@ namespace {
 
 constexpr int kMaxQuotaChanges = 1000;
 constexpr size_t kMaxQuotas = 100'000;
+
+// An IPv6 address has several spellings. CheckQuota() refuses a text that is no address.
+v1::QuotaEntity Canonical(v1::QuotaEntity entity) {
+  if (const auto ip = CanonicalIpAddress(entity.ip())) entity.set_ip(*ip);
+  return entity;
+}
+
+void ChangeLimits(const v1::QuotaChange& asked, v1::Quota& quota) {
+  if (asked.has_produce_bytes_per_second())
+    quota.set_produce_bytes_per_second(asked.produce_bytes_per_second());
+  if (asked.has_fetch_bytes_per_second())
+    quota.set_fetch_bytes_per_second(asked.fetch_bytes_per_second());
+  if (asked.has_requests_per_second()) quota.set_requests_per_second(asked.requests_per_second());
+  if (asked.has_connections_per_second())
+    quota.set_connections_per_second(asked.connections_per_second());
+}
 
 }  // namespace
 
@@ -25,19 +43,15 @@ absl::StatusOr<Change<v1::AlterQuotasResponse>> AlterQuotas(const QuotaSet& quot
   }
   Change<v1::AlterQuotasResponse> change;
   BatchBuilder builder(now.wall);
-  std::set<QuotaSet::Key> named;
+  std::set<std::string> named;
   for (const v1::QuotaChange& asked : request.changes()) {
     v1::MetadataRecord record;
-    v1::Quota& quota = *record.mutable_quota() = quotas.Get(asked.entity());
-    const bool is_new =
-        quota.produce_bytes_per_second() == 0 && quota.fetch_bytes_per_second() == 0;
-    if (asked.has_produce_bytes_per_second())
-      quota.set_produce_bytes_per_second(asked.produce_bytes_per_second());
-    if (asked.has_fetch_bytes_per_second())
-      quota.set_fetch_bytes_per_second(asked.fetch_bytes_per_second());
+    v1::Quota& quota = *record.mutable_quota() = quotas.Get(Canonical(asked.entity()));
+    const bool is_new = !HasLimits(quota);
+    ChangeLimits(asked, quota);
     absl::Status valid = CheckQuota(quota);
     if (valid.ok() && is_new) valid = CheckSubject(quota.entity().user());
-    if (!named.insert(QuotaSet::KeyOf(asked.entity())).second) {
+    if (!named.insert(quota.entity().SerializeAsString()).second) {
       valid = MakeError(v1::INVALID_REQUEST,
                         "an earlier change of the request is for the same clients");
     } else if (is_new && quotas.size() >= kMaxQuotas) {

@@ -24,11 +24,16 @@ bool IsSoftwareName(const std::string& text) {
          absl::ascii_isalnum(static_cast<unsigned char>(text.back()));
 }
 
-bool IsValidApiVersions(int16_t version, Reader& body) {
+// Returns false if the request is not valid.
+bool ReadLibrary(int16_t version, Reader& body, ConnectionAccess& access) {
+  if (version < kFirstWithSoftwareName) return true;
   ApiVersionsRequest request;
-  return version < kFirstWithSoftwareName || (ReadMessage(body, version, request).ok() &&
-                                              IsSoftwareName(request.client_software_name) &&
-                                              IsSoftwareName(request.client_software_version));
+  if (!ReadMessage(body, version, request).ok() || !IsSoftwareName(request.client_software_name) ||
+      !IsSoftwareName(request.client_software_version))
+    return false;
+  access.SetLibrary(
+      LibraryName(request.client_software_name + "/" + request.client_software_version));
+  return true;
 }
 
 // Clients choose their transaction protocol by this feature (KIP-890).
@@ -44,16 +49,16 @@ void AddFeatures(const Environment& environment, ApiVersionsResponse& response) 
 
 }  // namespace
 
-Buffer AnswerApiVersions(const ApiTable& apis, const Environment& environment,
+Buffer AnswerApiVersions(const ApiTable& apis, ConnectionState& connection,
                          const RequestHeader& header, Reader& body) {
   ApiVersionsResponse response;
   const bool is_known = FindApi(header.api_key)->HasVersion(header.api_version);
   if (!is_known) response.error_code = ErrorCode::kUnsupportedVersion;
-  if (is_known && !IsValidApiVersions(header.api_version, body)) {
+  if (is_known && !ReadLibrary(header.api_version, body, connection.access)) {
     response.error_code = ErrorCode::kInvalidRequest;
     return WriteResponse(header.api_version, header.correlation_id, response);
   }
-  AddFeatures(environment, response);
+  AddFeatures(connection.environment, response);
   for (const Api& api : Apis()) {
     if (api.key != ApiKey::kApiVersions && (!is_known || apis.Find(api.key) == nullptr)) continue;
     // librdkafka up to 2.11.0 does not compress unless Produce 0 is listed (KAFKA-18659).

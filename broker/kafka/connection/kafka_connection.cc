@@ -128,6 +128,8 @@ void KafkaConnection::OnClosed(absl::Status status) {
 }
 
 void KafkaConnection::End(std::optional<CloseReason> reason, const absl::Status& why) {
+  if (reason) state_.access.CountError();
+  state_.access.FlushCounts();
   std::exchange(on_end_, nullptr)(reason, why);
 }
 
@@ -174,6 +176,7 @@ absl::Status KafkaConnection::FinishFirst() {
   last_request_ended_ = Now();
   shared_.statistics.Finished(first.key, last_request_ended_ - first.start, exchange.first_error());
   RETURN_IF_ERROR(exchange.close_reason());
+  if (exchange.first_error() != ErrorCode::kNone) state_.access.CountError();
   if (first.key == ApiKey::kProduce)
     produces_again_at_ = last_request_ended_ + state_.access.ThrottleTime(first.key);
   if (first.is_bare_token && state_.sasl.has_failed)
@@ -228,7 +231,8 @@ bool KafkaConnection::IsGivenUp(const Arrived& request) const {
 
 bool KafkaConnection::Throttle(Arrived& request) {
   if (throttle_timer_) return true;
-  const Duration wait = ThrottleTime(static_cast<ApiKey>(request.header.api_key));
+  const auto key = static_cast<ApiKey>(request.header.api_key);
+  const Duration wait = std::max(ThrottleTime(key), state_.access.PauseBefore(key, Now()));
   if (wait <= Duration()) return false;
   request.was_throttled = true;
   throttle_timer_ =
@@ -271,12 +275,12 @@ absl::Status KafkaConnection::CheckLogin(const Arrived& request) {
 }
 
 void KafkaConnection::StartRequest(Arrived request) {
+  state_.access.ChargeRequest(static_cast<ApiKey>(request.header.api_key), Now());
   if (request.api == nullptr) {
     last_request_ended_ = Now();
     shared_.statistics.Finished(ApiKey::kApiVersions, Duration(), ErrorCode::kNone);
     if (!sends_responses_) return;
-    return stream_->Send(
-        AnswerApiVersions(shared_.apis, state_.environment, request.header, *request.reader));
+    return stream_->Send(AnswerApiVersions(shared_.apis, state_, request.header, *request.reader));
   }
   RequestContext context = state_.access.client();
   context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);

@@ -53,6 +53,9 @@ class KafkaConnection : private StreamHandler {
 
   ~KafkaConnection() override;
 
+  // Call this before Start(). Returns an error if the quota of the client's address refuses the
+  // connection.
+  absl::Status Admit() { return state_.access.ChargeConnection(Now()); }
   void Start() { stream_->Start(this); }
   // Call this after RequestMemory::is_full() has changed.
   void UpdateReading();

@@ -67,6 +67,8 @@ void KafkaServer::Accept(const std::string& listener, std::unique_ptr<ServerStre
   auto& connection = connections_[id] = std::make_unique<KafkaConnection>(
       shared_, listener, std::move(stream), std::bind_front(&KafkaServer::Close, this, id));
   ++counts_[listener];
+  if (const absl::Status admitted = connection->Admit(); !admitted.ok())
+    return Close(id, CloseReason::kLimit, admitted);
   connection->Start();
   connection->UpdateReading();
   if (!idle_timer_) CloseIdleConnectionsLater();

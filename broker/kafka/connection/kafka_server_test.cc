@@ -244,6 +244,21 @@ TEST_F(KafkaQuotaTest, ANewConnectionWaitsWhileTheDebtExceedsTwoMinutes) {
   EXPECT_EQ(StartedAfter(2), 1u);
 }
 
+TEST_F(KafkaQuotaTest, ARequestOverTheQuotaIsAnsweredAndTheNextOneWaits) {
+  v1::Quota quota;
+  quota.mutable_entity()->set_client_id("test");
+  quota.set_requests_per_second(1);
+  SecurityMetadata security;
+  security.quotas.Edit().Put(quota);
+  gate_->policy().Publish(security);
+  Spend(1);
+  TestConnection& client = Spend(1);
+  EXPECT_NEAR(Receive<ProduceResponse>(client, 9).throttle_time_ms, 1000, 200);
+  Send(client, 9, Records());
+  EXPECT_EQ(StartedAfter(0), 0u);
+  EXPECT_EQ(StartedAfter(1), 1u);
+}
+
 TEST(KafkaServerLengthTest, NamesOtherProtocols) {
   const auto explained = [](const char* bytes) {
     return std::string(KafkaServer::ExplainLength(1 << 30, bytes).message());

@@ -1,5 +1,7 @@
 #include "broker/kafka/exchange/connection_access.h"
 
+#include <algorithm>
+
 #include "common/base/error/error.h"
 #include "common/network/rpc/method_rule.h"
 
@@ -10,12 +12,29 @@ namespace {
 constexpr int32_t kTopicOperations = 0b1101'1111'1000;
 constexpr int32_t kGroupOperations = 0b1101'0100'1000;
 constexpr int32_t kClusterOperations = 0b1'1111'1010'0000;
+// A client needs fewer requests than this to learn the versions and to log in.
+constexpr int64_t kMaxHandshakeRequests = 8;
+
+bool IsHandshake(ApiKey key) {
+  return key == ApiKey::kApiVersions || key == ApiKey::kSaslHandshake ||
+         key == ApiKey::kSaslAuthenticate;
+}
+
+// An operator must be able to correct a quota that is too low.
+bool ManagesQuotas(ApiKey key) {
+  return key == ApiKey::kAlterClientQuotas || key == ApiKey::kDescribeClientQuotas;
+}
 
 }  // namespace
 
 void ConnectionAccess::SetClientId(std::string id) {
   if (id == client_.client_id) return;
   client_.client_id = std::move(id);
+  guards_ = {};
+}
+
+void ConnectionAccess::SetLibrary(const LibraryName& library) {
+  client_.library = library;
   guards_ = {};
 }
 
@@ -45,6 +64,51 @@ Duration ConnectionAccess::ThrottleTime(ApiKey key) {
   if (key != ApiKey::kProduce && key != ApiKey::kFetch) return Duration();
   return GuardOf(key == ApiKey::kProduce ? v1::QUOTA_KIND_PRODUCE : v1::QUOTA_KIND_FETCH)
       .ThrottleTime();
+}
+
+Duration ConnectionAccess::PauseBefore(ApiKey key, MonotonicTime now) const {
+  if (!paused_until_ || ManagesQuotas(key)) return Duration();
+  return std::max(*paused_until_ - now, Duration());
+}
+
+absl::Status ConnectionAccess::ChargeConnection(MonotonicTime now) {
+  const std::optional<Duration> pause = GuardOf(v1::QUOTA_KIND_NONE).ChargeConnection();
+  if (pause == Duration()) return absl::OkStatus();
+  if (handshake_counts_) ++handshake_counts_->throttled;
+  if (pause) {
+    paused_until_ = now + *pause;
+    return absl::OkStatus();
+  }
+  FlushCounts();
+  return MakeError(v1::OVERLOADED,
+                   "its address opens more connections than its quota allows. Let the client keep "
+                   "its connections open, or raise the limit with 'conclave quota set --ip'");
+}
+
+void ConnectionAccess::ChargeRequest(ApiKey key, MonotonicTime now) {
+  if (handshake_counts_ && IsHandshake(key) &&
+      handshake_counts_->requests < kMaxHandshakeRequests) {
+    ++handshake_counts_->requests;
+    return;
+  }
+  FlushCounts();
+  CallGuard& guard = GuardOf(v1::QUOTA_KIND_NONE);
+  guard.Count({.requests = 1});
+  const Duration pause = guard.ChargeRequest();
+  if (pause > Duration()) paused_until_ = now + pause;
+}
+
+void ConnectionAccess::CountError() {
+  if (handshake_counts_) {
+    ++handshake_counts_->errors;
+  } else {
+    GuardOf(v1::QUOTA_KIND_NONE).Count({.errors = 1});
+  }
+}
+
+void ConnectionAccess::FlushCounts() {
+  if (handshake_counts_) GuardOf(v1::QUOTA_KIND_NONE).Count(*handshake_counts_);
+  handshake_counts_.reset();
 }
 
 int32_t ConnectionAccess::AuthorizedOperations(v1::ResourceType type, std::string_view name) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,8 +13,10 @@
 #include "common/base/types/time.h"
 #include "common/data/kafka/api_key.h"
 #include "common/network/rpc/call_guard.h"
+#include "common/network/rpc/client_counts.h"
 #include "common/network/rpc/gate.h"
 #include "common/network/rpc/request_context.h"
+#include "common/network/transport/library_name.h"
 
 namespace conclave::kafka {
 
@@ -29,6 +32,7 @@ class ConnectionAccess {
   // The context for the requests of the connection.
   const RequestContext& client() const { return client_; }
   void SetClientId(std::string id);
+  void SetLibrary(const LibraryName& library);
   // The client must log in again before `ends`.
   void SetLogin(Login login, MonotonicTime ends = MonotonicTime::Never());
 
@@ -39,6 +43,19 @@ class ConnectionAccess {
   Permissions& permissions() { return GuardOf(v1::QUOTA_KIND_NONE); }
   // Returns how long a request must wait because of the client's quota.
   Duration ThrottleTime(ApiKey key);
+  // Returns how long a request must wait because of the quotas for requests and connections.
+  Duration PauseBefore(ApiKey key, MonotonicTime now) const;
+
+  // Counts the new connection. Returns an error if its address is too far over its quota; the
+  // connection must then be closed.
+  absl::Status ChargeConnection(MonotonicTime now);
+  // Counts a request that starts. If the client is over its quota, the next request must wait.
+  void ChargeRequest(ApiKey key, MonotonicTime now);
+  // Counts a request that has failed.
+  void CountError();
+  // Adds the counts that have waited for the login to the table of clients. Call it when the
+  // connection ends.
+  void FlushCounts();
 
   // Returns the operations that the client may do on a resource, as Kafka's bits (KIP-430).
   int32_t AuthorizedOperations(v1::ResourceType type, std::string_view name);
@@ -49,6 +66,9 @@ class ConnectionAccess {
   Gate& gate_;
   RequestContext client_;
   MonotonicTime login_ends_ = MonotonicTime::Never();
+  std::optional<MonotonicTime> paused_until_;
+  // The user and the library are unknown during the first requests, so their counts wait here.
+  std::optional<ClientCounts> handshake_counts_ = ClientCounts{.new_connections = 1};
   // One for each kind of quota; nullptr until it is needed.
   std::array<std::shared_ptr<CallGuard>, v1::QuotaKind_ARRAYSIZE> guards_;
 };

@@ -42,8 +42,10 @@ int32_t Exchange::ThrottleMilliseconds(ApiKey key) {
   // A throttled consumer may send nothing, not even heartbeats, so its throttle time must be short.
   const Duration longest =
       key == ApiKey::kProduce ? kLongestProduceThrottle : Duration::Seconds(10);
-  return static_cast<int32_t>(
-      std::min(connection_.access.ThrottleTime(key), longest).milliseconds());
+  ConnectionAccess& access = connection_.access;
+  const Duration wait = std::max(access.ThrottleTime(key),
+                                 access.PauseBefore(key, environment().executor.clock().Now()));
+  return static_cast<int32_t>(std::min(wait, longest).milliseconds());
 }
 
 ErrorCode Exchange::Report(ErrorCode code) {

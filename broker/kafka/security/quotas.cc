@@ -11,6 +11,7 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "common/network/rpc/security_methods.h"
 
 namespace conclave::kafka {
@@ -18,8 +19,13 @@ namespace {
 
 constexpr char kUserEntity[] = "user";
 constexpr char kClientEntity[] = "client-id";
+constexpr char kIpEntity[] = "ip";
 constexpr char kProduceRate[] = "producer_byte_rate";
 constexpr char kFetchRate[] = "consumer_byte_rate";
+constexpr char kRequestPercentage[] = "request_percentage";
+constexpr char kConnectionRate[] = "connection_creation_rate";
+// Kafka limits the share of a thread's time. Conclave assumes that a request needs 0.1 ms.
+constexpr double kRequestsPerPercent = 100;
 constexpr int8_t kMatchName = 0;
 constexpr int8_t kMatchDefault = 1;
 constexpr int8_t kMatchAny = 2;
@@ -30,31 +36,47 @@ absl::Status InvalidQuota(std::string why) {
 }
 
 absl::Status AddQuotaEntity(const AlterClientQuotasRequest::Entity& part, v1::QuotaEntity& entity) {
-  const bool is_user = part.entity_type == kUserEntity;
-  if (!is_user && part.entity_type != kClientEntity)
-    return InvalidQuota("Conclave has quotas only for users and client ids");
-  if ((is_user ? entity.has_user() : entity.has_client_id()) || part.entity_name == "" ||
-      !IsValidUtf8(part.entity_name.value_or(""))) {
-    return InvalidQuota("a quota names at most one user and one client id, in UTF-8 and not empty");
-  }
-  *(is_user ? entity.mutable_user() : entity.mutable_client_id()) = part.entity_name.value_or("");
+  std::string* name = nullptr;
+  if (part.entity_type == kUserEntity && !entity.has_user()) name = entity.mutable_user();
+  if (part.entity_type == kClientEntity && !entity.has_client_id())
+    name = entity.mutable_client_id();
+  if (part.entity_type == kIpEntity && !entity.has_ip()) name = entity.mutable_ip();
+  if (name == nullptr)
+    return InvalidQuota("a quota can name each of the types user, client-id and ip at most once");
+  if (part.entity_name == "" || !IsValidUtf8(part.entity_name.value_or("")))
+    return InvalidQuota("the names of a quota must be in UTF-8 and not empty");
+  *name = part.entity_name.value_or("");
   return absl::OkStatus();
+}
+
+// Returns the native limit, which is 0 if the operation removes it.
+absl::StatusOr<int64_t> LimitOf(const AlterClientQuotasRequest::Operation& operation) {
+  if (operation.remove) return 0;
+  double value = operation.value;
+  if (operation.key == kRequestPercentage) {
+    if (!(value > 0)) return InvalidQuota(absl::StrCat(operation.key, " must be greater than 0"));
+    value = std::max(std::round(value * kRequestsPerPercent), 1.0);
+  }
+  if (!(value >= 1 && value == std::floor(value)))
+    return InvalidQuota(absl::StrCat(operation.key, " must be a whole number of at least 1"));
+  return static_cast<int64_t>(std::min(value, 9e18));
 }
 
 absl::Status AddQuotaOperation(const AlterClientQuotasRequest::Operation& operation,
                                v1::QuotaChange& change) {
-  if (operation.key != kProduceRate && operation.key != kFetchRate) {
+  void (v1::QuotaChange::*set)(int64_t) = nullptr;
+  if (operation.key == kProduceRate) set = &v1::QuotaChange::set_produce_bytes_per_second;
+  if (operation.key == kFetchRate) set = &v1::QuotaChange::set_fetch_bytes_per_second;
+  if (operation.key == kRequestPercentage) set = &v1::QuotaChange::set_requests_per_second;
+  if (operation.key == kConnectionRate) set = &v1::QuotaChange::set_connections_per_second;
+  if (set == nullptr) {
     if (operation.remove) return absl::OkStatus();
-    return InvalidQuota(
-        absl::StrCat("Conclave has only the quotas ", kProduceRate, " and ", kFetchRate));
+    return InvalidQuota(absl::StrCat("Conclave has only the quotas ", kProduceRate, ", ",
+                                     kFetchRate, ", ", kRequestPercentage, " and ",
+                                     kConnectionRate));
   }
-  if (!operation.remove &&
-      !(operation.value >= 1 && operation.value == std::floor(operation.value))) {
-    return InvalidQuota(absl::StrCat(operation.key, " must be a whole number of at least 1"));
-  }
-  const auto rate = operation.remove ? 0 : static_cast<int64_t>(std::min(operation.value, 9e18));
-  operation.key == kProduceRate ? change.set_produce_bytes_per_second(rate)
-                                : change.set_fetch_bytes_per_second(rate);
+  ASSIGN_OR_RETURN(const int64_t limit, LimitOf(operation));
+  (change.*set)(limit);
   return absl::OkStatus();
 }
 
@@ -77,10 +99,15 @@ DescribeClientQuotasResponse::Entry ToQuotaEntry(const v1::Quota& quota) {
     entry.entity.push_back({kUserEntity, name_of(quota.entity().user())});
   if (quota.entity().has_client_id())
     entry.entity.push_back({kClientEntity, name_of(quota.entity().client_id())});
+  if (quota.entity().has_ip()) entry.entity.push_back({kIpEntity, name_of(quota.entity().ip())});
   if (const int64_t rate = quota.produce_bytes_per_second())
     entry.values.push_back({kProduceRate, static_cast<double>(rate)});
   if (const int64_t rate = quota.fetch_bytes_per_second())
     entry.values.push_back({kFetchRate, static_cast<double>(rate)});
+  if (const int64_t rate = quota.requests_per_second())
+    entry.values.push_back({kRequestPercentage, static_cast<double>(rate) / kRequestsPerPercent});
+  if (const int64_t rate = quota.connections_per_second())
+    entry.values.push_back({kConnectionRate, static_cast<double>(rate)});
   return entry;
 }
 

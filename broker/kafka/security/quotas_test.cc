@@ -12,7 +12,7 @@ namespace {
 
 using KafkaQuotasTest = KafkaTest;
 
-TEST_F(KafkaQuotasTest, OnlyByteRatesOfUsersAndClientsCanBeSet) {
+TEST_F(KafkaQuotasTest, RefusesUnknownTypesAndKeys) {
   const auto received =
       Provide(security_methods::kAlterQuotas, [](const v1::AlterQuotasRequest& request) {
         v1::AlterQuotasResponse response;
@@ -20,8 +20,8 @@ TEST_F(KafkaQuotasTest, OnlyByteRatesOfUsersAndClientsCanBeSet) {
         return response;
       });
   AlterClientQuotasRequest request;
-  request.entries = {{{{"ip", "10.0.0.1"}}, {}},
-                     {{{"user", "u"}}, {{"request_percentage", 5, false}}},
+  request.entries = {{{{"rack", "a"}}, {}},
+                     {{{"user", "u"}}, {{"controller_mutation_rate", 5, false}}},
                      {{{"user", "u"}}, {{"consumer_byte_rate", std::nan(""), false}}},
                      {{{"user", std::nullopt}},
                       {{"producer_byte_rate", 1024, false}, {"consumer_byte_rate", 0, true}}}};
@@ -32,6 +32,22 @@ TEST_F(KafkaQuotasTest, OnlyByteRatesOfUsersAndClientsCanBeSet) {
   EXPECT_EQ(
       received->at(0).ShortDebugString(),
       "changes { entity { user: \"\" } produce_bytes_per_second: 1024 fetch_bytes_per_second: 0 }");
+}
+
+TEST_F(KafkaQuotasTest, TranslatesTheLimitsForRequestsAndConnections) {
+  const auto received = Provide(security_methods::kAlterQuotas, [](const v1::AlterQuotasRequest&) {
+    v1::AlterQuotasResponse response;
+    response.add_errors();
+    response.add_errors();
+    return response;
+  });
+  AlterClientQuotasRequest request;
+  request.entries = {{{{"user", "u"}}, {{"request_percentage", 2.5, false}}},
+                     {{{"ip", "10.0.0.1"}}, {{"connection_creation_rate", 7, false}}}};
+  Ask(1, request);
+  EXPECT_EQ(received->at(0).ShortDebugString(),
+            "changes { entity { user: \"u\" } requests_per_second: 250 } "
+            "changes { entity { ip: \"10.0.0.1\" } connections_per_second: 7 }");
 }
 
 }  // namespace

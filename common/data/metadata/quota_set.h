@@ -15,8 +15,10 @@
 
 namespace conclave {
 
-// Returns INVALID_REQUEST if the entity names nobody, a name is too long, or a limit is negative.
+// Returns INVALID_REQUEST if the entity names nobody, a name is too long, or a limit is negative
+// or does not fit the entity.
 absl::Status CheckQuota(const v1::Quota& quota);
+bool HasLimits(const v1::Quota& quota);
 
 // The quotas of a cluster, and Kafka's rules for choosing one (KIP-55).
 class QuotaSet {
@@ -24,18 +26,17 @@ class QuotaSet {
   // The user and the client id, as in v1::QuotaEntity.
   using Key = std::pair<std::optional<std::string>, std::optional<std::string>>;
   struct Limit {
-    int64_t bytes_per_second = 0;
+    // Bytes or requests.
+    int64_t per_second = 0;
     // All clients with the same value share the limit.
     Key shared_by;
   };
-
-  static Key KeyOf(const v1::QuotaEntity& entity);
 
   // Replaces the quota of its entity. A quota without limits is removed.
   void Put(const v1::Quota& quota);
   // Returns the quota of exactly this entity. It has no limits if none is stored.
   v1::Quota Get(const v1::QuotaEntity& entity) const;
-  size_t size() const { return limits_.size(); }
+  size_t size() const { return limits_.size() + connection_limits_.size(); }
   std::vector<v1::Quota> ToList() const;
 
   // Returns the limit that applies to a client. A quota for the user has the highest priority, then
@@ -44,12 +45,29 @@ class QuotaSet {
   // them.
   std::optional<Limit> Find(const std::string& user, const std::string& client_id,
                             v1::QuotaKind kind, const std::string& subject = "") const;
+  // Returns the limit for requests, by the same rules.
+  std::optional<Limit> FindForRequests(const std::string& user, const std::string& client_id,
+                                       const std::string& subject = "") const;
+  // Returns the new connections per second that an address may open.
+  std::optional<int64_t> FindForConnections(const std::string& ip) const;
 
   friend bool operator==(const QuotaSet&, const QuotaSet&) = default;
 
  private:
-  // The limits for produce and for fetch.
-  std::map<Key, std::pair<int64_t, int64_t>> limits_;
+  struct Limits {
+    int64_t produce = 0;
+    int64_t fetch = 0;
+    int64_t requests = 0;
+
+    friend bool operator==(const Limits&, const Limits&) = default;
+  };
+
+  std::optional<Limit> FindLimit(const std::string& user, const std::string& client_id,
+                                 const std::string& subject, int64_t Limits::*which) const;
+
+  std::map<Key, Limits> limits_;
+  // The key is the address, or empty for the default.
+  std::map<std::string, int64_t> connection_limits_;
 };
 
 }  // namespace conclave

@@ -69,6 +69,12 @@ std::string HeaderOf(const grpc::ServerContext& context, const char* name) {
   return {found->second.data(), found->second.size()};
 }
 
+LibraryName LibraryOf(const grpc::ServerContext& context) {
+  const auto found = context.client_metadata().find("user-agent");
+  if (found == context.client_metadata().end()) return {};
+  return LibraryName(std::string_view(found->second.data(), found->second.size()));
+}
+
 std::string_view PropertyOf(const grpc::AuthContext& context, const char* name) {
   const std::vector<grpc::string_ref> values = context.FindPropertyValues(name);
   return values.empty() ? std::string_view() : std::string_view(values[0].data(), values[0].size());
@@ -97,7 +103,8 @@ absl::StatusOr<PeerProof> ListenerSecurity::ProofOf(grpc::ServerContext& context
     return MakeError(v1::NOT_READY, node_ + " answers there, but the call is for another node");
   }
   PeerProof proof{.authorization = HeaderOf(context, kAuthorizationMetadata),
-                  .client_id = HeaderOf(context, kClientIdMetadata)};
+                  .client_id = HeaderOf(context, kClientIdMetadata),
+                  .library = LibraryOf(context)};
   if (!has_tls()) return proof;
   const auto connection = context.auth_context();
   proof.is_encrypted = connection != nullptr &&

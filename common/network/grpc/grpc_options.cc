@@ -8,6 +8,8 @@
 
 #include <cstdlib>
 
+#include "common/data/feature/release.h"
+
 namespace conclave::grpc_transport {
 namespace {
 
@@ -33,6 +35,7 @@ __attribute__((constructor)) void UseResolverOfSystem() {
 
 grpc::ChannelArguments ClientChannelArguments() {
   grpc::ChannelArguments args;
+  args.SetUserAgentPrefix("conclave-cpp/" + ThisRelease().version);
   args.SetMaxReceiveMessageSize(kMaxMessageBytes);
   args.SetMaxSendMessageSize(-1);
   // Short backoffs find a restarted peer quickly. The callers limit how often they retry.

@@ -67,6 +67,7 @@ class AnyMessage {
 
   google::protobuf::Message& proto() { return *proto_; }
   const google::protobuf::Message& proto() const { return *proto_; }
+  const std::vector<Buffer>& payloads() const { return payloads_; }
   // Returns the size of the message and its payloads, in bytes.
   size_t ByteSize() const;
   // Access the field `cluster_id`, which the message must have.

@@ -5,9 +5,12 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 
 #include "absl/status/status.h"
+#include "common/base/buffer/buffer.h"
 #include "common/base/types/time.h"
+#include "common/network/rpc/client_counts.h"
 #include "common/network/rpc/permissions.h"
 
 namespace conclave {
@@ -33,6 +36,22 @@ class CallGuard : public Permissions {
   virtual void Charge(size_t /*bytes*/) {}
   // Returns how long the client must wait until it is within its quota again.
   virtual Duration ThrottleTime() { return Duration(); }
+  // Counts a request against the client's quota for requests. Returns how long the client must
+  // pause, which is at most one second.
+  virtual Duration ChargeRequest() { return Duration(); }
+  // Counts a new connection against the quota of the client's address. Returns how long the
+  // connection must wait, or nullopt if it must be closed.
+  virtual std::optional<Duration> ChargeConnection() { return Duration(); }
+
+  // These functions add to the broker's table of clients. They may be called on any thread.
+  // `payloads` are the record batches of the message; see WithPayloads.
+  virtual void CountRequest(const google::protobuf::Message&,
+                            std::span<const Buffer> /*payloads*/) const {}
+  virtual void CountResponse(const google::protobuf::Message&,
+                             std::span<const Buffer> /*payloads*/) const {}
+  // Counts a call or a stream that has ended with an error.
+  virtual void CountFailure() const {}
+  virtual void Count(const ClientCounts&) const {}
 
   // Returns a function that writes an administrative change to the audit log. It takes the error
   // or the response, and may be called on any thread. The result is empty if there is no audit log.

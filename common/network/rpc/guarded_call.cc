@@ -11,8 +11,10 @@
 
 namespace conclave {
 
-void RunGuarded(const v1::AccessRule& rule, Executor& executor, const AnyHandler& handle,
-                AnyMessage request, RequestContext context, AnyResponder respond) {
+namespace {
+
+void CheckAndRun(const v1::AccessRule& rule, Executor& executor, const AnyHandler& handle,
+                 AnyMessage request, RequestContext context, AnyResponder respond) {
   const std::shared_ptr<CallGuard> guard = context.guard;
   if (absl::Status allowed = guard->CheckMessage(request.proto()); !allowed.ok()) {
     return respond(std::move(allowed));
@@ -29,8 +31,8 @@ void RunGuarded(const v1::AccessRule& rule, Executor& executor, const AnyHandler
     if (wait > Duration()) {
       executor.PostAfter(pause, [&rule, &executor, &handle, request = std::move(request),
                                  context = std::move(context), respond]() mutable {
-        RunGuarded(rule, executor, handle, std::move(request), std::move(context),
-                   std::move(respond));
+        CheckAndRun(rule, executor, handle, std::move(request), std::move(context),
+                    std::move(respond));
       });
       return;
     }
@@ -48,6 +50,26 @@ void RunGuarded(const v1::AccessRule& rule, Executor& executor, const AnyHandler
     });
   }
   handle(std::move(request), std::move(context), std::move(respond));
+}
+
+}  // namespace
+
+void RunGuarded(const v1::AccessRule& rule, Executor& executor, const AnyHandler& handle,
+                AnyMessage request, RequestContext context, AnyResponder respond) {
+  context.guard->CountRequest(request.proto(), request.payloads());
+  const Duration pause =
+      context.is_throttled_by_protocol ? Duration() : context.guard->ChargeRequest();
+  if (pause <= Duration()) {
+    return CheckAndRun(rule, executor, handle, std::move(request), std::move(context),
+                       std::move(respond));
+  }
+  // The pause must not make the request time out, because a producer would then send it again.
+  const Duration longest = std::max((context.deadline - executor.clock().Now()) / 4, Duration());
+  executor.PostAfter(std::min(pause, longest), [&rule, &executor, &handle,
+                                                request = std::move(request),
+                                                context = std::move(context), respond]() mutable {
+    CheckAndRun(rule, executor, handle, std::move(request), std::move(context), std::move(respond));
+  });
 }
 
 }  // namespace conclave

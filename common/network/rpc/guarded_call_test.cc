@@ -48,5 +48,27 @@ TEST(GuardedCallTest, AThrottledProduceRunsOnlyBeforeItsDeadline) {
   EXPECT_EQ(result_with(3500), v1::NONE);
 }
 
+TEST(GuardedCallTest, TheQuotaForRequestsDelaysACallButNotUntilItsDeadline) {
+  struct PausingGuard : AllowAllGuard {
+    Duration ChargeRequest() override { return Duration::Seconds(1); }
+  };
+  SimScheduler scheduler;
+  SimClock clock(scheduler);
+  SimExecutor executor(scheduler, clock);
+  const v1::AccessRule rule;
+  int calls = 0;
+  const AnyHandler handle = [&](auto, auto, auto) { ++calls; };
+  for (const int64_t timeout_ms : {400, 30'000}) {
+    RunGuarded(rule, executor, handle, AnyMessage::Of(v1::ProduceRequest()),
+               {.deadline = clock.Now() + Duration::Milliseconds(timeout_ms),
+                .guard = std::make_shared<PausingGuard>()},
+               AnyResponder([](auto) {}));
+  }
+  scheduler.RunFor(Duration::Milliseconds(900));
+  EXPECT_EQ(calls, 1);
+  scheduler.RunFor(Duration::Milliseconds(200));
+  EXPECT_EQ(calls, 2);
+}
+
 }  // namespace
 }  // namespace conclave

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include "common/base/buffer/payload.h"
 #include "common/network/rpc/call_guard.h"
@@ -18,6 +19,13 @@ inline const google::protobuf::Message& ProtoOf(const google::protobuf::Message&
 template <class Message>
 const google::protobuf::Message& ProtoOf(const WithPayloads<Message>& carrying) {
   return carrying.message;
+}
+
+// Returns the record batches that are stored outside of the Protobuf message.
+inline std::span<const Buffer> PayloadsOf(const google::protobuf::Message&) { return {}; }
+template <class Message>
+std::span<const Buffer> PayloadsOf(const WithPayloads<Message>& carrying) {
+  return carrying.payloads;
 }
 
 // Counts a message against the client's quota, if there is one.

@@ -48,6 +48,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   void Send(const Out& message) override {
     if (is_refused_) return;
     stream_->Send(message);
+    guard_.CountResponse(ProtoOf(message), PayloadsOf(message));
     if (quota_ != v1::QUOTA_KIND_FETCH) return;
     ChargeFor(message, guard_);
     Throttle();
@@ -67,6 +68,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
 
   void OnMessage(In message) override {
     if (is_refused_) return;
+    guard_.CountRequest(ProtoOf(message), PayloadsOf(message));
     if (absl::Status allowed = guard_.CheckMessage(ProtoOf(message)); !allowed.ok()) {
       return Refuse(std::move(allowed));
     }
@@ -75,6 +77,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
       ChargeFor(message, guard_);
       Throttle();
     }
+    ChargeRequest();
     handler_->OnMessage(std::move(message));
   }
   void OnHalfClose() override { handler_->OnHalfClose(); }
@@ -87,6 +90,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   }
 
   void Refuse(absl::Status why) {
+    guard_.CountFailure();
     is_refused_ = true;
     stream_->Finish(std::move(why));
   }
@@ -103,11 +107,21 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
     });
   }
 
+  // Only streams of records pause, because a member of a group must be able to send heartbeats.
+  void ChargeRequest() {
+    if (quota_ == v1::QUOTA_KIND_NONE || context_.is_throttled_by_protocol) return;
+    const Duration pause = guard_.ChargeRequest();
+    if (pause <= Duration()) return;
+    paused_until_ = executor_.clock().Now() + pause;
+    Throttle();
+  }
+
   // Pauses the stream if its client is over the quota. A pause is short, because the quota may be
   // raised meanwhile.
   void Throttle() {
     if (throttle_timer_ || context_.is_throttled_by_protocol) return;
-    const Duration wait = guard_.ThrottleTime();
+    Duration wait = guard_.ThrottleTime();
+    if (paused_until_) wait = std::max(wait, *paused_until_ - executor_.clock().Now());
     if (wait <= Duration()) return;
     stream_->SetReading(false);
     throttle_timer_ = executor_.PostAfter(std::min(wait, kCheckInterval), [this] {
@@ -129,6 +143,8 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   MessageHandler<In>* handler_ = nullptr;
   std::optional<TimerId> check_timer_;
   std::optional<TimerId> throttle_timer_;
+  // The end of the last pause that the quota for requests has caused.
+  std::optional<MonotonicTime> paused_until_;
   bool wants_messages_ = true;
   // No message passes any more, in either direction.
   bool is_refused_ = false;

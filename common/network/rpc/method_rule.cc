@@ -23,6 +23,8 @@ const google::protobuf::MethodDescriptor& DescriptorOf(const std::string& method
 MethodRule::MethodRule(const std::string& method) {
   const google::protobuf::MethodDescriptor& descriptor = DescriptorOf(method);
   name_ = descriptor.name();
+  const std::string& service = descriptor.service()->name();
+  is_administrative_ = service == "AdminService" || service == "SecurityService";
   access_ = descriptor.options().GetExtension(v1::access);
   CHECK(access_.callers() != v1::AccessRule::CALLERS_UNSPECIFIED)
       << method << " has no option (access) in its .proto file";
@@ -73,6 +75,13 @@ MethodRule MethodRule::ForPart() const {
   MethodRule rule = *this;
   rule.access_.clear_quota();
   rule.access_.clear_audited();
+  rule.is_part_ = true;
+  return rule;
+}
+
+MethodRule MethodRule::ForForwarding() const {
+  MethodRule rule = AnyUser(name_);
+  rule.is_administrative_ = is_administrative_;
   return rule;
 }
 

@@ -18,14 +18,19 @@ class MethodRule {
   explicit MethodRule(const std::string& method);
   // Returns a rule that only needs a login. `name` describes the request in the audit log.
   static MethodRule AnyUser(std::string name, v1::QuotaKind quota = v1::QUOTA_KIND_NONE);
-  // Returns the rule for one shard's part of a request. A part neither counts for the quota nor
-  // appears in the audit log, because the whole request does.
+  // Returns the rule for one shard's part of a request. A part does not count for quotas, the
+  // table of clients or the audit log, because the whole request does.
   MethodRule ForPart() const;
+  // Returns the rule for a broker that forwards the request. It only needs a login.
+  MethodRule ForForwarding() const;
 
   // The name of the method without its service.
   const std::string& name() const { return name_; }
   const v1::AccessRule& access() const { return access_; }
   const v1::Route& route() const { return route_; }
+  bool is_part() const { return is_part_; }
+  // True for the methods of AdminService and SecurityService. No quota delays them.
+  bool is_administrative() const { return is_administrative_; }
   // The field that Route.key_field names; nullptr unless the route is COORDINATOR.
   const google::protobuf::FieldDescriptor* key_field() const { return key_field_; }
 
@@ -41,6 +46,8 @@ class MethodRule {
   std::string name_;
   v1::AccessRule access_;
   v1::Route route_;
+  bool is_part_ = false;
+  bool is_administrative_ = false;
   const google::protobuf::FieldDescriptor* key_field_ = nullptr;
   const google::protobuf::FieldDescriptor* name_field_ = nullptr;
   std::vector<const google::protobuf::FieldDescriptor*> node_id_path_;

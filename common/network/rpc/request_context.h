@@ -7,6 +7,7 @@
 #include "common/base/types/time.h"
 #include "common/network/rpc/call_guard.h"
 #include "common/network/rpc/login.h"
+#include "common/network/transport/library_name.h"
 
 namespace conclave {
 
@@ -18,6 +19,8 @@ struct RequestContext {
   Login login = {};
   // The name that the client gives itself, for logs and quotas. Not authenticated. May be empty.
   std::string client_id = {};
+  // Not authenticated. May be empty. A forwarded request does not carry it.
+  LibraryName library = {};
   // The name of the listener that received the request.
   std::string listener = {};
   // The network address of the client. If a broker has forwarded the request, this is still the
@@ -31,7 +34,8 @@ struct RequestContext {
   // It is released with the last copy, so a handler should not keep the context while it waits.
   std::shared_ptr<void> memory_share = nullptr;
   // True if the protocol keeps its client within the quota itself, as Kafka's does. The bytes are
-  // still counted, but the operation is not delayed.
+  // still counted, but the operation is not delayed. Such a protocol also counts the requests and
+  // errors of its client itself, because one request can call several operations.
   bool is_throttled_by_protocol = false;
   // Set if this is the part of a fetch for one shard.
   std::shared_ptr<JointWait> joint_wait = nullptr;

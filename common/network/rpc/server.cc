@@ -34,10 +34,17 @@ absl::StatusOr<FairBudget::Reservation> ReserveForCall(const std::optional<FairB
 
 // Returns a responder that counts the request when its response is sent.
 AnyResponder Counting(const Clock& clock, std::shared_ptr<MethodStatistics> statistics,
-                      AnyResponder respond) {
-  return AnyResponder([&clock, statistics = std::move(statistics), start = clock.Now(),
+                      std::shared_ptr<CallGuard> guard, AnyResponder respond) {
+  return AnyResponder([&clock, statistics = std::move(statistics), guard = std::move(guard),
+                       start = clock.Now(),
                        respond = std::move(respond)](absl::StatusOr<AnyMessage> response) mutable {
     statistics->Finished(clock.Now() - start, ErrorCodeOf(response.status()));
+    if (response.ok()) {
+      guard->CountResponse(response->proto(), response->payloads());
+    } else if (ErrorCodeOf(response.status()) != v1::NOT_READY) {
+      // A node that stops answers NOT_READY, possibly after its gate has been destroyed.
+      guard->CountFailure();
+    }
     respond(std::move(response));
   });
 }
@@ -83,8 +90,10 @@ void MethodTable::AnyUnary(const AnyMethod& method, Executor& executor, AnyHandl
   const auto operation = std::make_shared<AnyHandler>(
       [rule, &executor, statistics = StatisticsOf(method.name), handle = std::move(handle)](
           AnyMessage request, RequestContext context, AnyResponder respond) {
+        AnyResponder counting =
+            Counting(executor.clock(), statistics, context.guard, std::move(respond));
         RunGuarded(rule->access(), executor, handle, std::move(request), std::move(context),
-                   Counting(executor.clock(), statistics, std::move(respond)));
+                   std::move(counting));
       });
   Add(method.name, {operation, &executor, rule,
                     std::bind_front(ParsingAcceptor, method, operation, BudgetOf(*rule))});
@@ -115,7 +124,7 @@ void MethodTable::CheckTypes(const std::string& name, const google::protobuf::De
 std::shared_ptr<const MethodRule> MethodTable::RuleOf(const std::string& method,
                                                       CheckedBy checked_by) const {
   MethodRule rule(method);
-  if (checked_by == CheckedBy::kController) rule = MethodRule::AnyUser(rule.name());
+  if (checked_by == CheckedBy::kController) rule = rule.ForForwarding();
   if (scope_ == Scope::kParts) rule = rule.ForPart();
   return std::make_shared<MethodRule>(std::move(rule));
 }
@@ -143,7 +152,10 @@ StreamAcceptor MethodTable::Admitting(std::shared_ptr<const MethodRule> rule,
                   absl::Status allowed = context->guard->CheckCall();
                   if (allowed.ok() || context->login.proof != Login::Proof::kNone)
                     stream->MarkLoggedIn();
-                  if (!allowed.ok()) return stream->Finish(std::move(allowed));
+                  if (!allowed.ok()) {
+                    context->guard->Count({.requests = 1, .errors = 1});
+                    return stream->Finish(std::move(allowed));
+                  }
                   (*shared_accept)(std::move(stream), *std::move(context));
                 });
   };

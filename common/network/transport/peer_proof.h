@@ -8,6 +8,7 @@
 
 #include "common/base/types/ids.h"
 #include "common/base/types/node_name.h"
+#include "common/network/transport/library_name.h"
 
 namespace conclave {
 
@@ -36,6 +37,8 @@ struct PeerProof {
   std::string authorization = {};
   // The header "conclave-client-id". Its bytes are not checked.
   std::string client_id = {};
+  // From the header "user-agent".
+  LibraryName library = {};
 };
 
 }  // namespace conclave

@@ -28,14 +28,24 @@ constexpr Metric kDenials{"conclave_denials_total", MetricType::kCounter,
                           "if the node only logs that."};
 constexpr Metric kThrottled{
     "conclave_throttled_requests_total", MetricType::kCounter,
-    "The number of requests after which a client was over its quota, by kind: produce or fetch."};
+    "The number of requests after which a client was over its quota, by kind: produce, fetch, "
+    "request or connection."};
+constexpr Metric kRefusedByQuota{
+    "conclave_quota_refused_connections_total", MetricType::kCounter,
+    "The number of Kafka connections that were closed because their address was over its quota."};
+constexpr Metric kTrackedClients{"conclave_tracked_clients", MetricType::kGauge,
+                                 "The number of entries in the broker's table of clients."};
+constexpr Metric kEvictedClients{
+    "conclave_evicted_clients_total", MetricType::kCounter,
+    "The number of small clients that the broker has evicted from its full table of clients."};
 constexpr Metric kLostAudit{"conclave_audit_lost_lines_total", MetricType::kCounter,
                             "The number of lines that the node could not write to its audit log."};
 constexpr Metric kKeysFailing{
     "conclave_oidc_keys_failing", MetricType::kGauge,
     "1 if the node cannot use the present oidc.keys.file and keeps the earlier keys, otherwise 0."};
-constexpr const Metric* kSecurityMetrics[] = {&kInsecure,  &kFailedLogins, &kDenials,
-                                              &kThrottled, &kLostAudit,    &kKeysFailing};
+constexpr const Metric* kSecurityMetrics[] = {&kInsecure,       &kFailedLogins,   &kDenials,
+                                              &kThrottled,      &kRefusedByQuota, &kTrackedClients,
+                                              &kEvictedClients, &kLostAudit,      &kKeysFailing};
 
 // Passes the file to `verifier` if its text differs from `current`, which it then replaces.
 absl::Status ReadKeys(const std::string& path, TokenVerifier& verifier, std::string& current) {
@@ -189,6 +199,12 @@ void SecurityRuntime::AddMetrics(MetricSamples& samples) const {
   samples.Add(kDenials, static_cast<double>(shared.denials));
   samples.Add(kThrottled, static_cast<double>(shared.throttled_produces), {{"kind", "produce"}});
   samples.Add(kThrottled, static_cast<double>(shared.throttled_fetches), {{"kind", "fetch"}});
+  samples.Add(kThrottled, static_cast<double>(shared.throttled_requests), {{"kind", "request"}});
+  samples.Add(kThrottled, static_cast<double>(shared.throttled_connections),
+              {{"kind", "connection"}});
+  samples.Add(kRefusedByQuota, static_cast<double>(shared.refused_connections));
+  samples.Add(kTrackedClients, static_cast<double>(shared.clients.size()));
+  samples.Add(kEvictedClients, static_cast<double>(shared.clients.evictions()));
   samples.Add(kLostAudit, audit_file_ ? static_cast<double>(audit_file_->lost_lines()) : 0);
   const MutexLock lock(mutex_);
   samples.Add(kKeysFailing, keys_problem_.ok() ? 0 : 1);

@@ -17,6 +17,7 @@ std::shared_ptr<NodeGate> OpenGate(Executor& executor) {
 void NodeGate::Admit(PeerProof proof, const std::string& caller, RequestContext context,
                      Executor& executor, Admitted done) {
   context.client_id = ToValidUtf8(std::string_view(proof.client_id).substr(0, 255));
+  context.library = proof.library;
   if (shared_.mode == SecurityConfig::Mode::kOpen) {
     ParseCaller(caller, context);
     return done(std::move(context));

@@ -12,6 +12,7 @@
 #include "common/security/access/policy_store.h"
 #include "common/security/access/security_context.h"
 #include "common/security/audit/audit_log.h"
+#include "common/security/clients/client_table.h"
 #include "common/security/oidc/token_verifier.h"
 
 namespace conclave::security {
@@ -43,6 +44,9 @@ class NodeGate : public Gate {
   PolicyStore& policy() { return shared_.policy; }
   Authenticator& authenticator() { return authenticator_; }
   const SecurityContext& shared() const { return shared_; }
+  // Makes all later requests count in clients().
+  void StartCountingClients() { shared_.counts_clients = true; }
+  ClientTable& clients() { return shared_.clients; }
 
  private:
   // Replaces the client in `context` by the one whose request a node forwards.

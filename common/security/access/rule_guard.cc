@@ -24,6 +24,8 @@ using Mode = SecurityConfig::Mode;
 
 // An idle client may send a burst of its quota for this many seconds.
 constexpr double kQuotaBurstSeconds = 0.25;
+// As in Kafka, the quotas for requests and connections delay a client by at most this time.
+constexpr Duration kLongestQuotaPause = Duration::Seconds(1);
 // These limits ensure that a user who may not alter the cluster needs hours to push older lines out
 // of the audit log.
 constexpr size_t kMaxAuditedRequestBytes = 1 << 20;
@@ -35,6 +37,28 @@ constexpr int kMaxExplainedDenials = 100;
 
 std::string UserOf(const Login& login) {
   return login.principal.substr(login.principal.find(':') + 1);
+}
+
+std::string SubjectOf(const Login& login) {
+  return login.subject.substr(login.subject.find(':') + 1);
+}
+
+// Returns false for the requests of nodes, and for the parts of a request. In a cluster without
+// logins, only the method shows that the caller is a node.
+bool IsRequestOfClient(const MethodRule& rule, const Login& login) {
+  if (login.node || rule.is_part() || rule.access().callers() != v1::AccessRule::USERS)
+    return false;
+  return login.proof != Login::Proof::kNone || rule.name() != "DescribeBroker";
+}
+
+// Takes one token, and returns the debt. A debt above kLongestQuotaPause does not grow, so that a
+// client is served normally soon after it has slowed down.
+template <class Key>
+Duration TakeOne(RateBuckets<Key>& buckets, const Key& key, int64_t per_second, MonotonicTime now) {
+  const auto rate = static_cast<double>(per_second);
+  const Duration debt = buckets.Take(key, {rate, rate}, 1, now);
+  if (debt > kLongestQuotaPause) buckets.Take(key, {rate, rate}, -1, now);
+  return debt;
 }
 
 // A console without logins must go on working while its cluster is being secured.
@@ -91,11 +115,24 @@ RuleGuard::RuleGuard(SecurityContext& shared, const MethodRule& rule, const Requ
       rule_(rule),
       client_{.login = client.login,
               .client_id = client.client_id,
+              .library = client.library,
               .listener = client.listener,
               .peer = client.peer},
       host_(HostOfPeer(client.peer)),
       mode_(ModeFor(client, shared.mode)),
-      reported_version_(shared.policy.version()) {}
+      reported_version_(shared.policy.version()) {
+  if (!shared.counts_clients || !IsRequestOfClient(rule, client.login)) return;
+  // Without logins, any client can claim to forward a request with very long names.
+  constexpr size_t kMaxNameBytes = 256;
+  const std::string_view principal = client_.login.principal;
+  meter_.emplace(
+      shared.clients, shared.clock,
+      ClientKeyView{.user = principal.substr(principal.find(':') + 1, kMaxNameBytes),
+                    .client_id = std::string_view(client_.client_id).substr(0, kMaxNameBytes),
+                    .address = std::string_view(host_).substr(0, kMaxNameBytes),
+                    .library = client_.library.text(),
+                    .is_kafka = client.is_throttled_by_protocol});
+}
 
 void RuleGuard::Refresh() {
   const uint64_t version = shared_.policy.version();
@@ -104,7 +141,7 @@ void RuleGuard::Refresh() {
   const Login& login = client_.login;
   if (!login.node)
     quota_ = security_->quotas->Find(UserOf(login), client_.client_id, rule_.access().quota(),
-                                     login.subject.substr(login.subject.find(':') + 1));
+                                     SubjectOf(login));
   if (login.proof != Login::Proof::kPassword) return;
   const v1::User* user = security_->users->Find(UserOf(login));
   is_password_current_ =
@@ -313,12 +350,12 @@ bool RuleGuard::HaveAclsChanged() {
 std::optional<int64_t> RuleGuard::Quota() {
   if (rule_.access().quota() == v1::QUOTA_KIND_NONE) return std::nullopt;
   Refresh();
-  return quota_ ? std::optional(quota_->bytes_per_second) : std::nullopt;
+  return quota_ ? std::optional(quota_->per_second) : std::nullopt;
 }
 
 Duration RuleGuard::TakeFromQuota(size_t bytes) {
   if (!Quota()) return Duration();
-  const auto rate = static_cast<double>(quota_->bytes_per_second);
+  const auto rate = static_cast<double>(quota_->per_second);
   return shared_.quotas.Take({rule_.access().quota(), quota_->shared_by},
                              {rate, rate * kQuotaBurstSeconds}, static_cast<double>(bytes),
                              shared_.clock.Now());
@@ -328,6 +365,37 @@ void RuleGuard::Charge(size_t bytes) {
   if (TakeFromQuota(bytes) <= Duration()) return;
   ++(rule_.access().quota() == v1::QUOTA_KIND_PRODUCE ? shared_.throttled_produces
                                                       : shared_.throttled_fetches);
+  Count({.throttled = 1});
+}
+
+Duration RuleGuard::ChargeRequest() {
+  const Login& login = client_.login;
+  if (login.is_admin || rule_.is_administrative() || !IsRequestOfClient(rule_, login))
+    return Duration();
+  Refresh();
+  if (security_->quotas->size() == 0) return Duration();
+  if (std::exchange(request_quota_version_, version_) != version_) {
+    request_quota_ =
+        security_->quotas->FindForRequests(UserOf(login), client_.client_id, SubjectOf(login));
+  }
+  if (!request_quota_) return Duration();
+  const Duration debt = TakeOne(shared_.request_quotas, request_quota_->shared_by,
+                                request_quota_->per_second, shared_.clock.Now());
+  if (debt <= Duration()) return Duration();
+  ++shared_.throttled_requests;
+  Count({.throttled = 1});
+  return std::min(debt, kLongestQuotaPause);
+}
+
+std::optional<Duration> RuleGuard::ChargeConnection() {
+  Refresh();
+  const std::optional<int64_t> limit = security_->quotas->FindForConnections(host_);
+  if (!limit) return Duration();
+  const Duration debt = TakeOne(shared_.connection_quotas, host_, *limit, shared_.clock.Now());
+  if (debt > Duration()) ++shared_.throttled_connections;
+  if (debt <= kLongestQuotaPause) return debt;
+  ++shared_.refused_connections;
+  return std::nullopt;
 }
 
 CallGuard::AuditOutcome RuleGuard::BeginAudit(const google::protobuf::Message& request) {

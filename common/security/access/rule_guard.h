@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,7 @@
 #include "common/network/rpc/method_rule.h"
 #include "common/network/rpc/request_context.h"
 #include "common/security/access/security_context.h"
+#include "common/security/clients/client_meter.h"
 
 namespace conclave::security {
 
@@ -25,6 +27,8 @@ class RuleGuard : public CallGuard {
  public:
   // `shared` and `rule` must outlive this object.
   RuleGuard(SecurityContext& shared, const MethodRule& rule, const RequestContext& client);
+  RuleGuard(const RuleGuard&) = delete;
+  RuleGuard& operator=(const RuleGuard&) = delete;
 
   absl::Status CheckItem(std::string_view name) override;
   absl::Status Check(v1::AclOperation operation, v1::ResourceType type,
@@ -40,6 +44,23 @@ class RuleGuard : public CallGuard {
   std::optional<int64_t> Quota() override;
   void Charge(size_t bytes) override;
   Duration ThrottleTime() override { return TakeFromQuota(0); }
+  Duration ChargeRequest() override;
+  std::optional<Duration> ChargeConnection() override;
+
+  void CountRequest(const google::protobuf::Message& request,
+                    std::span<const Buffer> payloads) const override {
+    if (meter_) meter_->CountRequest(request, payloads);
+  }
+  void CountResponse(const google::protobuf::Message& response,
+                     std::span<const Buffer> payloads) const override {
+    if (meter_) meter_->CountResponse(response, payloads);
+  }
+  void CountFailure() const override {
+    if (meter_) meter_->CountFailure();
+  }
+  void Count(const ClientCounts& counts) const override {
+    if (meter_) meter_->Count(counts);
+  }
 
   AuditOutcome BeginAudit(const google::protobuf::Message& request) override;
 
@@ -64,11 +85,16 @@ class RuleGuard : public CallGuard {
   const std::string host_;
   // The mode for this client.
   const SecurityConfig::Mode mode_;
+  // Is absent if the requests do not count. It refers to the texts in `client_` and `host_`.
+  std::optional<ClientMeter> meter_;
 
   // These belong to one version of the metadata.
   uint64_t version_ = 0;
   std::optional<SecurityMetadata> security_;
   std::optional<QuotaSet::Limit> quota_;
+  // ChargeRequest() finds the limit when it needs it, because most guards never do.
+  uint64_t request_quota_version_ = 0;
+  std::optional<QuotaSet::Limit> request_quota_;
   bool is_password_current_ = false;
   // The version at the last call of HaveAclsChanged().
   uint64_t reported_version_;

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <string>
 #include <utility>
 
 #include "common/base/clock/clock.h"
@@ -13,6 +14,7 @@
 #include "common/security/access/policy_store.h"
 #include "common/security/access/rate_buckets.h"
 #include "common/security/audit/audit_log.h"
+#include "common/security/clients/client_table.h"
 #include "conclave/v1/access.pb.h"
 
 namespace conclave::security {
@@ -27,12 +29,20 @@ struct SecurityContext {
   PolicyStore policy = {};
   // QUOTA_KIND_NONE counts the bytes that the changes of a user add to the audit log.
   RateBuckets<std::pair<v1::QuotaKind, QuotaSet::Key>> quotas = {};
+  RateBuckets<QuotaSet::Key> request_quotas = {};
+  RateBuckets<std::string> connection_quotas = {};
+  // Only brokers count their clients. A controller sees requests that a broker has counted.
+  std::atomic<bool> counts_clients = false;
+  ClientTable clients = {};
 
   // Counters for the metrics. A denial counts in every mode that checks requests.
   std::atomic<uint64_t> failed_logins = 0;
   std::atomic<uint64_t> denials = 0;
   std::atomic<uint64_t> throttled_produces = 0;
   std::atomic<uint64_t> throttled_fetches = 0;
+  std::atomic<uint64_t> throttled_requests = 0;
+  std::atomic<uint64_t> throttled_connections = 0;
+  std::atomic<uint64_t> refused_connections = 0;
 
   // Adds the description of the client to `event`, and writes it to the audit log.
   void Audit(AuditEvent event, const RequestContext& client) const {

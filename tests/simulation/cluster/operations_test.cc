@@ -303,6 +303,7 @@ class Operations : public Scenario {
     const auto broker = Try(admin_methods::kDescribeBroker, describe);
     EXPECT_EQ(broker.broker_id(), broker_);
     EXPECT_GT(broker.logs_size(), 0);
+    EXPECT_GT(Try(admin_methods::kListClients, v1::ListClientsRequest()).clients_size(), 0);
   }
 
   void TrySecurity() {

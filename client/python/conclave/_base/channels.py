@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import ctypes
 import functools
+import importlib.metadata
 import os
 import queue
 import threading
@@ -23,8 +24,18 @@ from conclave.errors import ConclaveError, ErrorCode
 # variable when the process creates its first channel.
 os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
 
+
+def _library() -> str:
+    """Returns the name that 'conclave client list' shows. A source tree has no version."""
+    try:
+        return "conclave-python/" + importlib.metadata.version("conclave")
+    except importlib.metadata.PackageNotFoundError:
+        return "conclave-python"
+
+
 # The same settings as in the C++ client (common/network/grpc/grpc_options.cc).
 _OPTIONS = (
+    ("grpc.primary_user_agent", _library()),
     ("grpc.max_receive_message_length", 64 << 20),
     ("grpc.max_send_message_length", -1),
     # Short pauses find a restarted node quickly. The clients limit how often they retry.

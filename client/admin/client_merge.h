@@ -1,0 +1,20 @@
+#ifndef CONCLAVE_CLIENT_ADMIN_CLIENT_MERGE_H_
+#define CONCLAVE_CLIENT_ADMIN_CLIENT_MERGE_H_
+
+#include <map>
+
+#include "absl/status/statusor.h"
+#include "common/base/types/ids.h"
+#include "conclave/v1/clients.pb.h"
+
+namespace conclave::client {
+
+using ClientsByBroker = std::map<BrokerId, absl::StatusOr<v1::ListClientsResponse>>;
+
+// Sums what each client does on all brokers, and adds its waste. The clients with the highest load
+// come first, and so do their busiest topics. Returns an error if all brokers have failed.
+absl::StatusOr<v1::ListClientsResponse> MergeClients(const ClientsByBroker& answers);
+
+}  // namespace conclave::client
+
+#endif  // CONCLAVE_CLIENT_ADMIN_CLIENT_MERGE_H_
