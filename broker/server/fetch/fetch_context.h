@@ -38,6 +38,8 @@ struct FetchContext {
   std::function<absl::StatusOr<FetchSource>(const v1::FetchPartition&, const FetchMode&)>
       find_source = nullptr;
   std::function<void(const FetchMode&, size_t bytes)> count_sent = [](const FetchMode&, size_t) {};
+  // False for the web console, whose reads must not change the traffic that it shows.
+  bool counts_as_consumed = true;
 
   // Calls `find_leader` for a part of a request, such as a v1::FetchPartition.
   template <class Asked>

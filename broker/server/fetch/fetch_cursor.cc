@@ -216,7 +216,7 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
   result.set_partition(asked_.partition());
   const Replica* replica = CheckPartition();
   if (replica != nullptr) {
-    replica->CountSent(collected_.bytes);
+    if (context_.counts_as_consumed) replica->CountSent(collected_.bytes);
     context_.count_sent(mode_, collected_.bytes);
   }
   if (preferred_ != kNoBroker) result.set_preferred_replica(preferred_.value());

@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/rpc/fetch_payloads.h"
+#include "common/security/access/console_client_id.h"
 
 namespace conclave::broker {
 
@@ -40,7 +41,8 @@ FetchContext FetchService::ContextOf(const RequestContext& caller) {
                   const v1::FetchPartition& asked, const FetchMode& mode) {
                 return selector_.Select(asked, mode, listener, *guard);
               },
-          .count_sent = std::bind_front(&ReplicaSelector::CountSent, &selector_)};
+          .count_sent = std::bind_front(&ReplicaSelector::CountSent, &selector_),
+          .counts_as_consumed = caller.client_id != security::kConsoleClientId};
 }
 
 template <class Request, class... Arguments>
