@@ -48,6 +48,7 @@ CLUSTER_RULES = {
     "DeleteStrayLog": ("cluster", "alter"),
     "AlterBrokerConfigs": ("cluster", "alter-configs"),
     "DescribeSettings": ("cluster", "describe-configs"),
+    "ListClients": ("cluster", "describe"),
     "InspectNode": ("cluster", "alter"),
 }
 BEFORE_LOGIN = {"ApiVersions", "SaslHandshake", "SaslAuthenticate"}

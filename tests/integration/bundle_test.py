@@ -45,6 +45,7 @@ class HealthyClusterTest(unittest.TestCase):
             self.assertIn('"broker.id"', files["nodes/broker-1/settings.json"])
             self.assertIn('"node.id"', files["nodes/controller-1/settings.json"])
             self.assertIn('"log.retention.ms"', files["cluster/settings.json"])
+            self.assertIn('"conclave-cpp/', files["cluster/clients.json"])
             self.assertIn("orders-0: this broker is the leader", files["nodes/broker-1/log.txt"])
             self.assertIn("\nconclave_controller_active 1\n", files["nodes/controller-1/metrics.txt"])
             with open(cluster.description["admin_password_file"], encoding="utf-8") as file:

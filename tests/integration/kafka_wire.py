@@ -94,12 +94,13 @@ class Codec:
 
 
 class KafkaConnection:
-    """Raises OSError if the broker refuses or closes the connection."""
+    """Raises OSError if the broker refuses or closes the connection. `tls` may be None."""
 
-    def __init__(self, address, tls, source=None):
+    def __init__(self, address, tls, source=None, client_id=""):
         host, port = address.rsplit(":", 1)
         plain = socket.create_connection((host, int(port)), 30, source and (source, 0))
-        self._socket = tls.wrap_socket(plain, server_hostname=host)
+        self._socket = tls.wrap_socket(plain, server_hostname=host) if tls else plain
+        self._client_id = client_id.encode()
 
     def __enter__(self):
         return self
@@ -118,7 +119,8 @@ class KafkaConnection:
     def exchange(self, api, version, body, timeout=30):
         """Sends an encoded request, and returns a stream with the body of the response."""
         flexible = version in api.flexible
-        frame = struct.pack(">hhih", api.key, version, 1, 0) + b"\0" * flexible + body
+        frame = struct.pack(">hhih", api.key, version, 1, len(self._client_id)) + self._client_id
+        frame += b"\0" * flexible + body
         self._socket.sendall(struct.pack(">i", len(frame)) + frame)
         self._socket.settimeout(timeout)
         with self._socket.makefile("rb") as file:

@@ -233,8 +233,8 @@ class SecureClientsTest(unittest.TestCase):
                           "--fetch", "400KiB")
         self.assertEqual(self.cluster.json("quota", "remove", "--default-client-id")["quotas"], [])
         self.assertEqual(self.cluster.json("quota", "list")["quotas"], [{
-            "user": "slow", "client_id": None, "produce_bytes_per_second": 204800,
-            "fetch_bytes_per_second": 409600}])
+            "user": "slow", "client_id": None, "ip": None, "produce_bytes_per_second": 204800,
+            "fetch_bytes_per_second": 409600, "requests_per_second": None, "connections_per_second": None}])
         self.wait_for_brokers()
         began = time.monotonic()
         self.must(config, "produce", "slow", stdin=("x" * 1023 + "\n") * 1000)

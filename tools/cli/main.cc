@@ -14,6 +14,7 @@
 #include "tools/cli/bench/commands.h"
 #include "tools/cli/bundle/commands.h"
 #include "tools/cli/cert/commands.h"
+#include "tools/cli/clients/commands.h"
 #include "tools/cli/cluster/commands.h"
 #include "tools/cli/completion/commands.h"
 #include "tools/cli/config/commands.h"
@@ -81,6 +82,7 @@ int main(int argc, char** argv) {
   AddConsumeCommand(root, globals, run);
   AddGroupCommands(root, globals, run);
   AddTransactionCommands(root, globals, run);
+  AddClientCommands(root, globals, run);
   AddConfigCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
   AddBalanceCommands(root, globals, run);

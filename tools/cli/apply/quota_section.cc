@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/ip_address.h"
 #include "common/data/config/units.h"
 #include "tools/cli/session/admin_session.h"
 
@@ -17,19 +18,28 @@ namespace {
 
 constexpr size_t kQuotasPerRequest = 1000;
 
-// One limit of a quota, in bytes per second. The value 0 means that there is no limit.
+// One limit of a quota, per second. The value 0 means that there is no limit.
 struct QuotaLimit {
   const char* key;
   int64_t (v1::Quota::*get)() const;
   void (v1::Quota::*set)(int64_t);
   void (v1::QuotaChange::*change)(int64_t);
+  bool is_bytes = true;
+
+  std::string Text(int64_t value) const {
+    return is_bytes ? SizeWithUnit(value) : absl::StrCat(value);
+  }
 };
 
 constexpr QuotaLimit kQuotaLimits[] = {
     {"produce", &v1::Quota::produce_bytes_per_second, &v1::Quota::set_produce_bytes_per_second,
      &v1::QuotaChange::set_produce_bytes_per_second},
     {"fetch", &v1::Quota::fetch_bytes_per_second, &v1::Quota::set_fetch_bytes_per_second,
-     &v1::QuotaChange::set_fetch_bytes_per_second}};
+     &v1::QuotaChange::set_fetch_bytes_per_second},
+    {"requests", &v1::Quota::requests_per_second, &v1::Quota::set_requests_per_second,
+     &v1::QuotaChange::set_requests_per_second, /*is_bytes=*/false},
+    {"connections", &v1::Quota::connections_per_second, &v1::Quota::set_connections_per_second,
+     &v1::QuotaChange::set_connections_per_second, /*is_bytes=*/false}};
 
 std::string EntityText(const v1::QuotaEntity& entity) {
   std::vector<std::string> parts;
@@ -38,6 +48,7 @@ std::string EntityText(const v1::QuotaEntity& entity) {
   };
   if (entity.has_user()) add("user", entity.user());
   if (entity.has_client_id()) add("client id", entity.client_id());
+  if (entity.has_ip()) add("IP address", entity.ip());
   return "for " + absl::StrJoin(parts, " and ");
 }
 
@@ -55,37 +66,50 @@ absl::StatusOr<std::optional<std::string>> ReadEntityName(const FileTable& table
   return std::string();
 }
 
-absl::StatusOr<int64_t> ReadLimit(const FileTable& table, const std::string& key) {
+absl::StatusOr<int64_t> ReadLimit(const FileTable& table, const QuotaLimit& limit) {
+  const std::string key = limit.key;
   ASSIGN_OR_RETURN(const auto text, table.Scalar(key));
   if (!text) return 0;
-  int64_t bytes = 0;
-  if (!absl::SimpleAtoi(*text, &bytes)) bytes = ParseSize(*text).value_or(0);
-  if (bytes > 0) return bytes;
-  return table.Error(
-      key + " must be a number of bytes per second, such as \"10MiB\"; leave it out for no limit",
-      key);
+  int64_t value = 0;
+  if (!absl::SimpleAtoi(*text, &value)) value = limit.is_bytes ? ParseSize(*text).value_or(0) : 0;
+  if (value > 0) return value;
+  const char* const wanted = limit.is_bytes ? "a number of bytes per second, such as \"10MiB\""
+                                            : "a whole number per second, such as 100";
+  return table.Error(absl::StrCat(key, " must be ", wanted, "; leave it out for no limit"), key);
+}
+
+absl::StatusOr<v1::QuotaEntity> ReadEntity(const FileTable& table) {
+  ASSIGN_OR_RETURN(const auto user, ReadEntityName(table, "user"));
+  ASSIGN_OR_RETURN(const auto client_id, ReadEntityName(table, "client-id"));
+  ASSIGN_OR_RETURN(const auto ip, ReadEntityName(table, "ip"));
+  if (!user && !client_id && !ip) {
+    return table.Error(
+        "this quota applies to nobody; add user, client-id, ip, default-user, default-client-id or "
+        "default-ip");
+  }
+  v1::QuotaEntity entity;
+  if (user) entity.set_user(*user);
+  if (client_id) entity.set_client_id(*client_id);
+  // The cluster stores the canonical form, and refuses a text that is no address.
+  if (ip) entity.set_ip(CanonicalIpAddress(*ip).value_or(*ip));
+  return entity;
 }
 
 absl::StatusOr<v1::Quota> ReadQuota(const FileTable& table) {
-  std::vector<std::string> keys = {"user", "default-user", "client-id", "default-client-id"};
+  std::vector<std::string> keys = {"user", "default-user", "client-id", "default-client-id",
+                                   "ip",   "default-ip"};
   for (const QuotaLimit& limit : kQuotaLimits) keys.push_back(limit.key);
   RETURN_IF_ERROR(table.CheckKeys(keys));
-  ASSIGN_OR_RETURN(const auto user, ReadEntityName(table, "user"));
-  ASSIGN_OR_RETURN(const auto client_id, ReadEntityName(table, "client-id"));
-  if (!user && !client_id) {
-    return table.Error(
-        "this quota applies to nobody; add user, client-id, default-user or default-client-id");
-  }
   v1::Quota quota;
-  if (user) quota.mutable_entity()->set_user(*user);
-  if (client_id) quota.mutable_entity()->set_client_id(*client_id);
+  ASSIGN_OR_RETURN(*quota.mutable_entity(), ReadEntity(table));
   bool has_limit = false;
   for (const QuotaLimit& limit : kQuotaLimits) {
-    ASSIGN_OR_RETURN(const int64_t value, ReadLimit(table, limit.key));
+    ASSIGN_OR_RETURN(const int64_t value, ReadLimit(table, limit));
     (quota.*limit.set)(value);
     has_limit = has_limit || value > 0;
   }
-  if (!has_limit) return table.Error("this quota has no limit; add produce or fetch");
+  if (!has_limit)
+    return table.Error("this quota has no limit; add produce, fetch, requests or connections");
   return quota;
 }
 
@@ -96,8 +120,8 @@ class QuotaBatch {
 
   // Adds nothing if the limits are equal.
   void Add(PlannedChange::Action action, const v1::Quota& before, const v1::Quota& after) {
-    const auto shown = [](int64_t bytes) {
-      return bytes > 0 ? SizeWithUnit(bytes) + "/s" : "(no limit)";
+    const auto shown = [](const QuotaLimit& limit, int64_t value) {
+      return value > 0 ? limit.Text(value) + "/s" : "(no limit)";
     };
     v1::QuotaChange item;
     *item.mutable_entity() = after.has_entity() ? after.entity() : before.entity();
@@ -107,7 +131,8 @@ class QuotaBatch {
       const int64_t to = (after.*limit.get)();
       if (from == to) continue;
       (item.*limit.change)(to);
-      change.details.push_back(absl::StrCat(limit.key, ": ", shown(from), " -> ", shown(to)));
+      change.details.push_back(
+          absl::StrCat(limit.key, ": ", shown(limit, from), " -> ", shown(limit, to)));
     }
     if (change.details.empty()) return;
     *request_.add_changes() = std::move(item);
@@ -168,9 +193,12 @@ absl::StatusOr<std::string> QuotaSection::Export() const {
     text += "\n[[quota]]\n";
     if (quota.entity().has_user()) text += EntityLine("user", quota.entity().user());
     if (quota.entity().has_client_id()) text += EntityLine("client-id", quota.entity().client_id());
+    if (quota.entity().has_ip()) text += EntityLine("ip", quota.entity().ip());
     for (const QuotaLimit& limit : kQuotaLimits) {
-      const int64_t bytes = (quota.*limit.get)();
-      if (bytes > 0) absl::StrAppend(&text, limit.key, " = \"", SizeWithUnit(bytes), "\"\n");
+      const int64_t value = (quota.*limit.get)();
+      const char* const quote = limit.is_bytes ? "\"" : "";
+      if (value > 0)
+        absl::StrAppend(&text, limit.key, " = ", quote, limit.Text(value), quote, "\n");
     }
   }
   return text;

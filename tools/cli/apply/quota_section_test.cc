@@ -31,6 +31,19 @@ TEST(QuotaSectionTest, FindsEachKindOfDifference) {
             "- quota for the default user and client id \"c\"\n    fetch: 2KiB/s -> (no limit)\n");
 }
 
+TEST(QuotaSectionTest, KnowsRequestsAndConnections) {
+  v1::Quota quota;
+  quota.mutable_entity()->set_ip("::1");
+  quota.set_connections_per_second(2048);
+  QuotaSection section;
+  section.SetCurrent({quota});
+  EXPECT_EQ(section.Export().value(), "\n[[quota]]\nip = \"::1\"\nconnections = 2048\n");
+  EXPECT_EQ(PlanQuotas({quota}, "quota = [{ip = '0::1', connections = 2048}]"), "");
+  EXPECT_EQ(PlanQuotas({}, "quota = [{user = 'a', requests = 5}]"),
+            "+ quota for user \"a\"\n    requests: (no limit) -> 5/s\n");
+  EXPECT_EQ(PlanQuotas({}, "quota = [{user = 'a', requests = '1KiB'}]"), "refused");
+}
+
 TEST(QuotaSectionTest, RefusesMistakes) {
   for (const std::string tables : {"{fetch = 1}", "{user = 'a'}", "{user = 'a', fetch = '1G'}",
                                    "{user = 'a', default-user = true, fetch = 1}",

@@ -130,6 +130,7 @@ void AddClusterParts(AdminSession& session, Collector& collector) {
   add("topics.json", &client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
   add("balancer.json", &client::AdminClient::GetBalance, v1::GetBalanceRequest());
   add("settings.json", &client::AdminClient::DescribeSettings, v1::DescribeSettingsRequest());
+  add("clients.json", &client::AdminClient::ListClients, v1::ListClientsRequest());
   add("quotas.json", &client::AdminClient::DescribeQuotas, v1::DescribeQuotasRequest());
 }
 
