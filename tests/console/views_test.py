@@ -10,6 +10,7 @@ import urllib.parse
 from console_harness import Api, BrowserTest
 import test_main
 from conclave_cluster import Cluster
+from confluent_kafka import Producer
 from selenium.webdriver.common.keys import Keys
 
 HOUR_MS = 3_600_000
@@ -18,7 +19,7 @@ MARKUP = "<img src=x onerror=window.hacked=1></script><script>window.hacked=1</s
 VIEWS = {"overview": "/", "topics": "/topics", "records": "/topics/orders", "partitions": "/topics/orders/partitions",
          "settings": "/topics/orders/settings", "readers": "/topics/orders/groups", "groups": "/groups",
          "group": "/groups/archive", "transactions": "/transactions", "balancer": "/balancer", "users": "/users",
-         "acls": "/acls", "broker": "/brokers/1"}
+         "acls": "/acls", "clients": "/clients", "broker": "/brokers/1"}
 
 
 def real_log_lines(cluster):
@@ -409,6 +410,24 @@ class ViewsTest(BrowserTest):
         self.produce("reborn", [{"value": "v"}] * 2)
         self.cluster.must("offsets", "set", "survivor", "reborn", "--to", "beginning")
         self.page.wait(lambda: not any("Skips 9" in row for row in self.page.rows()), "the old preview is gone")
+
+    def test_clients_are_listed_with_their_waste(self):
+        self.cluster.must("topic", "create", "clicks")
+        producer = Producer({"bootstrap.servers": self.cluster.description["kafka_bootstrap"], "acks": 1,
+                             "client.id": MARKUP, "batch.num.messages": 1})
+        self.visit("/clients")
+
+        def send_and_look():
+            for _ in range(500):
+                producer.produce("clicks", b"click")
+            producer.flush(60)
+            return "Tiny batches" in self.page.text()
+
+        self.page.wait(send_and_look, "the page points out the tiny batches")
+        self.page.expect(MARKUP, "clicks", "conclave-console")
+        self.page.screenshot("clients-busy")
+        self.page.fill("Filter clients", "clicks")
+        self.page.wait(lambda: len(self.page.rows()) == 1, "the filter finds the topic")
 
     # --- Transactions, the balancer, users and ACLs
 

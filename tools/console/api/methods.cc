@@ -122,6 +122,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"DescribeQuorum", From(kRead, &AdminClient::DescribeQuorum)},
       {"GetPlacement", From(kRead, &GetPlacement)},
       {"GetBrokerStates", From(kRead, &GetBrokerStates)},
+      {"ListClients", From(kRead, &AdminClient::ListClients)},
       {"GetBalance", From(kRead, &AdminClient::GetBalance)},
       {"AlterBalance", From(kChange, &AdminClient::AlterBalance)},
 

@@ -188,3 +188,21 @@ export interface Acl {
   operation: string;
   deny: boolean;
 }
+
+export interface Client {
+  user: string;
+  clientId: string;
+  address: string;
+  library: string;
+  protocol: string;
+  isRemainder: boolean;
+  perSecond: Record<"load" | "requests" | "errors" | "throttled" | "producedBytes" | "fetchedBytes", number>;
+  topics: { name: string }[];
+  waste: { kind: string; advice: string }[];
+}
+
+export interface Clients {
+  clients: Client[];
+  omittedClients: number;
+  failedBrokers: { brokerId: number; error: { message: string } }[];
+}

@@ -3,6 +3,7 @@ import { AclsView } from "../administration/acls_view";
 import { BalancerView } from "../administration/balancer_view";
 import { TransactionsView } from "../administration/transactions_view";
 import { UsersView } from "../administration/users_view";
+import { ClientsView } from "../clients/clients_view";
 import { GroupView } from "../groups/group_view";
 import { GroupsView } from "../groups/groups_view";
 import { BrokerView } from "../overview/broker_view";
@@ -17,6 +18,7 @@ const LISTS = new Map([
   ["", Overview],
   ["topics", TopicsView],
   ["groups", GroupsView],
+  ["clients", ClientsView],
   ["transactions", TransactionsView],
   ["balancer", BalancerView],
   ["settings", SettingsView],
