@@ -540,6 +540,27 @@ groups:
             They may have the only copy of some records, and use disk space until you delete them.
             Run 'conclave broker list-stray'. See 'Stray logs' in docs/emergencies.md.
 
+      # --- Clients
+      - alert: ConclaveConnectionsOverQuota
+        expr: rate(conclave_quota_refused_connections_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses connections because of a quota"
+          description: >-
+            An address opens more Kafka connections than its quota allows, so its clients may fail.
+            Find it with 'conclave client list --sort throttled'.
+
+      - alert: ConclaveTooManyClients
+        expr: rate(conclave_evicted_clients_total[10m]) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees more clients than it can list"
+          description: >-
+            Requests are not affected. Usually an application chooses a new client id each time.
+            'conclave client list' shows its user in the line for the other clients.
+
       # --- Processes
       - alert: ConclaveLogLinesDropped
         expr: increase(conclave_log_lines_dropped_total[10m]) > 0

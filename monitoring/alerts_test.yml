@@ -647,3 +647,16 @@ tests:
         exp_samples:
           - {labels: '{alertname="ConclaveTooFewBrokersForDefault"}', value: 1}
           - {labels: '{alertname="ConclaveRecompressionBehind"}', value: 1}
+
+  - name: clients that connect too often, or with ever new ids
+    interval: 1m
+    input_series:
+      - {series: 'conclave_quota_refused_connections_total{job="conclave", instance="b1"}', values: 0+5x80}
+      - {series: 'conclave_evicted_clients_total{job="conclave", instance="b1"}', values: 0+64x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - expr: *firing
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="ConclaveConnectionsOverQuota"}', value: 1}
+          - {labels: '{alertname="ConclaveTooManyClients"}', value: 1}
