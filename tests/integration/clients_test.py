@@ -42,7 +42,7 @@ class ClientsTest(unittest.TestCase):
     def setUpClass(cls):
         cls.cluster = cls.enterClassContext(Cluster(controllers=1, brokers=2, shards=2))
         cls.bootstrap = cls.cluster.description["kafka_bootstrap"]
-        cls.cluster.must("topic", "create", "orders", "--partitions", 4, "--config", "retention.bytes=1")
+        cls.cluster.must("topic", "create", "orders", "--partitions", 4)
 
     def connect(self, client_id, source=None):
         return KafkaConnection(self.bootstrap.split(",")[0], None, source, client_id)
@@ -77,8 +77,8 @@ class ClientsTest(unittest.TestCase):
         with repeating(ask_with_all), repeating(lambda: self.send(busy, b"x" * 500_000)):
             wait_until(lambda: top()["client_id"] == "busy", "the busy client is at the top", timeout=10)
             screen = self.cluster.must("top", "--count", 1)
-        print(screen)
-        self.assertRegex(screen.splitlines()[3], r"^\d+% +ANONYMOUS +busy +127\.\S+ +\S+/\d\S+ .* orders$")
+        self.assertRegex(screen.splitlines()[3], r"^\d+% +ANONYMOUS +busy +127\.\S+ .* orders$")
+        self.assertRegex(self.client("busy")["library"], r"^confluent-kafka-python/\d")
         listed = [client["client_id"] for client in self.cluster.json("client", "list")["clients"]]
         self.assertEqual(sum(name.startswith("quiet-") for name in listed), 199)
 
