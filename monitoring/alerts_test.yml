@@ -653,10 +653,11 @@ tests:
     input_series:
       - {series: 'conclave_quota_refused_connections_total{job="conclave", instance="b1"}', values: 0+5x80}
       - {series: 'conclave_evicted_clients_total{job="conclave", instance="b1"}', values: 0+64x80}
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
     promql_expr_test:
       - {expr: *firing, eval_time: 5m, exp_samples: []}
       - expr: *firing
         eval_time: 70m
         exp_samples:
-          - {labels: '{alertname="ConclaveConnectionsOverQuota"}', value: 1}
-          - {labels: '{alertname="ConclaveTooManyClients"}', value: 1}
+          - {labels: '{alertname="ConclaveConnectionsOverQuota", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveTooManyClients", instance="b1"}', value: 1}

@@ -42,7 +42,7 @@ TEST_F(RequestQuotaTest, NodesAdministratorsAndPartsAreFree) {
   EXPECT_EQ(PauseOf(alter), Duration());
   EXPECT_EQ(PauseOf(alter.ForForwarding()), Duration());
   EXPECT_EQ(PauseOf(metadata_.ForPart()), Duration());
-  EXPECT_EQ(PauseOf(MethodRule("/conclave.v1.TransactionService/WriteMarkers")), Duration());
+  EXPECT_EQ(PauseOf(MethodRule("/conclave.v1.TransactionPeerService/WriteMarkers")), Duration());
   EXPECT_EQ(PauseOf(metadata_, {.login = {.is_admin = true}}), Duration());
   EXPECT_EQ(gate_->clients().size(), 0u);
 }
