@@ -96,11 +96,17 @@ class ClientsTest(unittest.TestCase):
         self.assertEqual(reader["total"]["fetched_bytes"], writer["total"]["produced_bytes"])
         self.assertEqual([topic["name"] for topic in reader["topics"]], ["exact"])
 
+        def native_records():
+            clients = self.cluster.json("client", "list")["clients"]
+            return sum(client["total"]["produced_records"] for client in clients if client["protocol"] == "grpc")
+
+        # The commands of all tests count as one client.
+        before = native_records()
         self.cluster.must("produce", "exact", stdin="a\nb\nc\n")
         native, = [client for client in self.cluster.json("client", "list", "--topic", "exact")["clients"]
                    if client["protocol"] == "grpc"]
         self.assertRegex(native["library"], r"^conclave-cpp/\d")
-        self.assertEqual(native["total"]["produced_records"], 3)
+        self.assertEqual(native_records() - before, 3)
 
     def test_short_lived_producers_are_pointed_out(self):
         def start_producer():
