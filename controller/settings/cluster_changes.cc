@@ -88,9 +88,20 @@ void AddDeletedOffsets(const MetadataImage& image, const ConfigMap& before, cons
                    DurationWithUnit(retention.milliseconds()), " (offsets.retention.minutes)"));
 }
 
-absl::Status CheckNoDeletions(const v1::AlterConfigsResponse& response) {
+absl::Status CheckDeletions(const ConfigMap& before, const v1::AlterConfigsRequest& request,
+                            const v1::AlterConfigsResponse& response) {
   const int count = response.deletions_size();
   if (count == 0) return absl::OkStatus();
+  // In Kafka, the files of the brokers usually keep the defaults that such a request removes.
+  for (const auto& [key, value] : before) {
+    if (!request.resets_others() || request.set().contains(key)) continue;
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat(
+            "this request can delete records, and resets settings that it does not name, such as ",
+            key, ". Nothing was changed. Use IncrementalAlterConfigs, or 'conclave config'"));
+  }
+  if (request.allow_deletion()) return absl::OkStatus();
   return WithCause(
       MakeError(v1::POLICY_VIOLATION,
                 absl::StrCat("this change can delete records of ", count,
@@ -118,7 +129,7 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
   const ConfigMap inherited = name.empty() ? ConfigMap() : image.ClusterConfigs();
   AddDeletedOffsets(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
                     change.response);
-  if (!request.allow_deletion()) RETURN_IF_ERROR(CheckNoDeletions(change.response));
+  RETURN_IF_ERROR(CheckDeletions(before, request, change.response));
   auto records = ConfigRecords(v1::CONFIG_RESOURCE_BROKER, name, before, after);
   if (request.validate_only() || records.empty()) return change;
 

@@ -93,6 +93,20 @@ TEST_F(ClusterChangesTest, AChangeThatDeletesRecordsNeedsAConsentAndListsTheTopi
   EXPECT_THAT(allowed->deletions(1).effect(), testing::HasSubstr("older than 7d"));
 }
 
+TEST_F(ClusterChangesTest, ResettingUnnamedSettingsNeverDeletesRecords) {
+  Create("t", {{1}});
+  ASSERT_EQ(CodeOf({{"log.retention.ms", "30d"}}), v1::NONE);
+  v1::AlterConfigsRequest request;
+  request.set_resets_others(true);
+  request.set_allow_deletion(true);
+  (*request.mutable_set())["log.cleaner.threads"] = "2";
+  EXPECT_EQ(
+      ErrorCodeOf(AlterBrokerConfigs(core.speculative(), core.reports(), request, now).status()),
+      v1::POLICY_VIOLATION);
+  (*request.mutable_set())["log.retention.ms"] = "20d";
+  EXPECT_TRUE(AlterBrokerConfigs(core.speculative(), core.reports(), request, now).ok());
+}
+
 TEST_F(ClusterChangesTest, ATopicThatFallsBackToAShorterDefaultNeedsAConsent) {
   ASSERT_EQ(CodeOf({{"log.retention.ms", "1h"}}), v1::NONE);
   Create("t", {{1}}, {{"retention.ms", "1d"}});

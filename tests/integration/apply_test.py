@@ -88,6 +88,9 @@ class ApplyTest(unittest.TestCase):
         self.assertRegex(shorter.stdout, r"older than 7d.*\n +t\n")
         both = apply("[settings]\n" + topic + '[topic.config]\n"retention.ms" = "30d"\n', "--allow-deletion")
         self.assertIn("one after the other", both.stderr)
+        unclean = apply('[settings]\nlog.retention.ms = "30d"\nunclean.leader.election.enable = true\n' + topic +
+                        "[topic.config]\nunclean.leader.election.enable = false\n")
+        self.assertIn("one after the other", unclean.stderr)
         self.assertEqual(apply("[settings]\n", "--allow-deletion").returncode, 0)
         self.assertEqual(self.exported("settings"), {})
 

@@ -7,8 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/data/config/broker_config.h"
 #include "common/data/config/retention_changes.h"
+#include "common/data/config/topic_defaults.h"
 
 namespace conclave::tools {
 namespace {
@@ -33,6 +36,28 @@ std::string CommandsToKeepRecords(const MetadataImage& stored,
                     absl::StrJoin(needed, " --set ", absl::PairFormatter("=")), "\n");
   }
   return commands;
+}
+
+std::string CommandsToKeepDefaults(const MetadataImage& stored, BrokerId broker,
+                                   const v1::DescribeSettingsResponse& settings) {
+  ConfigMap cluster;
+  for (const v1::SettingDescription& setting : settings.settings()) {
+    if (setting.has_cluster_value()) cluster[setting.key()] = setting.cluster_value();
+  }
+  ConfigMap needed;
+  for (const auto& [key, value] :
+       SettingsToKeepRecords(TopicDefaultsOf(stored.ClusterConfigs()), TopicDefaultsOf(cluster)))
+    needed[DefaultKeyOf(key)] = value;
+  const auto offsets_retention = [](const ConfigMap& configs) {
+    return WithLiveSettings(BrokerConfig(), configs).offsets_retention;
+  };
+  const Duration kept =
+      offsets_retention(WithDefaults(stored.ConfigsOf(broker), stored.ClusterConfigs()));
+  if (offsets_retention(cluster) < kept)
+    needed["offsets.retention.minutes"] = absl::StrCat(kept.milliseconds() / 60'000);
+  if (needed.empty()) return "";
+  return absl::StrCat("  conclave config set ",
+                      absl::StrJoin(needed, " ", absl::PairFormatter("=")), "\n");
 }
 
 std::string UnassignedReplicas(const MetadataImage& stored, BrokerId broker,

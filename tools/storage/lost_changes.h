@@ -17,6 +17,10 @@ namespace conclave::tools {
 std::string CommandsToKeepRecords(const MetadataImage& stored,
                                   const v1::DescribeTopicsResponse& topics);
 
+// Does the same for the cluster's defaults for topics, and for the retention of committed offsets.
+std::string CommandsToKeepDefaults(const MetadataImage& stored, BrokerId broker,
+                                   const v1::DescribeSettingsResponse& settings);
+
 // Returns one line for each topic with replicas on `broker` that the controllers do not assign to
 // it.
 std::string UnassignedReplicas(const MetadataImage& stored, BrokerId broker,

@@ -29,7 +29,9 @@ class LostChangesTest : public testing::Test {
     MetadataContents contents;
     contents.cluster_id = ClusterId::FromRandom(1, 1);
     contents.brokers[broker.id] = broker;
-    Topic topic{id, "t", {}, {{"retention.ms", "-1"}}};
+    Topic topic{id, "t", {}, {}, {{"retention.ms", "-1"}}};
+    contents.broker_configs[""] = {{"log.retention.ms", "999999999"},
+                                   {"offsets.retention.minutes", "90000"}};
     for (int i = 0; i < 3; ++i) topic.partitions.push_back(partition);
     contents.topics.Edit().emplace(id, topic);
     auto image = MetadataImage::FromProto(contents.ToProto(), {LogIndex(5), Term(1)});
@@ -56,6 +58,18 @@ TEST_F(LostChangesTest, NamesTheCommandUntilTheSettingIsRestored) {
   entry.set_key("retention.ms");
   entry.set_value("-1");
   EXPECT_EQ(CommandsToKeepRecords(stored_, topics_), "");
+}
+
+TEST_F(LostChangesTest, NamesTheCommandForLostDefaults) {
+  v1::DescribeSettingsResponse settings;
+  EXPECT_EQ(CommandsToKeepDefaults(stored_, BrokerId(1), settings),
+            "  conclave config set log.retention.ms=999999999 offsets.retention.minutes=90000\n");
+  for (const auto& [key, value] : stored_.ClusterConfigs()) {
+    v1::SettingDescription& setting = *settings.add_settings();
+    setting.set_key(key);
+    setting.set_cluster_value(value);
+  }
+  EXPECT_EQ(CommandsToKeepDefaults(stored_, BrokerId(1), settings), "");
 }
 
 TEST_F(LostChangesTest, FindsMovedAndAddedPartitions) {

@@ -105,8 +105,7 @@ void ProduceCall::Run(Permissions& permissions) {
   request_.mutable_partitions()->Clear();
   batches_.clear();
   if (--waiting_ == 0) return Finish();
-  const int32_t timeout =
-      request_.timeout_ms() > 0 ? request_.timeout_ms() : kDefaultProduceTimeoutMs;
+  const int32_t timeout = TimeoutMs();
   timer_ =
       context_.executor.PostAfter(Duration::Milliseconds(timeout),
                                   [self = shared_from_this(), timeout] { self->TimeOut(timeout); });
@@ -179,8 +178,9 @@ absl::Status ProduceCall::Accept(Replica& replica, const ProducedBatch& batch, i
     return batch.header.is_transactional() ? StoreInTransaction(replica, batch, index)
                                            : Store(replica, batch, index);
   }
+  // In a longer queue, requests would time out just as the worker has converted their batches.
   if (request_.acks() != v1::ACKS_NONE &&
-      queue->WaitingBytesOf(replica.id()) >= WaitingAppends::kMaxBytes) {
+      queue->WaitingTimeOf(replica.id()) > Duration::Milliseconds(TimeoutMs()) / 4) {
     return MakeError(v1::OVERLOADED,
                      replica.name() +
                          ": too many records wait until the leader has converted them to the "
@@ -191,9 +191,9 @@ absl::Status ProduceCall::Accept(Replica& replica, const ProducedBatch& batch, i
   unappended_bytes_ += batch.bytes.size();
   Wait& wait = waits_[static_cast<size_t>(index)];
   wait.id = replica.id();
-  ++wait.recompressing;
-  queue->Add(replica.id(), batch, replica.config(),
-             std::bind_front(&ProduceCall::Recompressed, shared_from_this(), index));
+  wait.recompressing.push_back(
+      queue->Add(replica.id(), batch, replica.config(),
+                 std::bind_front(&ProduceCall::Recompressed, shared_from_this(), index)));
   return absl::OkStatus();
 }
 
@@ -201,7 +201,7 @@ void ProduceCall::Recompressed(int index, const absl::StatusOr<ProducedBatch>& b
   // The request has timed out.
   if (answer_ == nullptr) return;
   Wait& wait = waits_[static_cast<size_t>(index)];
-  --wait.recompressing;
+  wait.recompressing.erase(wait.recompressing.begin());
   absl::Status status = batch.status();
   const ReplicaHandle replica = context_.find_replica(wait.id);
   if (!replica || replica->leader() == nullptr) {
@@ -362,18 +362,25 @@ void ProduceCall::Completed(int index, const absl::Status& status) {
   if (--waiting_ == 0) Finish();
 }
 
+int32_t ProduceCall::TimeoutMs() const {
+  return request_.timeout_ms() > 0 ? request_.timeout_ms() : kDefaultProduceTimeoutMs;
+}
+
 void ProduceCall::TimeOut(int32_t timeout_ms) {
   timer_.reset();
   for (size_t i = 0; i < waits_.size(); ++i) {
-    if (!std::exchange(waits_[i].unappended, {}).empty() || waits_[i].recompressing > 0) {
-      *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(
-          MakeError(v1::REQUEST_TIMED_OUT,
-                    absl::StrCat(waits_[i].recompressing > 0 ? "the thread for compression.type"
-                                 : request_.transactional_id().empty()
-                                     ? "the disk of the leader"
-                                     : "the disk of the leader or the transaction coordinator",
-                                 " was not ready for the records within ", timeout_ms,
-                                 " ms. They were not stored. Send them again")));
+    for (const RecompressionQueue::Ticket ticket : waits_[i].recompressing)
+      context_.recompressions->Cancel(waits_[i].id, ticket);
+    if (!std::exchange(waits_[i].unappended, {}).empty() || !waits_[i].recompressing.empty()) {
+      *response_.mutable_partitions(static_cast<int>(i))->mutable_error() =
+          ErrorFromStatus(MakeError(
+              v1::REQUEST_TIMED_OUT,
+              absl::StrCat(!waits_[i].recompressing.empty() ? "the thread for compression.type"
+                           : request_.transactional_id().empty()
+                               ? "the disk of the leader"
+                               : "the disk of the leader or the transaction coordinator",
+                           " was not ready for the records within ", timeout_ms,
+                           " ms. They were not stored. Send them again")));
     }
     if (!waits_[i].append) continue;
     if (const ReplicaHandle replica = context_.find_replica(waits_[i].id)) {

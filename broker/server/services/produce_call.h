@@ -57,8 +57,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     PartitionId id;
     std::optional<replication::AppendId> append;
     Offset base_offset;
-    // The number of batches in the RecompressionQueue.
-    int recompressing = 0;
+    // The batches in the RecompressionQueue, in their order.
+    std::vector<RecompressionQueue::Ticket> recompressing;
     // The batches that wait until the log can take them, in their order.
     std::vector<ProducedBatch> unappended;
     // The transaction that the coordinator has verified for this partition.
@@ -89,6 +89,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   absl::StatusOr<PreparedAppend> Prepare(int index, const Replica& replica);
   void Appended(int index, const absl::StatusOr<AppendedBatch>& appended);
   void Completed(int index, const absl::Status& status);
+  int32_t TimeoutMs() const;
   void TimeOut(int32_t timeout_ms);
   void Finish();
 

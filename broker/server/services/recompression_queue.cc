@@ -7,7 +7,9 @@
 namespace conclave::broker {
 namespace {
 
-constexpr Duration kTurnTime = Duration::Milliseconds(2);
+constexpr size_t kTurnBytes = 256 << 10;
+// The second turn keeps the worker busy while the shard finishes the first one.
+constexpr int kMaxRunningTurns = 2;
 
 bool HasOtherCodec(const BatchHeader& header, const TopicConfig& config) {
   return config.compression &&
@@ -21,40 +23,60 @@ bool RecompressionQueue::IsNeeded(const PartitionId& id, const BatchHeader& head
   return HasOtherCodec(header, config) || (!lanes_.empty() && lanes_.contains(id));
 }
 
-size_t RecompressionQueue::WaitingBytesOf(const PartitionId& id) const {
+Duration RecompressionQueue::WaitingTimeOf(const PartitionId& id) const {
   const auto lane = lanes_.find(id);
-  return lane == lanes_.end() ? 0 : lane->second.bytes;
+  if (lane == lanes_.end() || lane->second.empty()) return Duration();
+  return executor_.clock().Now() - lane->second.begin()->second.added_at;
 }
 
-void RecompressionQueue::Add(const PartitionId& id, ProducedBatch batch, const TopicConfig& config,
-                             Done done) {
+RecompressionQueue::Ticket RecompressionQueue::Add(const PartitionId& id, ProducedBatch batch,
+                                                   const TopicConfig& config, Done done) {
   executor_.CheckCurrent();
-  const size_t bytes = batch.bytes.size();
-  const auto wanted = HasOtherCodec(batch.header, config) ? config.compression : std::nullopt;
+  Job job{.batch = batch,
+          .bytes = batch.bytes.size(),
+          .was_compressed = batch.header.compression() != Compression::kNone,
+          .wanted = HasOtherCodec(batch.header, config) ? config.compression : std::nullopt,
+          .max_bytes = static_cast<size_t>(config.max_message_bytes),
+          .added_at = executor_.clock().Now(),
+          .done = std::move(done)};
+  counters_.waiting_bytes += job.bytes;
   const auto [lane, is_new] = lanes_.try_emplace(id);
-  lane->second.callbacks.push_back(std::move(done));
-  lane->second.jobs.push_back(
-      {std::move(batch), bytes, wanted, static_cast<size_t>(config.max_message_bytes)});
-  lane->second.bytes += bytes;
-  counters_.waiting_bytes += bytes;
-  if (is_new) StartTurn(id);
+  lane->second.emplace(++last_ticket_, std::move(job));
+  if (is_new) next_.push_back(id);
+  StartTurns();
+  return last_ticket_;
 }
 
-void RecompressionQueue::StartTurn(const PartitionId& id) {
-  worker_.Post([this, id, jobs = std::exchange(lanes_.at(id).jobs, {})]() mutable {
-    std::deque<Job> finished;
-    // Small batches share a turn. A tiny batch can need much time, so sizes are no measure.
-    const MonotonicTime end = worker_.clock().Now() + kTurnTime;
-    do {
-      Convert(finished.emplace_back(std::move(jobs.front())));
-      jobs.pop_front();
-    } while (!jobs.empty() && worker_.clock().Now() < end);
-    executor_.Post([this, id, finished = std::move(finished), rest = std::move(jobs)]() mutable {
-      std::deque<Job>& later = lanes_.at(id).jobs;
-      for (Job& job : later) rest.push_back(std::move(job));
-      later = std::move(rest);
-      FinishTurn(id, std::move(finished));
-    });
+void RecompressionQueue::Cancel(const PartitionId& id, Ticket ticket) {
+  executor_.CheckCurrent();
+  const auto lane = lanes_.find(id);
+  if (lane == lanes_.end()) return;
+  if (const auto job = lane->second.extract(ticket)) counters_.waiting_bytes -= job.mapped().bytes;
+}
+
+void RecompressionQueue::StartTurns() {
+  for (; running_turns_ < kMaxRunningTurns && !next_.empty(); next_.pop_front()) {
+    Lane& lane = lanes_.at(next_.front());
+    if (lane.empty()) {
+      lanes_.erase(next_.front());
+    } else {
+      StartTurn(next_.front(), lane);
+    }
+  }
+}
+
+void RecompressionQueue::StartTurn(const PartitionId& id, Lane& lane) {
+  std::vector<Job> jobs;
+  // Small batches share a turn. A compressed one may be much larger than it looks.
+  for (size_t bytes = 0; bytes < kTurnBytes && !lane.empty();) {
+    const Job& job = jobs.emplace_back(std::move(lane.extract(lane.begin()).mapped()));
+    bytes += job.wanted && job.was_compressed ? kTurnBytes : job.bytes;
+  }
+  ++running_turns_;
+  worker_.Post([this, id, jobs = std::move(jobs)]() mutable {
+    for (Job& job : jobs) Convert(job);
+    executor_.Post(
+        [this, id, jobs = std::move(jobs)]() mutable { FinishTurn(id, std::move(jobs)); });
   });
 }
 
@@ -69,22 +91,23 @@ void RecompressionQueue::Convert(Job& job) {
   }
 }
 
-void RecompressionQueue::FinishTurn(const PartitionId& id, std::deque<Job> finished) {
+void RecompressionQueue::FinishTurn(const PartitionId& id, std::vector<Job> finished) {
   // The lane stays during the callbacks, so that batches which they add cannot overtake.
-  Lane& lane = lanes_.at(id);
   for (Job& job : finished) {
-    lane.bytes -= job.bytes;
     counters_.waiting_bytes -= job.bytes;
     if (job.wanted && job.batch.ok()) {
       counters_.input_bytes += job.bytes;
       counters_.output_bytes += job.batch->bytes.size();
     }
-    const Done done = std::move(lane.callbacks.front());
-    lane.callbacks.pop_front();
-    done(std::move(job.batch));
+    job.done(std::move(job.batch));
   }
-  if (!lane.jobs.empty()) return StartTurn(id);
-  lanes_.erase(id);
+  --running_turns_;
+  if (lanes_.at(id).empty()) {
+    lanes_.erase(id);
+  } else {
+    next_.push_back(id);
+  }
+  StartTurns();
 }
 
 }  // namespace conclave::broker

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "common/base/executor/executor.h"
@@ -24,6 +25,7 @@ namespace conclave::broker {
 class RecompressionQueue {
  public:
   using Done = std::function<void(absl::StatusOr<ProducedBatch>)>;
+  using Ticket = uint64_t;
   struct Counters {
     // The sizes of all converted batches, before and after the conversion.
     uint64_t input_bytes = 0;
@@ -37,35 +39,43 @@ class RecompressionQueue {
   // or earlier batches of its partition wait.
   bool IsNeeded(const PartitionId& id, const BatchHeader& header, const TopicConfig& config) const;
   // Calls `done` in a later task. Its errors are those of RecompressBatch().
-  void Add(const PartitionId& id, ProducedBatch batch, const TopicConfig& config, Done done);
+  Ticket Add(const PartitionId& id, ProducedBatch batch, const TopicConfig& config, Done done);
+  // Removes a batch without calling its callback, unless the worker has it already. The queue has
+  // no limit of its own, so call this when the memory of the batch no longer counts for its
+  // request.
+  void Cancel(const PartitionId& id, Ticket ticket);
 
-  size_t WaitingBytesOf(const PartitionId& id) const;
+  // Returns how long the oldest batch of a partition has waited for the worker.
+  Duration WaitingTimeOf(const PartitionId& id) const;
   const Counters& counters() const { return counters_; }
 
  private:
   struct Job {
     absl::StatusOr<ProducedBatch> batch;
     size_t bytes = 0;
+    bool was_compressed = false;
     // Absent: the batch only waits for earlier ones.
     std::optional<CompressionConfig> wanted;
     size_t max_bytes = 0;
+    MonotonicTime added_at;
+    Done done;
   };
-  struct Lane {
-    // The worker has the jobs of the first callbacks.
-    std::deque<Done> callbacks;
-    std::deque<Job> jobs;
-    size_t bytes = 0;
-  };
+  // The jobs of one partition that the worker does not have yet.
+  using Lane = std::map<Ticket, Job>;
 
-  void StartTurn(const PartitionId& id);
+  void StartTurns();
+  void StartTurn(const PartitionId& id, Lane& lane);
   // Runs on the worker.
   static void Convert(Job& job);
-  void FinishTurn(const PartitionId& id, std::deque<Job> finished);
+  void FinishTurn(const PartitionId& id, std::vector<Job> finished);
 
   Executor& executor_;
   Executor& worker_;
-  // Each of these partitions has one turn that runs or waits for the worker.
+  // Each of these partitions has a turn at the worker, or is in `next_`.
   std::map<PartitionId, Lane> lanes_;
+  std::deque<PartitionId> next_;
+  int running_turns_ = 0;
+  Ticket last_ticket_ = 0;
   Counters counters_;
 };
 

@@ -19,12 +19,14 @@ class RecompressionQueueTest : public testing::Test {
     const ProducedBatch batch{bytes, *ParseBatchHeader(bytes, 0)};
     const PartitionId id{TopicId(), PartitionIndex(partition)};
     if (!queue_.IsNeeded(id, batch.header, config)) return false;
-    queue_.Add(id, batch, config,
-               [this](absl::StatusOr<ProducedBatch> done) { results_.push_back(std::move(done)); });
+    ticket_ = queue_.Add(id, batch, config, [this](absl::StatusOr<ProducedBatch> done) {
+      results_.push_back(std::move(done));
+    });
     return true;
   }
   void Run() { world_.RunFor(Duration::Milliseconds(1)); }
 
+  RecompressionQueue::Ticket ticket_ = 0;
   PartitionWorld world_;
   RecompressionQueue queue_{world_.executor, world_.executor};
   std::vector<absl::StatusOr<ProducedBatch>> results_;
@@ -53,6 +55,26 @@ TEST_F(RecompressionQueueTest, ABatchWithTheRightCodecDoesNotOvertake) {
   EXPECT_EQ(results_[0]->header.count, 1);
   EXPECT_EQ(results_[1]->header.compression(), Compression::kNone);
   EXPECT_FALSE(Add({}, 2));
+}
+
+TEST_F(RecompressionQueueTest, ACancelledBatchFreesItsMemoryAtOnce) {
+  for (int partition = 0; partition < 3; ++partition)
+    Add({{"compression.type", "zstd"}}, 1, partition);
+  const size_t before = queue_.counters().waiting_bytes;
+  queue_.Cancel({TopicId(), PartitionIndex(2)}, ticket_);
+  EXPECT_EQ(queue_.counters().waiting_bytes, before / 3 * 2);
+  Run();
+  EXPECT_EQ(results_.size(), 2u);
+  EXPECT_FALSE(Add({}, 1, /*partition=*/2));
+}
+
+TEST_F(RecompressionQueueTest, ABatchThatExpandsVeryMuchStaysAsItIs) {
+  const Buffer plain = log_testing::MakeBatch({.records = 1, .value_bytes = 9 << 20});
+  const Buffer packed = RecompressBatch(plain, Compression::kLz4, std::nullopt, SIZE_MAX).value();
+  EXPECT_EQ(ParseBatchHeader(packed, 0)->compression(), Compression::kLz4);
+  ASSERT_LT(packed.size(), size_t{8} << 20);
+  EXPECT_EQ(RecompressBatch(packed, Compression::kGzip, std::nullopt, SIZE_MAX)->ToString(),
+            packed.ToString());
 }
 
 TEST_F(RecompressionQueueTest, TheLimitOfTheTopicAppliesToTheResult) {

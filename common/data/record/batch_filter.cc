@@ -19,6 +19,8 @@ constexpr uint16_t kCodecBits = 0x07;
 // The greatest value of max.message.bytes. A larger batch might not fit into a message.
 constexpr size_t kMaxBatchBytes = size_t{32} << 20;
 
+constexpr size_t kLargeBytes = size_t{8} << 20;
+
 // Writes `header` to the front of `bytes`, with the length and the CRC of these bytes.
 Buffer FinishBatch(BatchHeader header, std::string bytes) {
   header.length = static_cast<int32_t>(bytes.size() - kBatchOverheadBytes);
@@ -30,7 +32,6 @@ Buffer FinishBatch(BatchHeader header, std::string bytes) {
 // A batch may decompress to 256 MiB, and each shard compacts on a thread of its own. So only one
 // thread at a time works on a large batch. It holds `turn` meanwhile.
 absl::StatusOr<BatchReader> OpenInTurn(const Buffer& batch, std::optional<MutexLock>& turn) {
-  constexpr size_t kLargeBytes = size_t{8} << 20;
   static Mutex mutex;
   auto reader = BatchReader::Open(batch, kLargeBytes);
   if (ErrorCodeOf(reader.status()) != v1::MESSAGE_TOO_LARGE) return reader;
@@ -100,8 +101,10 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
 
 absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
                                        std::optional<int> level, size_t max_bytes) {
-  std::optional<MutexLock> turn;
-  ASSIGN_OR_RETURN(const auto reader, OpenInTurn(batch, turn));
+  // A tiny batch could otherwise keep the thread busy for many seconds.
+  auto opened = BatchReader::Open(batch, std::max(kLargeBytes, batch.size()));
+  if (ErrorCodeOf(opened.status()) == v1::MESSAGE_TOO_LARGE) return batch;
+  ASSIGN_OR_RETURN(const BatchReader reader, std::move(opened));
   std::string packed(kBatchHeaderBytes, '\0');
   RETURN_IF_ERROR(Compress(codec, reader.unread_bytes(), packed, level));
   if (packed.size() > max_bytes) {

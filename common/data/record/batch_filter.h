@@ -28,7 +28,8 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
     const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
 
 // Returns a checked batch with the same records in another codec. Returns MESSAGE_TOO_LARGE if the
-// result has more than `max_bytes`.
+// result has more than `max_bytes`. A compressed batch with more than 8 MiB of records stays as it
+// is.
 absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
                                        std::optional<int> level, size_t max_bytes);
 

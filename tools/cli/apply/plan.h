@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,9 +45,8 @@ class Plan {
   // Adds a topic that gets new partitions, for which the command waits at the end.
   void AddGrowingTopic(std::string topic);
 
-  // Records that the plan changes a default that decides when records are deleted.
-  void MarkDeletionDefaultChanged() { changes_deletion_default_ = true; }
-  bool changes_deletion_default() const { return changes_deletion_default_; }
+  // The results of RiskOf() for the defaults that the plan changes.
+  std::set<std::string>& risks_of_defaults() { return risks_of_defaults_; }
 
   // Lets the cluster check the requests, and stores all refusals in the changes. Stops early only
   // if the cluster does not answer. Returns true if no change has an error.
@@ -80,7 +80,7 @@ class Plan {
   std::vector<Request> requests_;
   std::vector<std::string> notes_;
   std::vector<std::string> growing_topics_;
-  bool changes_deletion_default_ = false;
+  std::set<std::string> risks_of_defaults_;
 };
 
 }  // namespace conclave::tools

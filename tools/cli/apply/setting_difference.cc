@@ -57,10 +57,16 @@ std::vector<std::string> SettingDifference::Keys() const {
   return keys;
 }
 
-bool DecidesDeletion(const std::string& topic_key) {
-  return topic_key == "cleanup.policy" || topic_key == "retention.ms" ||
-         topic_key == "retention.bytes" || topic_key == "delete.retention.ms" ||
-         topic_key == "min.compaction.lag.ms";
+std::string RiskOf(const std::string& topic_key) {
+  for (const char* key : {"cleanup.policy", "retention.ms", "retention.bytes",
+                          "delete.retention.ms", "min.compaction.lag.ms"}) {
+    if (topic_key == key) return "retention";
+  }
+  for (const char* key :
+       {"unclean.leader.election.enable", "min.insync.replicas", "flush.policy"}) {
+    if (topic_key == key) return key;
+  }
+  return "";
 }
 
 std::string SettingsToToml(const SettingsSchema& schema, const SettingValues& values) {

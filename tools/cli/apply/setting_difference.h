@@ -26,8 +26,9 @@ struct SettingDifference {
   std::vector<std::string> lines;
 };
 
-// Returns true for the topic settings that decide when records are deleted.
-bool DecidesDeletion(const std::string& topic_key);
+// Returns a name for the way in which a topic setting can lose records, such as "retention".
+// Settings with the same name act together. The result is empty for all other settings.
+std::string RiskOf(const std::string& topic_key);
 
 // Returns one line of TOML for each setting. Durations and sizes have a unit.
 std::string SettingsToToml(const SettingsSchema& schema, const SettingValues& values);

@@ -47,7 +47,8 @@ absl::Status SettingsSection::AddToPlan(const ApplyOptions& options, AdminSessio
   request.mutable_unset()->Assign(difference.unset.begin(), difference.unset.end());
   request.set_timeout_ms(options.timeout_ms);
   for (const std::string& changed : difference.Keys()) {
-    if (DecidesDeletion(TopicKeyOf(changed))) plan.MarkDeletionDefaultChanged();
+    if (const std::string risk = RiskOf(TopicKeyOf(changed)); !risk.empty())
+      plan.risks_of_defaults().insert(risk);
   }
   PlannedChange change{PlannedChange::Action::kChange, key(), "of the cluster", difference.lines};
   request.set_validate_only(true);

@@ -1,6 +1,5 @@
 #include "tools/cli/apply/topic_planner.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -114,11 +113,14 @@ void TopicPlanner::AlterSettings(const TopicSpec& current, const TopicSpec& want
   request.set_timeout_ms(options_.timeout_ms);
   PlannedChange change{PlannedChange::Action::kChange, "topic", current.name, difference.lines};
   // In either order of the two requests, the topic could lose records between them.
-  if (plan_.changes_deletion_default() && std::ranges::any_of(difference.Keys(), DecidesDeletion)) {
+  for (const std::string& key : difference.Keys()) {
+    if (!plan_.risks_of_defaults().contains(RiskOf(key))) continue;
     change.error = MakeError(
         v1::POLICY_VIOLATION,
-        "the file changes the retention of this topic together with the default of the cluster. "
-        "Apply the two changes one after the other, the one that keeps more records first");
+        absl::StrCat(
+            "the file changes the ", RiskOf(key),
+            " of this topic together with the default of the cluster, which could lose records in "
+            "between. Apply the two changes one after the other, the safer one first"));
   }
   plan_.AddRequest({change}, SendOne(session_, &client::AdminClient::AlterConfigs, request));
 }

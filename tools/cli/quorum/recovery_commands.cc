@@ -141,7 +141,8 @@ absl::StatusOr<v1::DescribeTopicsResponse> TopicsOf(AdminSession& session, Clust
 
 // Returns an error unless the settings of `topics` keep all records that the broker's settings
 // keep.
-absl::Status CheckSettings(const StoredMetadata& stored, const v1::DescribeTopicsResponse& topics) {
+absl::Status CheckSettings(AdminSession& session, const StoredMetadata& stored,
+                           const v1::DescribeTopicsResponse& topics) {
   if (!stored.image.ok() || stored.image->position().index == LogIndex()) {
     return MakeError(
         v1::INVALID_REQUEST,
@@ -149,12 +150,18 @@ absl::Status CheckSettings(const StoredMetadata& stored, const v1::DescribeTopic
         "its records. Check the retention settings and cleanup.policy in 'conclave topic "
         "describe', and then add --allow-deletion. Nothing was changed");
   }
-  const std::string commands = CommandsToKeepRecords(*stored.image, topics);
+  std::string commands;
+  if (stored.image->feature_level() >= kSettingsLevel) {
+    ASSIGN_OR_RETURN(const auto settings, session.Call(&client::AdminClient::DescribeSettings, {}));
+    commands = CommandsToKeepDefaults(*stored.image, BrokerId(stored.identity.node_id), settings);
+  }
+  // The restored defaults may be enough for all topics.
+  if (commands.empty()) commands = CommandsToKeepRecords(*stored.image, topics);
   if (commands.empty()) return absl::OkStatus();
   return MakeError(
       v1::INVALID_REQUEST,
       absl::StrCat(
-          "the controllers' topic settings would delete records that this broker's settings keep. "
+          "the controllers' settings would delete records that this broker's settings keep. "
           "Restore the broker's settings, and then repeat this command:\n",
           commands, "If the deletion is intended, add --allow-deletion. Nothing was changed"));
 }
@@ -165,7 +172,8 @@ int PlanAcceptance(const Globals& globals, AdminSession& session, const StoredMe
                    QuorumId quorum, bool allow_deletion) {
   const auto topics = TopicsOf(session, stored.identity.cluster_id, quorum);
   if (!topics.ok()) return Report(topics.status());
-  if (const absl::Status status = CheckSettings(stored, *topics); !status.ok() && !allow_deletion) {
+  if (const absl::Status status = CheckSettings(session, stored, *topics);
+      !status.ok() && !allow_deletion) {
     return Report(status);
   }
   std::ostream& out = Explanations(globals);
