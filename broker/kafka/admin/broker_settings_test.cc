@@ -16,7 +16,7 @@ TEST(KafkaBrokerSettingsTest, ShowsEachValueWithItsSource) {
   ASSERT_EQ(std::ranges::count(settings, "num.partitions", &DescribedSetting::key), 1);
   const auto found = std::ranges::find(settings, "num.partitions", &DescribedSetting::key);
   EXPECT_EQ(found->source, ConfigSource::kDynamicBroker);
-  EXPECT_EQ(found->replaced.at(0).source, ConfigSource::kCluster);
+  EXPECT_EQ(found->synonyms.at(1).source, ConfigSource::kCluster);
   EXPECT_FALSE(found->is_read_only);
   EXPECT_TRUE(std::ranges::find(settings, "rack", &DescribedSetting::key)->is_read_only);
   EXPECT_EQ(DescribeClusterSettings(broker).at(0).value, "3");

@@ -42,6 +42,7 @@ void ShowAdvertisedListener(Exchange& exchange, std::vector<DescribedSetting>& s
                                                              : "PLAINTEXT://") +
                     address->endpoint;
     setting.source = ConfigSource::kBrokerFile;
+    setting.synonyms = {{setting.key, setting.value, setting.source}};
   }
 }
 
@@ -120,8 +121,7 @@ void AddConfigs(const DescribeConfigsRequest& request,
     config.documentation = std::nullopt;
     if (request.include_documentation) config.documentation = setting.documentation;
     if (!request.include_synonyms || !setting.value) continue;
-    config.synonyms.push_back({setting.key, setting.value, config.config_source});
-    for (const ConfigValue& other : setting.replaced) {
+    for (const ConfigValue& other : setting.synonyms) {
       if (other.value)
         config.synonyms.push_back({other.key, other.value, static_cast<int8_t>(other.source)});
     }

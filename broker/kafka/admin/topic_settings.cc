@@ -82,7 +82,7 @@ DescribedSetting DescribeSetting(const SettingDefinition& definition,
           KafkaTypeOf(definition),
           definition.documentation,
           definition.scope == SettingScope::kFile,
-          {values.begin() + 1, values.end()}};
+          values};
 }
 
 std::vector<DescribedSetting> DescribeTopicSettings(const SettingMap& given,

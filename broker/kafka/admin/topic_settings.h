@@ -34,8 +34,8 @@ struct DescribedSetting : ConfigValue {
   int8_t type = 0;
   std::string documentation;
   bool is_read_only = false;
-  // The values that this one replaces, in the order of their priority.
-  std::vector<ConfigValue> replaced = {};
+  // All values of the setting, in the order of their priority. A default may have another key.
+  std::vector<ConfigValue> synonyms = {};
 };
 
 // Describes a setting in Kafka's form. The first of `values` is in effect.

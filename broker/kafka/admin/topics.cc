@@ -92,6 +92,16 @@ void FillCreatedTopic(const v1::NewTopic& asked, const v1::CreateTopicResult& re
   }
 }
 
+// Kafka repeats the texts of the request here. Only DescribeConfigs has the normal forms.
+void RepeatGivenValues(const CreateTopicsRequest::Topic& asked,
+                       CreateTopicsResponse::Topic& topic) {
+  for (CreateTopicsResponse::Config& config : *topic.configs) {
+    const auto given =
+        std::ranges::find(asked.configs, config.name, &CreateTopicsRequest::Config::name);
+    if (given != asked.configs.end()) config.value = given->value;
+  }
+}
+
 // Returns each topic of a request once. One that is named twice has an error, and is not deleted.
 std::vector<DeleteTopicsResponse::Topic> TopicsToDelete(
     std::vector<DeleteTopicsRequest::Topic> asked, const std::vector<std::string>& names,
@@ -201,6 +211,7 @@ Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exc
     if (topic.error_code != ErrorCode::kNone) continue;
     FillCreatedTopic(native.topics(i), created->topics(i),
                      {created->topic_defaults().begin(), created->topic_defaults().end()}, topic);
+    RepeatGivenValues(request.topics[forwarded[static_cast<size_t>(i)]], topic);
   }
   co_return response;
 }

@@ -53,6 +53,15 @@ def values(it):
                 "configs": [one for one in created["configs"] or [] if one["name"] == key]})
 
 
+def described_values(it):
+    """Terraform's provider compares these texts with those in its files."""
+    for number, (key, value) in enumerate([
+            *(("min.cleanable.dirty.ratio", ratio) for ratio in ("0", "0.0", "0.01", "0.0001", "1", "0.12345678")),
+            ("cleanup.policy", "delete, compact"), ("preallocate", "TRUE"), ("retention.ms", " 5 ")]):
+        described = _describe(it, it.topic(f"value-{number}", settings={key: value}), [key])
+        it.note(f"{key}='{value}'", {"value": described["results"][0]["configs"][0]["value"]})
+
+
 def descriptions(it):
     topic = it.topic()
     keys = ["retention.ms", "cleanup.policy", "no.such"]
@@ -127,4 +136,4 @@ def changes(it):
            (_SET, "max.compaction.lag.ms", "8"))
 
 
-SCRIPTS = [defaults, values, descriptions, changes]
+SCRIPTS = [defaults, values, described_values, descriptions, changes]
