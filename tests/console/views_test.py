@@ -338,7 +338,7 @@ class ViewsTest(BrowserTest):
         self.page.screenshot("default")
         self.page.confirm("Save")
         self.page.expect("6 d")
-        self.page.screenshot("settings")
+        self.page.screenshot("cluster-settings")
         self.assertRegex(self.cluster.must("topic", "describe", "inheriting"), r"retention.ms +518400000 +cluster")
         self.cluster.must("config", "unset", "log.retention.ms")
         self.cluster.must("config", "unset", "--broker", 1, "log.level")

@@ -119,7 +119,7 @@ class AccessTableTest(unittest.TestCase):
             cls.sign(role, 1, f"conclave://{cluster.id}/{role}/{NODE_ID}")
             cls.sign("other-" + role, 1, f"conclave://{cluster.id}/{role}/{NODE_ID + 1}")
         cls.add_user("nobody")
-        for resource, operation in filter(None, KAFKA_RULES):
+        for resource, operation in filter(None, {*KAFKA_RULES, *CLUSTER_RULES.values()}):
             named = ["--cluster"] if resource == "cluster" else [f"--{resource}", NAME]
             has, lacks = (f"{kind}-{resource}-{operation}" for kind in ("has", "lacks"))
             cls.add_user(lacks, ["--operation", "all", *named], ["--deny", "--operation", operation, *named])

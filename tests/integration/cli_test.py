@@ -295,6 +295,9 @@ class CliTest(unittest.TestCase):
             self.assertIn("data.dir: a path", text)
         refused = run(BROKER, "--set", "retention.ms=5")
         self.assertEqual(refused.returncode, 1)
+        self.assertIn("conclave config set log.retention.ms=5", refused.stderr)
+        refused = run(BROKER, "--set", "preallocate=true")
+        self.assertEqual(refused.returncode, 1)
         self.assertIn("topic setting", refused.stderr)
         self.assertIn("topic alter", refused.stderr)
 

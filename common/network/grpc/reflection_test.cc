@@ -86,7 +86,7 @@ TEST(ReflectionTest, ExtensionsAreFoundByTypeAndNumber) {
   const auto& numbers = response.all_extension_numbers_response();
   EXPECT_EQ(numbers.base_type_name(), "google.protobuf.EnumValueOptions");
   EXPECT_EQ(std::vector<int>(numbers.extension_number().begin(), numbers.extension_number().end()),
-            (std::vector<int>{50100, 50101}));
+            (std::vector<int>{50100, 50101, 50113}));
 }
 
 TEST(ReflectionTest, AMessageWithoutExtensionsHasNone) {
