@@ -40,13 +40,15 @@ KAFKA_RULES = {
     ("cluster", "alter-configs"): "AlterClientQuotas",
     None: "DescribeCluster ListConfigResources",
 }
-# The permissions of the gRPC methods that control the balancer, moves and stray logs.
-CLUSTER_RULES = {
+# The permissions of the gRPC methods that have no API of their own in Kafka's protocol.
+METHOD_RULES = {
     "GetBalance": ("cluster", "describe"),
     "AlterBalance": ("cluster", "alter"),
     "DecommissionBroker": ("cluster", "alter"),
     "DeleteStrayLog": ("cluster", "alter"),
     "AlterBrokerConfigs": ("cluster", "alter-configs"),
+    "AlterGroupConfigs": ("group", "alter-configs"),
+    "DescribeGroupConfigs": ("group", "describe-configs"),
     "DescribeSettings": ("cluster", "describe-configs"),
     "InspectNode": ("cluster", "alter"),
 }
@@ -119,7 +121,7 @@ class AccessTableTest(unittest.TestCase):
             cls.sign(role, 1, f"conclave://{cluster.id}/{role}/{NODE_ID}")
             cls.sign("other-" + role, 1, f"conclave://{cluster.id}/{role}/{NODE_ID + 1}")
         cls.add_user("nobody")
-        for resource, operation in filter(None, {*KAFKA_RULES, *CLUSTER_RULES.values()}):
+        for resource, operation in filter(None, {*KAFKA_RULES, *METHOD_RULES.values()}):
             named = ["--cluster"] if resource == "cluster" else [f"--{resource}", NAME]
             has, lacks = (f"{kind}-{resource}-{operation}" for kind in ("has", "lacks"))
             cls.add_user(lacks, ["--operation", "all", *named], ["--deny", "--operation", operation, *named])
@@ -212,7 +214,7 @@ class AccessTableTest(unittest.TestCase):
             if status == "PERMISSION_DENIED":
                 return f"on {resource}" in text.replace("the ", "") or method.name == "InitProducerId"
             return f"{resource.upper().replace('-', '_')}_AUTHORIZATION_FAILED" in errors
-        self.assertEqual((resource, operation), CLUSTER_RULES.get(method.name, (resource, operation)))
+        self.assertEqual((resource, operation), METHOD_RULES.get(method.name, (resource, operation)))
         self.assertEqual([is_denied(client) for client in
                           ("nobody", f"lacks-{resource}-{operation}", f"has-{resource}-{operation}")], [True, True, False])
 
@@ -242,7 +244,7 @@ class AccessTableTest(unittest.TestCase):
                 with self.subTest(node=node.role, method=method.name):
                     self.check_method(node, method, server.message_class)
         self.assertEqual(self.tried, known)
-        self.assertLessEqual(set(CLUSTER_RULES), known)
+        self.assertLessEqual(set(METHOD_RULES), known)
         self.assertGreater(len(known), 50)
 
     def test_reflection_needs_a_login_but_health_does_not(self):
