@@ -61,7 +61,7 @@ function columnsFor(all: Client[]): Column<Client>[] {
     ),
     numberColumn("Produced", (row) => row.perSecond.producedBytes, unlessZero(byteRate)),
     numberColumn("Consumed", (row) => row.perSecond.fetchedBytes, unlessZero(byteRate)),
-    numberColumn("Requests", (row) => row.perSecond.requests, unlessZero(perSecond)),
+    numberColumn("Requests", (row) => row.perSecond.requests, unlessZero(perSecond), true),
     numberColumn("Errors", (row) => row.perSecond.errors, unlessZero(perSecond), true),
     numberColumn("Throttled", (row) => row.perSecond.throttled, unlessZero(perSecond), true),
     { title: "Topics", cell: (row) => <TopicsCell client={row} />, isMinor: true },
