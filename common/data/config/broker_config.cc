@@ -105,7 +105,7 @@ absl::StatusOr<std::set<std::string>> SaslPlaintextListeners(const Settings& set
   return names;
 }
 
-void ReadLiveSettings(LiveReader read, BrokerConfig& config) {
+void ReadLiveBrokerSettings(LiveReader read, BrokerConfig& config) {
   read("replica.lag.time.max.ms", config.replica_lag_time_max);
   read("file.delete.delay.ms", config.file_delete_delay);
   read("log.retention.check.interval.ms", config.retention_check_interval);
@@ -347,7 +347,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.read_threads = static_cast<int>(settings.Integer("log.read.threads"));
   config.kafka_transaction_version =
       static_cast<int>(settings.Integer("kafka.transaction.version"));
-  ReadLiveSettings(LiveReader::ForFile(settings), config);
+  ReadLiveBrokerSettings(LiveReader::ForFile(settings), config);
   config.settings = settings;
   ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));
   ASSIGN_OR_RETURN(config.security.sasl_plaintext_listeners,
@@ -358,7 +358,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
 }
 
 BrokerConfig WithLiveSettings(BrokerConfig config, const SettingMap& stored) {
-  ReadLiveSettings(LiveReader::ForMetadata(BrokerSettings(), stored), config);
+  ReadLiveBrokerSettings(LiveReader::ForMetadata(BrokerSettings(), stored), config);
   return config;
 }
 

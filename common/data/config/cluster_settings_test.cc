@@ -13,20 +13,21 @@ namespace {
 
 using ::testing::HasSubstr;
 
-std::string ErrorOf(const SettingsSchema& schema, const char* key, const char* value) {
+std::string RefusalOf(const SettingsSchema& schema, const char* key, const char* value) {
   return std::string(schema.Check(key, value).status().message());
 }
 
 TEST(ClusterSettingsTest, ANameInTheWrongPlaceGetsTheRightCommand) {
-  EXPECT_THAT(ErrorOf(BrokerSettings(), "message.max.bytes", "5000"),
+  EXPECT_THAT(RefusalOf(BrokerSettings(), "message.max.bytes", "5000"),
               HasSubstr("'conclave config set message.max.bytes=5000'"));
-  EXPECT_THAT(ErrorOf(ControllerSettings(), "log.retention.hours", "720"),
+  EXPECT_THAT(RefusalOf(ControllerSettings(), "log.retention.hours", "720"),
               HasSubstr("'conclave config set log.retention.ms=720h'"));
-  EXPECT_THAT(ErrorOf(BrokerSettings(), "log.retention.hours", "-1"),
+  EXPECT_THAT(RefusalOf(BrokerSettings(), "log.retention.hours", "-1"),
               HasSubstr("log.retention.ms=-1'"));
-  EXPECT_THAT(ErrorOf(BrokerSettings(), "num.io.threads", "8"), HasSubstr("does not need"));
-  EXPECT_THAT(ErrorOf(ClusterSettings(), "retention.ms", "1d"), HasSubstr("log.retention.ms=1d'"));
-  EXPECT_THAT(ErrorOf(ClusterSettings(), "rack", "a"), HasSubstr("restart the node"));
+  EXPECT_THAT(RefusalOf(BrokerSettings(), "num.io.threads", "8"), HasSubstr("does not need"));
+  EXPECT_THAT(RefusalOf(ClusterSettings(), "retention.ms", "1d"),
+              HasSubstr("log.retention.ms=1d'"));
+  EXPECT_THAT(RefusalOf(ClusterSettings(), "rack", "a"), HasSubstr("restart the node"));
 }
 
 TEST(ClusterSettingsTest, AFileMayHaveAShorterSessionThanTheCluster) {

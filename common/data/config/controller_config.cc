@@ -144,7 +144,7 @@ absl::StatusOr<std::vector<BootstrapController>> ParseBootstrap(std::string_view
   return controllers;
 }
 
-void ReadLiveSettings(LiveReader read, ControllerConfig& config) {
+void ReadLiveControllerSettings(LiveReader read, ControllerConfig& config) {
   read("broker.session.timeout.ms", config.broker_session_timeout);
   read("broker.session.grace.ms", config.broker_session_grace);
   read("power.loss.election.wait.ms", config.power_loss_election_wait);
@@ -174,7 +174,7 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
   config.heartbeat_interval = settings.Milliseconds("quorum.heartbeat.interval.ms");
   config.election_timeout_min = settings.Milliseconds("quorum.election.timeout.min.ms");
   config.election_timeout_max = settings.Milliseconds("quorum.election.timeout.max.ms");
-  ReadLiveSettings(LiveReader::ForFile(settings), config);
+  ReadLiveControllerSettings(LiveReader::ForFile(settings), config);
   config.settings = settings;
   config.snapshot_bytes =
       static_cast<uint64_t>(settings.Integer("metadata.log.max.record.bytes.between.snapshots"));
@@ -201,7 +201,7 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
 }
 
 ControllerConfig WithLiveSettings(ControllerConfig config, const SettingMap& stored) {
-  ReadLiveSettings(LiveReader::ForMetadata(ControllerSettings(), stored), config);
+  ReadLiveControllerSettings(LiveReader::ForMetadata(ControllerSettings(), stored), config);
   // One of the two may come from the file, and the other from the metadata.
   config.broker_session_grace =
       std::min(config.broker_session_grace, config.broker_session_timeout);
