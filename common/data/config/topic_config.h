@@ -105,7 +105,7 @@ struct EffectiveSetting {
 
 // Returns the settings of a topic in the order in which they are documented. The settings of Kafka
 // that have no effect here are left out, unless they are in `given` or `with_all_of_kafka` is set.
-// `defaults` are the result of TopicDefaultsOf().
+// `defaults` are the cluster's defaults for topics, as TopicDefaultsOf() returns them.
 std::vector<EffectiveSetting> DescribeTopicConfig(const std::map<std::string, std::string>& given,
                                                   size_t replicas, bool with_all_of_kafka = false,
                                                   const SettingMap& defaults = {});

@@ -107,7 +107,8 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
     });
   }
 
-  // Only streams of records pause, because a member of a group must be able to send heartbeats.
+  // Counts a message against the client's quota for requests. The quota pauses only produce and
+  // fetch streams, because a member of a consumer group must always be able to send heartbeats.
   void ChargeRequest() {
     if (quota_ == v1::QUOTA_KIND_NONE || context_.is_throttled_by_protocol) return;
     const Duration pause = guard_.ChargeRequest();

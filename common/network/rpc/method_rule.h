@@ -21,7 +21,8 @@ class MethodRule {
   // Returns the rule for one shard's part of a request. A part does not count for quotas, the
   // table of clients or the audit log, because the whole request does.
   MethodRule ForPart() const;
-  // Returns the rule for a broker that forwards the request. It only needs a login.
+  // Returns the access rule that a broker applies before it forwards the request to a controller.
+  // This rule requires only that the client is logged in.
   MethodRule ForForwarding() const;
 
   // The name of the method without its service.

@@ -48,7 +48,7 @@ class ClientTable {
 
   // The number of entries. A client has one for each thread that has served it.
   size_t size() const { return size_; }
-  // The number of entries that were evicted before kMaxIdle.
+  // The number of clients that the table has removed because it was full.
   uint64_t evictions() const { return evictions_; }
 
  private:

@@ -30,8 +30,8 @@ struct KnownNode {
 // Merges what several nodes report about the nodes of a cluster.
 class NodeDirectory {
  public:
-  // Adds an address, or adds knowledge about it. The first role and the first id of an address
-  // stay, unless the node at the address has answered with others.
+  // Adds a node, or completes the entry that has the same address. If two sources disagree about
+  // the role or the id, the first one counts, unless the node itself has reported another value.
   void Add(const KnownNode& node);
 
   // Returns the addresses that were added since the last call.
